@@ -13,7 +13,7 @@ import {
   targetOf,
   unplaced,
 } from './migration.ts';
-import { dataFile, filesReadBy } from './read-files.ts';
+import { dataFile, filesNamedTogether, filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './record.ts';
 
 /** Numbered SQL is no migration of its own if it has no tool's marker, and a script in another folder reads it. */
@@ -34,6 +34,9 @@ const maxImported = 500;
 
 export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boolean => folder === importedPrefix;
 
+const dataFilesIn = (tree: SourceTree): string[] =>
+  [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
+
 /** The code and data outside `declared` that `migrations` load, nearest first. */
 export function listImported(
   tree: SourceTree,
@@ -41,15 +44,22 @@ export function listImported(
   migrations: readonly Migration[],
   declared: readonly string[],
 ): Migration[] {
-  const data = [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
+  const data = dataFilesIn(tree);
   const own = new Set(declared.map((path) => targetOf(tree, path)));
   const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
+  const sources = new Map<string, string>();
   for (const path of reached) {
     if (reached.size > own.size + maxImported) break;
     const text = code.test(path) ? contentOf(tree, path) : '';
+    sources.set(path, text);
     for (const next of [...importsOf(tree, root, path), ...filesReadBy(path, text, data)]) reached.add(next);
   }
-  for (const path of [...routersOf(tree, root, migrations), ...folderOrdersOf(tree, root)]) reached.add(path);
+  for (const path of [
+    ...filesNamedTogether(sources, data),
+    ...routersOf(tree, root, migrations),
+    ...folderOrdersOf(tree, root),
+  ])
+    reached.add(path);
   const outside = [...reached].filter((path) => !own.has(path));
   return outside.map((path) => {
     const name = `${importedPrefix}${path}`;
@@ -77,11 +87,24 @@ export function deletedImports(
 }
 
 /** Django records a migration even if a database router leaves out its operations. */
-function routersOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
+const routersOf = (tree: SourceTree, root: string, migrations: readonly Migration[]): string[] =>
+  djangoFilesWith(/def allow_migrate\(/, tree, root, migrations);
+
+/** What Django runs with every `migrate`. Further imports would lead to the whole app. */
+export function migrateHooksOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
+  const hooks = djangoFilesWith(/\b(?:pre|post)_migrate\b/, tree, root, migrations);
+  const data = hooks.length > 0 ? dataFilesIn(tree) : [];
+  return [...new Set(hooks.flatMap((path) => [path, ...importsOf(tree, root, path)]))].flatMap((path) => [
+    path,
+    ...filesReadBy(path, contentOf(tree, path), data),
+  ]);
+}
+
+function djangoFilesWith(form: RegExp, tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
   if (!migrations.some((one) => isDjangoMigration(tree, one))) return [];
   return [...tree.files.keys()]
     .filter((path) => path.endsWith('.py') && (root === '.' || path.startsWith(`${root}/`)))
-    .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && contentOf(tree, path).includes('def allow_migrate('));
+    .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && form.test(contentOf(tree, path)));
 }
 
 export const knexfilesIn = (tree: SourceTree, root: string): string[] =>

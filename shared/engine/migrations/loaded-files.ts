@@ -15,7 +15,7 @@ import {
   workingFolders,
 } from './called-scripts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
-import { isImported } from './helper-files.ts';
+import { isImported, migrateHooksOf } from './helper-files.ts';
 import {
   captured,
   filesAt,
@@ -65,10 +65,12 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   const app = findUnwatchedApp(tree, declared);
   const inside = new Map([...folders, ...(app ? [app] : [])].map((one) => [one, migrationFilesIn(tree, one)]));
   const isLeftOut = (paths: readonly string[] = []): boolean => paths.length > 0 && !paths.some((one) => own.has(one));
+  const migrations = listMigrations(tree, declared, line);
   return {
     files: [
       ...references.flatMap((one) => (one.is === 'file' ? one.path : [])),
-      ...listMigrations(tree, declared, line).filter(isImported).map(fileOf),
+      ...migrations.filter(isImported).map(fileOf),
+      ...migrateHooksOf(tree, folder, migrations),
       ...[...inside.values()].flat(),
     ],
     undeclared: used.filter((one) => one !== app && isLeftOut(inside.get(one))),

@@ -4,23 +4,24 @@ import { posix } from 'node:path';
 import { foldersUp } from '../../iac/checkout/tree.ts';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
-const quotedPath = /(?<=["'`}])[\w./ @+-]+\.(?:(?:p|pg)?sql|ddl|[ct]sv|jsonl?|ya?ml|xml)(?=["'`])/gi;
+const extension = String.raw`\.(?:(?:p|pg|plpg)?sql|ddl|[ct]sv|(?:geo|nd)?json[l5]?|ya?ml|xml|txt|dat|xlsx|gz|zip|j2|jinja2?|tm?pl|template|hbs|ejs|erb|html)`;
+const quotedPath = new RegExp(`(?<=["'\`}])[\\w./ @+-]+${extension}(?=["'\`])`, 'gi');
 const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim;
 
-export const dataFile = /(?<!\bpackage)\.(?:(?:p|pg)?sql|ddl|[ct]sv|jsonl?|ya?ml|xml)$/i;
+export const dataFile: RegExp = new RegExp(`(?<!\\bpackage)${extension}$`, 'i');
+
+const isSql = (path: string): boolean => /\.sql$/i.test(path);
 
 /** Those of `candidates` that fit a name in `text`, the content of `path`. */
 export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
-  const [code, isSql] = [text.replace(commentLine, ''), /\.sql$/i.test(path)];
-  const files = [...new Set(code.match(isSql ? psqlInclude : quotedPath))].flatMap((name) => {
+  const code = text.replace(commentLine, '');
+  const files = [...new Set(code.match(isSql(path) ? psqlInclude : quotedPath))].flatMap((name) => {
     const beside = posix.join(posix.dirname(path), name);
     if (name.startsWith('.') && candidates.includes(beside)) return beside;
     const end = `/${name.replace(/^(?:\.{0,2}\/)+/, '')}`;
     return candidates.filter((one) => `/${one}`.endsWith(end));
   });
-  return [
-    ...new Set([...files, ...fixturesLoadedBy(code, candidates), ...(isSql ? [] : sqlListedBy(code, candidates))]),
-  ];
+  return [...new Set([...files, ...fixturesLoadedBy(code, candidates), ...filesComputedBy(path, code, candidates)])];
 }
 
 /** Django loads the fixture of that name from every app, and needs no extension. The name may be in a variable. */
@@ -33,20 +34,48 @@ function fixturesLoadedBy(code: string, candidates: readonly string[]): string[]
   });
 }
 
-const computesName = /[}*"'`]\.sql\b|%s\.sql\b|\b(?:readdir(?:Sync)?|listdir|iterdir|scandir)\(/;
+const listsFolder = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
+const nameEnd = new RegExp(`(?<![\\w.%-])[\\w.%-]*${extension}(?=["'\`$])`, 'g');
 
-/** For code that lists a folder or computes a name: the SQL in the folders that it quotes, except for schema dumps. */
-function sqlListedBy(code: string, candidates: readonly string[]): string[] {
-  if (!computesName.test(code)) return [];
-  const quoted = new Set(code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.flatMap((path) => path.split('/')));
-  const byFolder = Map.groupBy(
-    candidates.filter((path) => /(?<!\bschema|\bstructure)\.sql$/i.test(path)),
-    (path) => foldersUp(posix.dirname(path)).find((one) => one !== '.' && quoted.has(posix.basename(one))),
+/** Those of `candidates` of the kinds that `code` reads without naming them in full. Leaves out schema dumps. */
+function ofComputedKinds(path: string, code: string, candidates: readonly string[]): string[] {
+  if (dataFile.test(path)) return [];
+  // The end of a name follows a placeholder, such as `%s` or `%(name)s`.
+  const ends = [...(code.match(nameEnd) ?? []), ...(listsFolder.test(code) ? ['.sql'] : [])]
+    .filter((name) => !candidates.some((one) => `/${one}`.endsWith(`/${name}`)))
+    .map((name) => name.replace(/^.*%\d*\w|^s(?=[._-])/, ''));
+  if (ends.length === 0) return [];
+  return candidates.filter(
+    (one) => ends.some((end) => one.endsWith(end)) && !/(?:^|\/)(?:schema|structure)\.sql$/.test(one),
   );
+}
+
+const quotedWords = (code: string): Set<string> =>
+  new Set(
+    code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.flatMap((path) => [...path.split('/'), ...path.split('.')]),
+  );
+
+/** The files in the code's own folder, or in one that it quotes. Without any, it may read any SQL. */
+function filesComputedBy(path: string, code: string, candidates: readonly string[]): string[] {
+  const possible = ofComputedKinds(path, code, candidates);
+  if (possible.length === 0) return [];
+  const quoted = quotedWords(code);
+  const isHinted = (folder: string): boolean =>
+    folder !== '.' && (folder === posix.dirname(path) || quoted.has(posix.basename(folder)));
+  const byFolder = Map.groupBy(possible, (one) => foldersUp(posix.dirname(one)).find(isHinted));
   // In `db/views`, `db` does not stand for its other subfolders.
   const leadsOn = (folder: string): boolean => [...byFolder.keys()].some((one) => one?.startsWith(`${folder}/`));
-  return [...byFolder].flatMap(([folder, paths]) => {
+  const hinted = [...byFolder].flatMap(([folder, paths]) => {
     if (folder === undefined) return [];
-    return leadsOn(folder) ? paths.filter((path) => posix.dirname(path) === folder) : paths;
+    return leadsOn(folder) ? paths.filter((one) => posix.dirname(one) === folder) : paths;
   });
+  return hinted.length > 0 ? hinted : possible.filter(isSql);
+}
+
+/** The files whose extension one of `sources` adds, while any of them quotes the rest of the name. */
+export function filesNamedTogether(sources: ReadonlyMap<string, string>, candidates: readonly string[]): string[] {
+  const possible = new Set([...sources].flatMap(([path, text]) => ofComputedKinds(path, text, candidates)));
+  if (possible.size === 0) return [];
+  const quoted = quotedWords([...sources.values()].join('\n'));
+  return [...possible].filter((path) => quoted.has(posix.basename(path).replace(/(?:[._-]up)?\.\w+$/, '')));
 }

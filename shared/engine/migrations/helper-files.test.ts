@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { sourceTree } from '../../iac/checkout/tree.ts';
+import { isImported, migrateHooksOf } from './helper-files.ts';
+import { listMigrations } from './list.ts';
+import { fileOf } from './migration.ts';
+
+function commit(texts: Record<string, string>, data: string[]) {
+  const entries = [...Object.entries(texts), ...data.map((path) => [path, ''] as const)];
+  const tree = sourceTree({ files: entries.map(([path, text]) => ({ path, body: Buffer.from(text) })), gaps: [] });
+  return { tree, all: listMigrations(tree, ['m/1_a.py'], { path: '.' }) };
+}
+
+test.each<[string, string[], string[]]>([
+  ['read("sql", f"{name}-up.sql")', ['sql/b-up.sql'], ['sql/b-old.sql', 'queries/c-up.sql']],
+  ['read("data/%s.csv" % name)', ['data/b.csv'], ['data/b.json', 'test/c.csv']],
+  ['read(here, "%s.sql" % name)', ['lib/b.sql'], ['queries/c.sql']],
+  ['read(FOLDER, name + ".sql")', ['lib/b.sql', 'views/orders.sql'], ['queries/c.sql']],
+  ['read(FOLDER, name + ".sql")', ['queries/c.sql'], ['db/schema.sql']],
+  ['render("b.sql.j2")', ['sql/b.sql.j2'], ['sql/b.sql']],
+  ['read("b.sql")', ['sql/b.sql'], ['sql/ab.sql', 'lib/c.sql']],
+])('a helper with %s may read %j, but not %j', (helper, read, others) => {
+  const texts = { 'm/1_a.py': 'from lib.load import run\nrun("orders")', 'lib/load.py': helper };
+  const { all } = commit(texts, [...read, ...others]);
+  expect(all.filter(isImported).map(fileOf).sort()).toEqual(['lib/load.py', ...read].sort());
+});
+
+test('Django’s migrate loads the receivers of its signals, and their SQL', () => {
+  const texts = {
+    'm/1_a.py': 'from django.db import migrations',
+    'shop/apps.py': 'from shop.hooks import views\npost_migrate.connect(views)',
+    'shop/hooks.py': 'from shop.urls import all\nread("v.sql")',
+  };
+  const { tree, all } = commit(texts, ['shop/v.sql', 'shop/urls.py']);
+  expect(migrateHooksOf(tree, '.', all)).toEqual(['shop/apps.py', 'shop/hooks.py', 'shop/v.sql']);
+});
