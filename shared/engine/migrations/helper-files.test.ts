@@ -3,6 +3,7 @@ import { sourceTree } from '../../iac/checkout/tree.ts';
 import { isImported, migrateHooksOf } from './helper-files.ts';
 import { listMigrations } from './list.ts';
 import { fileOf } from './migration.ts';
+import { staleReaderWarning } from './stale-readers.ts';
 
 function commit(texts: Record<string, string>, data: string[]) {
   const entries = [...Object.entries(texts), ...data.map((path) => [path, ''] as const)];
@@ -32,4 +33,13 @@ test('Django’s migrate loads the receivers of its signals, and their SQL', () 
   };
   const { tree, all } = commit(texts, ['shop/v.sql', 'shop/urls.py']);
   expect(migrateHooksOf(tree, '.', all)).toEqual(['shop/apps.py', 'shop/hooks.py', 'shop/v.sql']);
+});
+
+test('a new file in a folder that a helper lists gets a warning', () => {
+  const texts = { 'm/1_a.py': 'from load import run', 'load.py': 'listdir("views")' };
+  const { tree, all } = commit(texts, ['views/a.sql']);
+  expect(staleReaderWarning('migrate', { tree, current: all, ran: commit(texts, []).all })?.message).toContain(
+    'views/a.sql',
+  );
+  expect(staleReaderWarning('migrate', { tree, current: all, ran: all })).toBeUndefined();
 });

@@ -3,9 +3,10 @@ import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
+import { isImported } from './helper-files.ts';
 import { contentOf, fileOf, type Migration } from './migration.ts';
 import type { Histories } from './parent-changes.ts';
-import { filesReadBy } from './read-files.ts';
+import { dataFile, filesReadBy } from './read-files.ts';
 import { isDefinite } from './record.ts';
 
 type Change = Pick<Histories, 'current' | 'ran'> & { readonly tree: SourceTree };
@@ -19,7 +20,10 @@ function findStale({ tree, current, ran }: Change): Migration | undefined {
     hasRun(known.get(one)) ? 'applied' : 'pending',
   );
   const [earlier, now] = [new Set(applied.flatMap(readBy)), new Set(pending.flatMap(readBy))];
-  return current.find((one) => earlier.has(fileOf(one)) && !now.has(fileOf(one)));
+  // Without a new migration, only a helper of an earlier one can have led to it.
+  const isReadByHelper = (one: Migration): boolean =>
+    pending.length === 0 && isImported(one) && !known.has(one) && dataFile.test(one.name);
+  return current.find((one) => isReadByHelper(one) || (earlier.has(fileOf(one)) && !now.has(fileOf(one))));
 }
 
 export function staleReaderWarning(line: string, change: Change): Problem | undefined {
