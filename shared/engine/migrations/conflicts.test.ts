@@ -488,3 +488,10 @@ test.each([
   const change = { tree: treeOf(files), current: listAll(files), ran: listAll({ '1_a.js': listsFolder }) };
   expect(staleReaderWarning('migrate', change)?.message).toEqual(message);
 });
+
+test('the advice for an older Django migration names `run_before`', () => {
+  const before = { 'shop/migrations/1_a.py': '' };
+  const current = list({ ...before, 'shop/migrations/2_b.py': "  run_before = [('shop', '1_a')]" });
+  const situation = { tree: treeOf({}), ran: list(before), current, isProtected: true, obstacle: 'protected' };
+  expect(judgeHistory(situation as unknown as Situation).onSameDatabase?.problem.hint).toContain('`run_before`');
+});

@@ -272,6 +272,14 @@ function parentConflicts({ current, ran }: Situation, { atTip, atFork }: ParentH
   return [...rewritten, ...squashed, ...renumbered, ...older, ...findOlder(others, atTip)];
 }
 
+function remedyFor(conflicts: readonly Conflict[]): string {
+  if (conflicts.some(({ is }) => is !== 'older')) return 'Restore the files, and put the change in a new migration.';
+  if (conflicts.some(({ now }) => now?.precedes?.length))
+    return 'Remove its `run_before`, and make it depend on the last migration.';
+  const isTimed = conflicts.some(({ now }) => now?.knownBy === 'time');
+  return `${isTimed ? 'Raise its `when` in the journal' : 'Rename'} or generate the migration again, so that it comes last.`;
+}
+
 function findingOf(
   situation: Situation,
   action: HistoryFinding['do'],
@@ -279,10 +287,7 @@ function findingOf(
   conflicts: readonly Conflict[],
   alternative = '',
 ): HistoryFinding {
-  const isTimed = conflicts.some(({ now }) => now?.knownBy === 'time');
-  const remedy = conflicts.every(({ is }) => is === 'older')
-    ? `${isTimed ? 'Raise its `when` in the journal' : 'Rename'} or generate the migration again, so that it comes last.`
-    : 'Restore the files, and put the change in a new migration.';
+  const remedy = remedyFor(conflicts);
   if (action === 'warn' || isRequested(situation)) {
     const hint = `The migration tool may skip the change and leave the schema as it is. ${adviceIfRun(situation, remedy)}`;
     return migrationsChanged('warn', message, hint);

@@ -3,9 +3,11 @@ import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { folderSettings } from './alternatives.ts';
-import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
+import { describeConflicts, findOlder, hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './migration.ts';
+import type { Histories } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { allowsAnyOrder } from './tables.ts';
 
 /** Says that a tool which sorts as text runs `10` before `9`. @param own oldest first. */
 export function whyUnpadded(own: readonly Migration[], commands: string): string | undefined {
@@ -60,5 +62,22 @@ export function orderWarning(line: string, change: Change): Problem | undefined 
   const message = `Line ${line} may run its migrations in another order on a new database, because ${why}.`;
   const hint =
     'If the order matters, rename your files, or give them new names in another folder, so that they sort as they should run. That rebuilds a preview, which deletes its data.';
+  return migrationsChanged('warn', message, hint).problem;
+}
+
+/** The parent can gain a newer migration while the preview's own stay unchanged. A new file gets a finding instead. */
+export function overtakenWarning(
+  line: string,
+  commands: string,
+  { current, ran, parent }: Histories,
+): Problem | undefined {
+  if (!parent || allowsAnyOrder(commands) || pairMigrations(current, ran).size < current.length) return undefined;
+  const inherited = pairMigrations(current, [...parent.atTip, ...parent.atFork]);
+  const needsOrder = (one: Migration): boolean => one.ifLate !== 'runs' || commands.includes('node-pg-migrate');
+  const own = current.filter((one) => isDefinite(one) && !inherited.has(one) && needsOrder(one));
+  const older = findOlder(own, parent.atTip.filter(isDefinite));
+  if (older.length === 0) return undefined;
+  const message = `Line ${line} may skip or refuse a migration after the merge into ${parent.branch}: ${describeConflicts(older)}.`;
+  const hint = 'Give it a later number or time. That rebuilds the preview, which deletes its data.';
   return migrationsChanged('warn', message, hint).problem;
 }

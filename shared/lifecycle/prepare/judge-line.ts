@@ -7,6 +7,8 @@ import { type Judgement, judgeHistory, type Situation } from '../../engine/migra
 import type { Migration } from '../../engine/migrations/migration.ts';
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import type { RecordedMigration } from '../../engine/migrations/record.ts';
+import { overtakenWarning } from '../../engine/migrations/unclear-order.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -33,6 +35,13 @@ export interface Context {
   readonly predecessor: string | undefined;
 }
 
+interface JudgedLine extends Judgement {
+  readonly database: string | undefined;
+  readonly parent: ParentHistory | undefined;
+  /** Shown even if the line is unchanged. */
+  readonly warning: Problem | undefined;
+}
+
 /** Whether the parent's files say nothing new about the line's present database. */
 function isSettled(current: readonly Migration[], ran: readonly RecordedMigration[]): boolean {
   const known = pairMigrations(current, ran);
@@ -48,7 +57,7 @@ export async function judgeLine(
   spec: LineSpec,
   line: MigratingLine & Pick<Situation, 'commands'>,
   { ran, copied }: Pick<Histories, 'ran' | 'copied'>,
-): Promise<Judgement & { readonly database: string | undefined; readonly parent: ParentHistory | undefined }> {
+): Promise<JudgedLine> {
   const { ports, run, loaded, plan } = context;
   const { current } = line;
   const database = soleDatabase(ports, plan, spec);
@@ -82,7 +91,12 @@ export async function judgeLine(
     judgeHistory({ ...situation, parent: against, isProtected: isProtected(loaded.policy, run.environment) });
   const judgement = judge(parent);
   const { onNewDatabase } = parent === copySource ? judgement : judge(copySource);
-  return { ...judgement, ...definedFields({ onNewDatabase }), parent, database: database?.id };
+  const isEdited = findConflicts(current, ran).length > 0;
+  const warning =
+    isEdited || run.request.options.recreate
+      ? undefined
+      : overtakenWarning(spec.id, line.commands, { current, ran, parent: copySource });
+  return { ...judgement, ...definedFields({ onNewDatabase }), warning, parent, database: database?.id };
 }
 
 export function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {

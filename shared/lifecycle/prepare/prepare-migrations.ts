@@ -143,7 +143,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const attempt = findAttempt(context, spec, line);
   const ran = attempt ? await migrationsOf(line, attempt) : [];
   const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
-  const { rebuild: causes, database, parent, ...judged } = await judgeLine(context, spec, line, earlier);
+  const { rebuild: causes, database, parent, warning, ...judged } = await judgeLine(context, spec, line, earlier);
   const times = attempt?.migrations?.latestTimes;
   const findings = withSkipped(judged, spec, line, earlier.ran, times);
   const packed = recordOf(context, { ...earlier, current: line.current, parent });
@@ -169,6 +169,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     history: { ...findings, ...definedFields({ ranOn }), record: (hasNone && attempt?.migrations) || record },
     database,
     warnings: [
+      warning,
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
