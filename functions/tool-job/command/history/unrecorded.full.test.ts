@@ -121,6 +121,12 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(await run(files, sim.urlOf('main'), {}, tool)).toMatchObject({ recordedEarlier: [path] });
   });
 
+  test('the job warns if Alembic is at a revision that the commit lacks', async () => {
+    const table = "(version_num) AS VALUES ('CANARY')";
+    await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
+    expect(JSON.stringify(await run(alembic, sim.urlOf('main')))).toContain('that this commit lacks');
+  });
+
   test('a Drizzle row with another hash was there before', async () => {
     const table = `(id, hash, created_at) AS VALUES (1, '${sha256('SELECT 3')}', 3), (2, 'CANARY', 4)`;
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);

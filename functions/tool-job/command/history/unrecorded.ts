@@ -49,6 +49,12 @@ export async function compareWithTable(
     missingFrom(history, tree, own),
   );
   const revisions = skippedRevisions(tree, all, history.get('alembic')?.keys() ?? []);
+  if (!revisions && definite.some(({ knownBy }) => knownBy === 'revision'))
+    job.warn({
+      code: 'TOOL_WARNING',
+      message:
+        'Skipped migrations are not detected, because Alembic’s table leads to a revision that is computed, or that this commit lacks.',
+    });
   const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
   const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
   const atStart = new Set(start.history && listedIn(start.history, tree, definite));
