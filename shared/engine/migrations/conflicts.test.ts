@@ -495,3 +495,11 @@ test('the advice for an older Django migration names `run_before`', () => {
   const situation = { tree: treeOf({}), ran: list(before), current, isProtected: true, obstacle: 'protected' };
   expect(judgeHistory(situation as unknown as Situation).onSameDatabase?.problem.hint).toContain('`run_before`');
 });
+
+test('a name in full does not stand for a new file with the same ending', () => {
+  const before = { '1_a.js': "read('view.sql')", 'view.sql': 'a' };
+  const files = { ...before, 'review.sql': 'b' };
+  expect(
+    staleReaderWarning('migrate', { tree: treeOf(files), current: listAll(files), ran: listAll(before) }),
+  ).toBeUndefined();
+});

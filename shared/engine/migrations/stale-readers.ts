@@ -13,17 +13,18 @@ type Change = Pick<Histories, 'current' | 'ran'> & { readonly tree: SourceTree }
 
 function findStale({ tree, current, ran }: Change): Migration | undefined {
   const known = pairMigrations(current, ran);
-  const added = current.filter((one) => !known.has(one) && !isDefinite(one)).map(fileOf);
+  const helpers = current.filter((one) => !isDefinite(one));
+  const [paths, added] = [helpers.map(fileOf), helpers.filter((one) => !known.has(one))];
   if (added.length === 0) return undefined;
-  const readBy = (one: Migration): string[] => filesReadBy(fileOf(one), contentOf(tree, fileOf(one)), added);
+  const readBy = (one: Migration): string[] => filesReadBy(fileOf(one), contentOf(tree, fileOf(one)), paths);
   const { applied = [], pending = [] } = Object.groupBy(current.filter(isDefinite), (one) =>
     hasRun(known.get(one)) ? 'applied' : 'pending',
   );
   const [earlier, now] = [new Set(applied.flatMap(readBy)), new Set(pending.flatMap(readBy))];
   // Without a new migration, only a helper of an earlier one can have led to it.
   const isReadByHelper = (one: Migration): boolean =>
-    pending.length === 0 && isImported(one) && !known.has(one) && dataFile.test(one.name);
-  return current.find((one) => isReadByHelper(one) || (earlier.has(fileOf(one)) && !now.has(fileOf(one))));
+    pending.length === 0 && isImported(one) && dataFile.test(one.name);
+  return added.find((one) => isReadByHelper(one) || (earlier.has(fileOf(one)) && !now.has(fileOf(one))));
 }
 
 export function staleReaderWarning(line: string, change: Change): Problem | undefined {

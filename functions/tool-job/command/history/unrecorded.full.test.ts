@@ -125,6 +125,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const table = "(version_num) AS VALUES ('CANARY')";
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
     expect(JSON.stringify(await run(alembic, sim.urlOf('main')))).toContain('that this commit lacks');
+    await query(sim.urlOf('main'), 'DROP TABLE "Own name"');
   });
 
   test('a Drizzle row with another hash was there before', async () => {
