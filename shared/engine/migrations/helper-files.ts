@@ -16,7 +16,7 @@ import {
 import { dataFile, filesNamedTogether, filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './record.ts';
 
-/** Numbered SQL is no migration of its own if it has no tool's marker, and a script in another folder reads it. */
+/** Treats a numbered SQL file as a helper if a script in another folder reads it, unless it has a marker such as `-- +goose Up`. */
 export function doubtReadFiles(tree: SourceTree, all: readonly Migration[]): Migration[] {
   const { sql = [], scripts = [] } = Object.groupBy(all.filter(isDefinite), ({ name }) =>
     /\.sql$/i.test(name) ? 'sql' : 'scripts',
@@ -73,7 +73,7 @@ export function listImported(
   });
 }
 
-/** The imported files among `ran` that the commit no longer has, in their place or in another. */
+/** The files that migrations imported in the last run, and that were deleted since. A moved file does not count. */
 export function deletedImports(
   tree: SourceTree,
   current: readonly Migration[],

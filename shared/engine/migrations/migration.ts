@@ -1,4 +1,4 @@
-/** A migration, and the file behind it. */
+/** The `Migration` type, and functions that locate and read a migration's file. */
 
 import { posix } from 'node:path';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
@@ -12,7 +12,7 @@ export interface Migration extends RecordedMigration {
   readonly ifLate: 'runs' | 'skipped' | 'unknown';
   /** Its tool sorts names as text. `position` follows that only for dates, so that a `10` after a `9` deletes no data. */
   readonly sortsAsText?: true;
-  /** Django's `run_before`, as the ends of paths. */
+  /** Django's `run_before`, as path suffixes such as `/shop/migrations/0002_a.py`. */
   readonly precedes?: readonly string[];
   /** With its down section, as older records have it. */
   readonly wholeDigest?: string;

@@ -12,7 +12,7 @@ export const dataFile: RegExp = new RegExp(`(?<!\\bpackage)${extension}$`, 'i');
 
 const isSql = (path: string): boolean => /\.sql$/i.test(path);
 
-/** Those of `candidates` that fit a name in `text`, the content of `path`. */
+/** Returns the candidates that the file at `path` may read. @param text that file's content. */
 export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
   const code = text.replace(commentLine, '');
   const files = [...new Set(code.match(isSql(path) ? psqlInclude : quotedPath))].flatMap((name) => {
@@ -40,7 +40,7 @@ const nameEnd = new RegExp(`(?<![\\w.%-])[\\w.%-]*${extension}(?=["'\`$])`, 'g')
 /** Those of `candidates` of the kinds that `code` reads without naming them in full. Leaves out schema dumps. */
 function ofComputedKinds(path: string, code: string, candidates: readonly string[]): string[] {
   if (dataFile.test(path)) return [];
-  // The end of a name follows a placeholder, such as `%s` or `%(name)s`.
+  // Keep only the fixed suffix: `%s-up.sql` and `%(name)s-up.sql` both give `-up.sql`.
   const ends = [...(code.match(nameEnd) ?? []), ...(listsFolder.test(code) ? ['.sql'] : [])]
     .filter((name) => !candidates.some((one) => `/${one}`.endsWith(`/${name}`)))
     .map((name) => name.replace(/^.*%\d*\w|^s(?=[._-])/, ''));
@@ -55,7 +55,7 @@ const quotedWords = (code: string): Set<string> =>
     code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.flatMap((path) => [...path.split('/'), ...path.split('.')]),
   );
 
-/** The files in the code's own folder, or in one that it quotes. Without any, it may read any SQL. */
+/** Guesses the files behind a computed path: those beside the code or in a folder that it names, or else all SQL files. */
 function filesComputedBy(path: string, code: string, candidates: readonly string[]): string[] {
   const possible = ofComputedKinds(path, code, candidates);
   if (possible.length === 0) return [];

@@ -21,7 +21,7 @@ function findStale({ tree, current, ran }: Change): Migration | undefined {
     hasRun(known.get(one)) ? 'applied' : 'pending',
   );
   const [earlier, now] = [new Set(applied.flatMap(readBy)), new Set(pending.flatMap(readBy))];
-  // Without a new migration, only a helper of an earlier one can have led to it.
+  // If no migration is pending, a new data file must belong to one that has already run.
   const isReadByHelper = (one: Migration): boolean =>
     pending.length === 0 && isImported(one) && dataFile.test(one.name);
   return added.find((one) => isReadByHelper(one) || (earlier.has(fileOf(one)) && !now.has(fileOf(one))));
