@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hostile } from '../../../test/support/reports/hostile.ts';
+import { hiddenCharactersIn, hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import type { RunReport, RunStatus } from '../../model/run/report.ts';
 import { checkName, conclusionOf, renderCheck, renderInProgress, renderStillManaged } from './check.ts';
@@ -172,7 +172,8 @@ describe('the check run', () => {
           );
           const block = blockOf(check.text);
           expect(block.lines.length + block.omitted).toBe(lines.length);
-          expect(check.title + check.name).not.toMatch(/[\n\p{Cf}\p{Cc}]/u);
+          expect(check.title + check.name).not.toContain('\n');
+          expect(hiddenCharactersIn(check.title + check.name)).toEqual([]);
         },
       ),
     );

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hostile } from '../../../test/support/reports/hostile.ts';
+import { hiddenCharactersIn, hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import type { PlanStale } from '../../model/run/report.ts';
 import { renderTerminal } from './terminal.ts';
@@ -166,8 +166,7 @@ describe('renderTerminal', () => {
           colour: false,
           width: 1_000_000,
         });
-        // These format characters have a glyph, and are kept.
-        expect(text).not.toMatch(/[^\P{Cc}\n]|[^\P{Cf}\u0600-\u0605\u06DD\u070F\u08E2]/u);
+        expect(hiddenCharactersIn(text)).toEqual([]);
         expect(text.split('\n')).toHaveLength(12);
       }),
     );

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hostile } from '../../../test/support/reports/hostile.ts';
+import { hiddenCharactersIn, hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import type { PlanStale, ReportedDecision, RunReport } from '../../model/run/report.ts';
 import { renderCheck } from '../github/check.ts';
@@ -222,8 +222,7 @@ it('escapes untrusted names in approval requests, stops and decisions', () => {
         decisions: [{ ...approval, person: text }],
       });
       const shown = terminal(report, 1_000_000);
-      // These format characters have a glyph, and are kept.
-      expect(shown).not.toMatch(/[^\P{Cc}\n]|[^\P{Cf}\u0600-\u0605\u06DD\u070F\u08E2]/u);
+      expect(hiddenCharactersIn(shown)).toEqual([]);
       expect(shown.split('\n')).toHaveLength(
         terminal(asks({ stops: [stop], decisions: [approval] }), 1_000_000).split('\n').length,
       );

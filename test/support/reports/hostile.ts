@@ -26,6 +26,10 @@ export const hostile = fc
         ':tada:',
         '\u202E',
         '\u2028',
+        '\u200B',
+        '\u0600',
+        'د\u200Cر',
+        'ש\u200F',
         '~~',
         '**',
         '$x$',
@@ -37,3 +41,12 @@ export const hostile = fc
     { maxLength: 8 },
   )
   .map((parts) => parts.join(''));
+
+/** The control characters in `text` other than line feeds, and the format characters that no script needs there. */
+export const hiddenCharactersIn = (text: string): string[] =>
+  text
+    // These have a glyph.
+    .replace(/[\u0600-\u0605\u06DD\u070F\u08E2]/gu, 'é')
+    // A joiner or direction mark beside a character outside ASCII can be part of its spelling.
+    .replace(/(?<=\P{ASCII})[\u200B-\u200F\u061C\u180E]|[\u200E\u200F\u061C](?=\P{ASCII})/gu, '')
+    .match(/[^\P{Cc}\n]|\p{Cf}/gu) ?? [];
