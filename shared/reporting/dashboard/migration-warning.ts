@@ -6,8 +6,8 @@ import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
-import type { Row } from '../../store/dashboard/row.ts';
-import { updateRow } from '../../store/dashboard/row-store.ts';
+import type { Drift, Pending, Row } from '../../store/dashboard/row.ts';
+import { type RowContent, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { listed } from '../../text/quoted.ts';
 import { rowAddressOf } from './record-run.ts';
 
@@ -24,6 +24,14 @@ export function migrationWarning(run: Run, digest: string | undefined, lines: re
         )}.`
       : '';
   return { digest, run: run.id, text: `${first.result?.notes?.[migrationsNote]}${more}` };
+}
+
+/** Sets the row's warning. A new one renews its checkboxes, so that an open browser tab cannot approve what it did not show. */
+export function withWarning(row: RowContent, migrations: Row['migrations']): RowContent {
+  const isNew = migrations && migrations.digest !== row.migrations?.digest;
+  const renewed = <Box extends Pending | Drift>(box: Box | undefined): Box | undefined =>
+    isNew && box?.digest === migrations.digest ? { ...box, run: migrations.run } : box;
+  return withoutUndefined({ ...row, migrations, pending: renewed(row.pending), drift: renewed(row.drift) });
 }
 
 /** If the requester's row lacked the run's warning, adds it and returns why the run must end. Idempotent. */
