@@ -8,7 +8,14 @@ import { staleReaderWarning } from './stale-readers.ts';
 function commit(texts: Record<string, string>, data: string[]) {
   const entries = [...Object.entries(texts), ...data.map((path) => [path, ''] as const)];
   const tree = sourceTree({ files: entries.map(([path, text]) => ({ path, body: Buffer.from(text) })), gaps: [] });
-  return { tree, all: listMigrations(tree, ['m/1_a.py'], { path: '.' }) };
+  return {
+    tree,
+    all: listMigrations(
+      tree,
+      Object.keys(texts).filter((path) => path.startsWith('m/')),
+      { path: '.' },
+    ),
+  };
 }
 
 test.each<[string, string[], string[]]>([
@@ -42,4 +49,27 @@ test('a new file in a folder that a helper lists gets a warning', () => {
     'views/a.sql',
   );
   expect(staleReaderWarning('migrate', { tree, current: all, ran: all })).toBeUndefined();
+});
+
+const many = Array.from({ length: 510 }, (_, at) => `n${at}`);
+
+test('many SQL files do not end the search for imports', () => {
+  const texts = { 'm/1_a.py': 'import load\nlistdir("views")', 'load.py': 'import columns' };
+  const { all } = commit(texts, ['columns.py', ...many.map((name) => `views/${name}.sql`)]);
+  expect(all.filter(isImported).map(fileOf)).toContain('columns.py');
+});
+
+test('past the limit on modules, every migration’s own imports are still listed', () => {
+  const texts = {
+    'm/1_a.py': many.map((name) => `import ${name}`).join('\n'),
+    'm/2_b.py': 'import load',
+    'load.py': 'import columns',
+  };
+  const { all } = commit(texts, ['columns.py', ...many.map((name) => `${name}.py`)]);
+  expect(
+    all
+      .filter(isImported)
+      .map(fileOf)
+      .filter((path) => !path.startsWith('n')),
+  ).toEqual(['load.py']);
 });

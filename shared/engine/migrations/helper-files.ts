@@ -8,6 +8,7 @@ import {
   contentOf,
   fileOf,
   isDjangoMigration,
+  isSql,
   type Migration,
   mayBeApplied,
   targetOf,
@@ -19,7 +20,7 @@ import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './re
 /** Treats a numbered SQL file as a helper if a script in another folder reads it, unless it has a marker such as `-- +goose Up`. */
 export function doubtReadFiles(tree: SourceTree, all: readonly Migration[]): Migration[] {
   const { sql = [], scripts = [] } = Object.groupBy(all.filter(isDefinite), ({ name }) =>
-    /\.sql$/i.test(name) ? 'sql' : 'scripts',
+    isSql(name) ? 'sql' : 'scripts',
   );
   const folders = new Set(scripts.map(({ folder }) => folder));
   const plain = sql.filter((one) => !one.knownBy && !folders.has(one.folder)).map(fileOf);
@@ -48,11 +49,15 @@ export function listImported(
   const own = new Set(declared.map((path) => targetOf(tree, path)));
   const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
   const sources = new Map<string, string>();
+  const modules = new Set<string>();
   for (const path of reached) {
-    if (reached.size > own.size + maxImported) break;
+    if (modules.size > maxImported && !own.has(path)) continue;
     const text = code.test(path) ? contentOf(tree, path) : '';
     sources.set(path, text);
-    for (const next of [...importsOf(tree, root, path), ...filesReadBy(path, text, data)]) reached.add(next);
+    for (const next of [...importsOf(tree, root, path), ...filesReadBy(path, text, data)]) {
+      reached.add(next);
+      if (!own.has(next) && !dataFile.test(next)) modules.add(next);
+    }
   }
   for (const path of [
     ...filesNamedTogether(sources, data),

@@ -7,7 +7,17 @@ import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { doubtReadFiles, listImported } from './helper-files.ts';
 import { journalPath, readJournal } from './journal.ts';
-import { code, contentOf, digestOf, fileOf, type Migration, mayBeApplied, targetOf, unplaced } from './migration.ts';
+import {
+  code,
+  contentOf,
+  digestOf,
+  fileOf,
+  isSql,
+  type Migration,
+  mayBeApplied,
+  targetOf,
+  unplaced,
+} from './migration.ts';
 import { inToolOrder, sortable } from './order.ts';
 import { isDefinite, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
@@ -60,7 +70,7 @@ export const findUnreadable = (tree: SourceTree, paths: readonly string[]): stri
 
 /** The SQL files beside a Drizzle journal that it does not list. */
 export function findUnlisted(tree: SourceTree, paths: readonly string[]): string[] {
-  const sql = paths.filter((path) => /\.sql$/i.test(path) && mayBeApplied(tree, path));
+  const sql = paths.filter((path) => isSql(path) && mayBeApplied(tree, path));
   return [...Map.groupBy(sql, (path) => posix.dirname(path))].flatMap(([folder, own]) => {
     const times = readJournal(tree, posix.join(folder, journalPath));
     return times ? own.filter((path) => !times.has(posix.basename(path))) : [];
@@ -108,9 +118,8 @@ const migrationClass = /ActiveRecord::Migration|^class Migration\(|^down_revisio
 
 /** Leaves out a folder's numbered files that its tool may ignore: SQL beside Knex's scripts, or a script beside SQL. */
 function withoutCompanions(tree: SourceTree, own: Migration[]): Migration[] {
-  const isSql = ({ name }: Migration): boolean => /\.sql$/i.test(name);
-  if (!own.some(isSql)) return own;
-  const others = own.filter((one) => !isSql(one));
+  const others = own.filter(({ name }) => !isSql(name));
+  if (others.length === own.length) return own;
   const has = (one: Migration, form: RegExp): boolean => form.test(contentOf(tree, fileOf(one)));
   if (others.some((one) => has(one, migrationClass))) return others;
   // node-pg-migrate runs both kinds.

@@ -19,6 +19,8 @@ export interface Migration extends RecordedMigration {
 }
 
 export const code = /\.(?:sql|[cm]?[jt]s|py|rb|go|php|exs|java|kt|cs|rs|sh|xml|ya?ml)$/i;
+
+export const isSql = (path: string): boolean => /\.sql$/i.test(path);
 const neverApplied = /(?:^|\.)(?:down|undo|rollback)\.\w+$|\.d\.[cm]?ts$|_test\.go$/;
 
 export const fileOf = ({ folder, name }: Pick<Migration, 'folder' | 'name'>): string => posix.join(folder, name);

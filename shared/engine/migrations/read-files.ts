@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { foldersUp } from '../../iac/checkout/tree.ts';
+import { isSql } from './migration.ts';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
 const extension = String.raw`\.(?:(?:p|pg|plpg)?sql|ddl|[ct]sv|(?:geo|nd)?json[l5]?|ya?ml|xml|txt|dat|xlsx|gz|zip|j2|jinja2?|tm?pl|template|hbs|ejs|erb|html)`;
@@ -9,8 +10,6 @@ const quotedPath = new RegExp(`(?<=["'\`}])[\\w./ @+-]+${extension}(?=["'\`])`, 
 const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim;
 
 export const dataFile: RegExp = new RegExp(`(?<!\\bpackage)${extension}$`, 'i');
-
-const isSql = (path: string): boolean => /\.sql$/i.test(path);
 
 /** Returns the candidates that the file at `path` may read. @param text that file's content. */
 export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
