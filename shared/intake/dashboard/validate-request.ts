@@ -9,13 +9,15 @@ import type { Run, RunTarget, RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import type { Repository } from '../../ports/code-host.ts';
+import { migrationWarning } from '../../reporting/dashboard/migration-warning.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { markerRun, showedWarning } from '../../store/dashboard/checkbox-warning.ts';
 import { parseRow } from '../../store/dashboard/codec.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
-import { readIntactRun } from '../../store/runs/run-store.ts';
+import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
 import { rowKey } from '../../table/keys.ts';
 
 /** An apply or repair request. */
@@ -57,12 +59,12 @@ export async function validateDashboardRequest(
   // mutation-point: dashboard.authorize
   if (refused) return refused;
   const isAsking = open && isAwaitingApproval(open) && request.box === 'apply';
-  return isAsking && (await awaitsApprovalFor(ports, open, request.digest)) ? { run, asking: open } : { run };
+  return isAsking && (await awaitsApprovalFor(ports, open, request)) ? { run, asking: open } : { run };
 }
 
 function staleCheckboxProblem({ box, digest, run }: RowRequest, row: Row | undefined): Problem | undefined {
   const now = box === 'apply' ? row?.pending : row?.drift;
-  if (now?.digest === digest && now.run === run) return undefined;
+  if (row && now?.digest === digest && markerRun(row, now) === run) return undefined;
   const message =
     now === undefined ? 'The row no longer has these changes.' : 'The row has changed since the checkbox was shown.';
   return { code: 'TICK_STALE', message };
@@ -95,15 +97,17 @@ async function protectedOf(ports: Ports, { digest }: RowRequest, run: RunTarget)
   return protectedEnvironments(ports, run, { ...loaded, lines: withDependencies(loaded.lines, requested) });
 }
 
-/** Whether the run awaits approval for exactly the requested changes. */
+/** Whether the run awaits approval for exactly the requested changes, and has no warning that the checkbox lacked. */
 async function awaitsApprovalFor(
-  ports: Pick<Ports, 'objects'>,
-  { approval }: RunWithRequest,
-  digest: string,
+  ports: Pick<Ports, 'objects' | 'table'>,
+  run: RunWithRequest,
+  request: RowRequest,
 ): Promise<boolean> {
-  const { document } = await findPlanDocument(ports.objects, approval.request.digest);
+  const warning = migrationWarning(request.digest, await readLinesOfRound(ports.table, run));
+  if (warning && !showedWarning(request, warning.text)) return false;
+  const { document } = await findPlanDocument(ports.objects, run.approval.request.digest);
   return (
     document !== undefined &&
-    effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === digest
+    effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === request.digest
   );
 }

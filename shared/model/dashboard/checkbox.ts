@@ -11,7 +11,7 @@ export interface CheckboxMarker {
   readonly environment: string;
   /** The line id, for a stack's row. */
   readonly line?: string;
-  /** The run that computed the digest. */
+  /** The run that computed the digest, with a suffix if the row warns about these changes. */
   readonly run: string;
   /** SHA-256 (hex) of the effects that the checkbox approves. */
   readonly digest: string;

@@ -1,6 +1,7 @@
 import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
+import { markerRun } from '../../store/dashboard/checkbox-warning.ts';
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
@@ -16,8 +17,9 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
   const add = (box: RowCheckboxKind, run: string, digest: string, text: string) =>
     boxes.push(renderCheckbox({ box, ...names, run, digest }, text, facts));
   if (pending?.digest !== undefined)
-    add('apply', pending.run, pending.digest, `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
-  if (drift?.digest !== undefined) add('repair', drift.run, drift.digest, repairText(drift.counts, isStack));
+    add('apply', markerRun(row, pending), pending.digest, `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
+  if (drift?.digest !== undefined)
+    add('repair', markerRun(row, drift), drift.digest, repairText(drift.counts, isStack));
   return boxes;
 }
 

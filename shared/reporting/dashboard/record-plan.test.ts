@@ -19,7 +19,7 @@ import {
 import { recordPlanOnDashboard } from './record-plan.ts';
 import { rowAddressOf } from './record-run.ts';
 
-const effects = [{ address: 'migrate', action: 'run' }] as const;
+const effects = [{ address: 'migrate', action: 'run', paths: [], waitsFor: [] }] as const;
 const result = { effects, notes: { [migrationsNote]: '1_a.sql was edited.' } };
 const lines = [{ spec: { id: 'migrate' }, result }] as unknown as RunLine[];
 

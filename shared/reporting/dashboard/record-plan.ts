@@ -8,7 +8,7 @@ import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { type Drift, type FailedPreview, isOlder, type Pending, type Source } from '../../store/dashboard/row.ts';
 import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { readHead } from '../../store/ledger/head.ts';
-import { migrationWarning, withWarning } from './migration-warning.ts';
+import { migrationWarning } from './migration-warning.ts';
 import { isNewerOpen, isShownOnDashboard, recordOpenRun, rowAddressOf, toOpenRun } from './record-run.ts';
 import { countByKind, countedAs, groupPending, stableSource, truncateChanges } from './row-changes.ts';
 import { rowProblem } from './row-problem.ts';
@@ -38,17 +38,17 @@ async function putPlanned(
 ): Promise<void> {
   const digest = await storeEffects(ports.objects, effectsOf(lines));
   const open = toOpenRun(run, 'asking');
-  const migrations = migrationWarning(run, digest, lines);
-  await updateRow(ports, at, (stored) => {
-    if (isNewerOpen(stored.open, open)) return undefined;
-    const before = withWarning(stored, migrations);
-    if (isOlder(source.asOf, before.lastRead?.asOf)) return { ...before, open };
+  const migrations = migrationWarning(digest, lines);
+  await updateRow(ports, at, (before) => {
+    if (isNewerOpen(before.open, open)) return undefined;
+    if (isOlder(source.asOf, before.lastRead?.asOf)) return withoutUndefined({ ...before, open, migrations });
     const pending =
       digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
     const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
     return withoutUndefined({
       ...before,
       open,
+      migrations,
       failed: failureIn(lines, source),
       pending,
       ...drift,

@@ -124,8 +124,8 @@ export interface Row {
   readonly pending?: Pending;
   readonly drift?: Drift;
   readonly check?: FailedCheck;
-  /** A masked warning about changed migrations, for the checkbox with this digest. `run` found it. */
-  readonly migrations?: { readonly digest: string; readonly run: string; readonly text: string };
+  /** A masked warning about changed migrations, for the checkbox with this digest. */
+  readonly migrations?: { readonly digest: string; readonly text: string };
   readonly lastFailed?: FailedRun;
   /** The last run that applied changes, or a no-op run if none has. */
   readonly applied?: { readonly run: string; readonly commit: string; readonly at: string; readonly by?: string };

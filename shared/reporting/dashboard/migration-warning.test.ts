@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
+import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
+import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
+import type { Queued } from '../../../test/support/ports/memory-queues.ts';
+import { updateRow } from '../../store/dashboard/row-store.ts';
+import { bodyNow, edited, selecting } from './dashboard.fixture.ts';
+
+const policy = 'version: 1\nenvironments: {production: {commands: {}}}\ndashboard: {enabled: true}\n';
+
+/** Moves the default branch without a webhook. */
+function commit({ code, clock }: Harness, sql: string) {
+  const sha = commitOf(sql);
+  clock.advance(1000);
+  code.history.push(sha);
+  code.tips.set('main', sha);
+  code.commit(sha, 'lockkeeper.yaml', policy);
+  code.commit(sha, planPath, planOf([commandLine('migrate', { migrations: 'sql' })]));
+  code.commit(sha, 'sql/1_a.sql', sql);
+}
+
+async function check(harness: Harness, box: string) {
+  harness.clock.advance(1000);
+  await edited(harness, 'kim', selecting(box));
+  await harness.quiet();
+}
+
+/** A released migration is edited, and only a scan has seen it. */
+async function scannedEdit() {
+  const { harness, commands } = createCommandHarness();
+  commit(harness, 'a');
+  await harness.push('a');
+  await harness.quiet();
+  await check(harness, 'apply');
+  commit(harness, 'b');
+  await check(harness, 'rescan');
+  expect(bodyNow(harness)).toContain('lockkeeper:apply');
+  expect(bodyNow(harness)).not.toContain('was edited');
+  return { harness, commands };
+}
+
+test('a warning that a slow release adds after the request does not count as shown', async () => {
+  const { harness, commands } = await scannedEdit();
+  const holdRuns = async () => {
+    const steps: Queued[] = [];
+    while (await deliverUntil(harness, ({ message }) => 'run' in message))
+      steps.push(harness.queues.takeAt(0) as Queued);
+    return steps;
+  };
+  await harness.push('b');
+  const release = await holdRuns();
+  await edited(harness, 'kim', selecting('apply'));
+  for (const step of [...release, ...(await holdRuns())]) {
+    await harness.deliver(step);
+    await harness.quiet();
+  }
+  expect(commands.ran()).toHaveLength(1);
+  expect(bodyNow(harness)).toContain('was edited');
+  await check(harness, 'apply');
+  expect(commands.ran()).toHaveLength(2);
+});
+
+test.each([undefined, 'Another warning.'])('a waiting release is not approved by a row that shows %j', async (text) => {
+  const { harness, commands } = await scannedEdit();
+  await harness.push('b');
+  await harness.quiet();
+  await updateRow(harness.world(), { repository, plan: 'main', environment: 'production' }, ({ migrations, ...row }) =>
+    migrations && text ? { ...row, migrations: { ...migrations, text } } : row,
+  );
+  await harness.quiet();
+  await check(harness, 'apply');
+  expect(commands.ran()).toHaveLength(1);
+  expect(bodyNow(harness)).toContain('was edited');
+  await check(harness, 'apply');
+  expect(commands.ran()).toHaveLength(2);
+});
