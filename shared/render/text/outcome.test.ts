@@ -93,6 +93,10 @@ describe('outcome titles', () => {
     [{ status: 'superseded' }, 'Superseded, no changes made'],
     [{ status: 'superseded', ...withLines('applied') }, 'Superseded, 1 line already applied'],
     [{ status: 'superseded', ...withLines('failed') }, 'Superseded, see line results'],
+    [
+      { status: 'stale', problem: { code: 'TICK_STALE', message: '' } },
+      'Dashboard request out of date, no changes made',
+    ],
     [{ status: 'stale' }, 'Newer commit already applied, no changes made'],
     [{ status: 'fenced-out', ...withLines('applied') }, 'Lease lost, another run took over'],
     [

@@ -42,6 +42,8 @@ function outcomeOfStatus(report: RunReport): Outcome {
   if (status === 'superseded')
     return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
   if (status === 'stale' && kind === 'plan') return { glyph: '⏭️', title: 'No merge result to plan' };
+  if (status === 'stale' && report.problem?.code === 'TICK_STALE')
+    return { glyph: '⏭️', title: `Dashboard request out of date, ${appliedSummary(report)}` };
   if (status === 'stale') {
     const state = detailsOf(report.problem, 'STALE').waiting ? 'is waiting' : 'already applied';
     return { glyph: '⏭️', title: `Newer commit ${state}, ${appliedSummary(report)}` };
