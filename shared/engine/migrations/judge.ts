@@ -289,7 +289,7 @@ function findingOf(
 ): HistoryFinding {
   const remedy = remedyFor(conflicts);
   if (action === 'warn' || isRequested(situation)) {
-    const hint = `The migration tool may skip the change and leave the schema as it is. ${adviceIfRun(situation, remedy)}`;
+    const hint = `The migration tool may skip the change and leave the schema as it is. ${adviceIfRun(situation, remedy, conflicts)}`;
     return migrationsChanged('warn', message, hint);
   }
   const accept = recreateCommand([situation.line], situation.run);
@@ -302,8 +302,11 @@ function findingOf(
 }
 
 /** Accepted files become the history, so `remedy` would then be another rewrite. */
-function adviceIfRun(situation: Situation, remedy: string): string {
-  const forward = 'keep the files as they are, and put any missing change in a new migration.';
+function adviceIfRun(situation: Situation, remedy: string, conflicts: readonly Conflict[]): string {
+  const exception = conflicts.some(({ is }) => is === 'removed')
+    ? ' But first restore a removed file that the tool’s table still lists, or the tool may run nothing.'
+    : '';
+  const forward = `keep the files as they are, and put any missing change in a new migration.${exception}`;
   if (situation.isProtected) return `${remedy} If this run has already succeeded, ${forward}`;
   if (!isRequested(situation)) return remedy;
   const risk = situation.obstacle === undefined ? ' Restoring them can rebuild the database and delete its data.' : '';

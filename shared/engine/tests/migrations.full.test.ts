@@ -119,3 +119,15 @@ test.each<PortFault>(['before', 'after', 'lost'])(
     }
   },
 );
+
+test.each([
+  ['two', false],
+  ['reverted', true],
+])('the advice to keep the files of commit %s has an exception for removed ones: %s', async (commit, isExcepted) => {
+  const { harness } = begin();
+  harness.code.commit(commitOf('reverted'), 'sql/2_width.sql', 'text');
+  await answer(harness, await runAwaitingApproval(harness, plan));
+  harness.code.history.push(commitOf('one'), commitOf(commit));
+  const { warnings } = await harness.report((await runAwaitingApproval(harness, plan, commit)).id);
+  expect(warnings[0]?.hint?.includes('first restore a removed file')).toBe(isExcepted);
+});

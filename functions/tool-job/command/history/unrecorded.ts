@@ -53,7 +53,7 @@ export async function compareWithTable(
     job.warn({
       code: 'TOOL_WARNING',
       message:
-        'Skipped migrations are not detected, because Alembic’s table leads to a revision that is computed, or that this commit lacks.',
+        'Skipped migrations are not detected, because Alembic’s table leads to a revision that is computed, or that this commit lacks. Check that `alembic current` shows your head. If it cannot find a revision, restore or merge that one, and put new ones after it.',
     });
   const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
   const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
