@@ -481,11 +481,16 @@ test.each([
 const listsFolder = "exports.up = () => readdirSync('sql')";
 
 test.each([
-  ['', expect.stringContaining('sql/new.sql is newer')],
+  ['', expect.stringContaining('may read sql/new.sql')],
   [listsFolder, undefined],
 ])('SQL that joins a listed folder warns, unless a new migration reads it: %j', (second, message) => {
   const files = { '1_a.js': listsFolder, 'sql/new.sql': 'b', '2_b.js': second };
-  const change = { tree: treeOf(files), current: listAll(files), ran: listAll({ '1_a.js': listsFolder }) };
+  const change = {
+    tree: treeOf(files),
+    command: { path: '.' },
+    current: listAll(files),
+    ran: listAll({ '1_a.js': listsFolder }),
+  };
   expect(staleReaderWarning('migrate', change)?.message).toEqual(message);
 });
 
@@ -500,6 +505,11 @@ test('a name in full does not stand for a new file with the same ending', () => 
   const before = { '1_a.js': "read('view.sql')", 'view.sql': 'a' };
   const files = { ...before, 'review.sql': 'b' };
   expect(
-    staleReaderWarning('migrate', { tree: treeOf(files), current: listAll(files), ran: listAll(before) }),
+    staleReaderWarning('migrate', {
+      command: { path: '.' },
+      tree: treeOf(files),
+      current: listAll(files),
+      ran: listAll(before),
+    }),
   ).toBeUndefined();
 });

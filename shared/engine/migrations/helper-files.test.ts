@@ -42,13 +42,22 @@ test('Django’s migrate loads the receivers of its signals, and their SQL', () 
   expect(migrateHooksOf(tree, '.', all)).toEqual(['shop/apps.py', 'shop/hooks.py', 'shop/v.sql']);
 });
 
-test('a new file in a folder that a helper lists gets a warning', () => {
-  const texts = { 'm/1_a.py': 'from load import run', 'load.py': 'listdir("views")' };
-  const { tree, all } = commit(texts, ['views/a.sql']);
-  expect(staleReaderWarning('migrate', { tree, current: all, ran: commit(texts, []).all })?.message).toContain(
-    'views/a.sql',
+test.each([
+  ['listdir("views")', undefined, true],
+  ['listdir("views")', 'execute("other")', true],
+  ['listdir("views")', 'from load import timestamps', true],
+  ['listdir("views")', 'from load import create_views', false],
+  ['listdir("views")', 'read("views/orders_v2.sql")', false],
+  ['read("views", f"{name}_v{version}.sql")', 'execute("other")', true],
+  ['read("views", f"{name}_v{version}.sql")', 'from load import run\nrun("orders", 2)', false],
+])('a new file for a helper with %s, and a new migration with %j: warns is %s', (helper, pending, warns) => {
+  const texts = { 'm/1_a.py': 'from load import run', 'load.py': helper };
+  const { tree, all } = commit({ ...texts, ...(pending && { 'm/2_b.py': pending }) }, ['views/orders_v2.sql']);
+  const line = { tree, command: { path: '.' }, current: all };
+  expect(staleReaderWarning('migrate', { ...line, ran: commit(texts, []).all })?.message).toEqual(
+    warns ? expect.stringContaining('views/orders_v2.sql') : undefined,
   );
-  expect(staleReaderWarning('migrate', { tree, current: all, ran: all })).toBeUndefined();
+  expect(staleReaderWarning('migrate', { ...line, ran: all })).toBeUndefined();
 });
 
 const many = Array.from({ length: 510 }, (_, at) => `n${at}`);

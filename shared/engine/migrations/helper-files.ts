@@ -38,15 +38,14 @@ export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boole
 const dataFilesIn = (tree: SourceTree): string[] =>
   [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
-/** The code and data outside `declared` that `migrations` load, nearest first. */
-export function listImported(
+/** The files of `migrations`, then the code and data that they load, nearest first. @param own the files that the limit leaves out. */
+export function filesLoadedBy(
   tree: SourceTree,
   root: string,
   migrations: readonly Migration[],
-  declared: readonly string[],
-): Migration[] {
+  own: ReadonlySet<string>,
+): Set<string> {
   const data = dataFilesIn(tree);
-  const own = new Set(declared.map((path) => targetOf(tree, path)));
   const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
   const sources = new Map<string, string>();
   const modules = new Set<string>();
@@ -59,12 +58,22 @@ export function listImported(
       if (!own.has(next) && !dataFile.test(next)) modules.add(next);
     }
   }
-  for (const path of [
-    ...filesNamedTogether(sources, data),
+  return new Set([...reached, ...filesNamedTogether(sources, data)]);
+}
+
+/** The code and data outside `declared` that `migrations` load, nearest first. */
+export function listImported(
+  tree: SourceTree,
+  root: string,
+  migrations: readonly Migration[],
+  declared: readonly string[],
+): Migration[] {
+  const own = new Set(declared.map((path) => targetOf(tree, path)));
+  const reached = new Set([
+    ...filesLoadedBy(tree, root, migrations, own),
     ...routersOf(tree, root, migrations),
     ...folderOrdersOf(tree, root),
-  ])
-    reached.add(path);
+  ]);
   const outside = [...reached].filter((path) => !own.has(path));
   return outside.map((path) => {
     const name = `${importedPrefix}${path}`;

@@ -33,7 +33,7 @@ function fixturesLoadedBy(code: string, candidates: readonly string[]): string[]
   });
 }
 
-const listsFolder = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
+export const listsFolder: RegExp = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
 const nameEnd = new RegExp(`(?<![\\w.%-])[\\w.%-]*${extension}(?=["'\`$])`, 'g');
 
 /** Those of `candidates` of the kinds that `code` reads without naming them in full. Leaves out schema dumps. */
