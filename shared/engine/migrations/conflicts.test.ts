@@ -12,7 +12,7 @@ import { fileOf } from './migration.ts';
 import { doubtParentChanges } from './parent-changes.ts';
 import { isDefinite, packMigrations, shortDigest, unpackMigrations } from './record.ts';
 import { unlistedWarning } from './skipped.ts';
-import { staleReaderWarning } from './stale-readers.ts';
+import { warnOfStaleReader } from './stale-readers.ts';
 import { orderWarning } from './unclear-order.ts';
 import { standingWarning, withUnrecorded } from './unrecorded.ts';
 
@@ -491,7 +491,7 @@ test.each([
     current: listAll(files),
     ran: listAll({ '1_a.js': listsFolder }),
   };
-  expect(staleReaderWarning('migrate', change)?.message).toEqual(message);
+  expect(warnOfStaleReader('migrate', change)?.problem.message).toEqual(message);
 });
 
 test('the advice for an older Django migration names `run_before`', () => {
@@ -505,7 +505,7 @@ test('a name in full does not stand for a new file with the same ending', () => 
   const before = { '1_a.js': "read('view.sql')", 'view.sql': 'a' };
   const files = { ...before, 'review.sql': 'b' };
   expect(
-    staleReaderWarning('migrate', {
+    warnOfStaleReader('migrate', {
       command: { path: '.' },
       tree: treeOf(files),
       current: listAll(files),

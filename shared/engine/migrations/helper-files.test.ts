@@ -3,7 +3,7 @@ import { sourceTree } from '../../iac/checkout/tree.ts';
 import { isImported, migrateHooksOf } from './helper-files.ts';
 import { listMigrations } from './list.ts';
 import { fileOf } from './migration.ts';
-import { staleReaderWarning } from './stale-readers.ts';
+import { warnOfStaleReader } from './stale-readers.ts';
 
 function commit(texts: Record<string, string>, data: string[]) {
   const entries = [...Object.entries(texts), ...data.map((path) => [path, ''] as const)];
@@ -54,10 +54,10 @@ test.each([
   const texts = { 'm/1_a.py': 'from load import run', 'load.py': helper };
   const { tree, all } = commit({ ...texts, ...(pending && { 'm/2_b.py': pending }) }, ['views/orders_v2.sql']);
   const line = { tree, command: { path: '.' }, current: all };
-  expect(staleReaderWarning('migrate', { ...line, ran: commit(texts, []).all })?.message).toEqual(
+  expect(warnOfStaleReader('migrate', { ...line, ran: commit(texts, []).all })?.problem.message).toEqual(
     warns ? expect.stringContaining('views/orders_v2.sql') : undefined,
   );
-  expect(staleReaderWarning('migrate', { ...line, ran: all })).toBeUndefined();
+  expect(warnOfStaleReader('migrate', { ...line, ran: all })).toBeUndefined();
 });
 
 const many = Array.from({ length: 510 }, (_, at) => `n${at}`);

@@ -1,8 +1,7 @@
 /** Finds migrations that have run, and that would read other SQL on a new database. */
 import { posix } from 'node:path';
-import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { filesLoadedBy, isImported } from './helper-files.ts';
@@ -56,9 +55,9 @@ function mentions(tree: SourceTree, migration: Migration, path: string): boolean
   return names.some((name) => words.includes(spaced(name)));
 }
 
-export function staleReaderWarning(line: string, change: Change): Problem | undefined {
+export function warnOfStaleReader(line: string, change: Change): HistoryFinding | undefined {
   const file = findStale(change);
   if (!file) return undefined;
   const message = `Line ${line} may give a new database another schema, because a migration that has run may read ${pathOf(file)}, which is new or newly tracked.`;
-  return migrationsChanged('warn', message, 'Check the schema, and put any missing change in a new migration.').problem;
+  return migrationsChanged('warn', message, 'Check the schema, and put any missing change in a new migration.');
 }

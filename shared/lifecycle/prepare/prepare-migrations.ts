@@ -34,7 +34,7 @@ import {
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
 import { recordedSquashes, squashWarning } from '../../engine/migrations/squashes.ts';
-import { staleReaderWarning } from '../../engine/migrations/stale-readers.ts';
+import { warnOfStaleReader } from '../../engine/migrations/stale-readers.ts';
 import { orderWarning } from '../../engine/migrations/unclear-order.ts';
 import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -174,7 +174,6 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
       orderWarning(spec.id, { ...line, own, ran: isNewCopy ? [] : earlier.ran }),
-      isNewCopy ? undefined : staleReaderWarning(spec.id, { ...line, ...earlier }),
       straySqlWarning(spec.id, tree, own),
       journalOrderWarning(spec.id, tree, own),
       isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
@@ -197,13 +196,16 @@ function unreleased(context: Context, { current, ran, parent }: Histories): Migr
 function withSkipped(
   judged: Judgement,
   { id }: LineSpec,
-  { current, tree }: MigratingLine,
+  { current, tree, command }: MigratingLine,
   ran: readonly RecordedMigration[],
   times: MigrationRecord['latestTimes'],
 ): Judgement {
   const known = pairMigrations(current, ran);
   const added = current.filter((one) => !known.has(one));
-  const here = warnOfStaleTime(id, added, times) ?? warnOfHalfApplied(id, known, tree);
+  const here = joinFindings(
+    warnOfStaleTime(id, added, times) ?? warnOfHalfApplied(id, known, tree),
+    warnOfStaleReader(id, { tree, command, current, ran }),
+  );
   const anywhere = warnOfMissingPackage(id, added, tree) ?? warnOfEmptyUp(id, added, tree);
   return definedFields({
     onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(here, anywhere)),

@@ -4,7 +4,7 @@ import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
 import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { updateRow } from '../../store/dashboard/row-store.ts';
-import { bodyNow, edited, selecting } from './dashboard.fixture.ts';
+import { bodyNow, edited, requestsNow, selecting } from './dashboard.fixture.ts';
 
 const policy = 'version: 1\nenvironments: {production: {commands: {}}}\ndashboard: {enabled: true}\n';
 
@@ -42,6 +42,8 @@ async function scannedEdit() {
 test('a warning that a slow release adds after the request does not count as shown', async () => {
   const { harness, commands } = await scannedEdit();
   const holdRuns = async () => {
+    const webhook = harness.queues.takeAt(0) as Queued;
+    await harness.deliver(webhook);
     const steps: Queued[] = [];
     while (await deliverUntil(harness, ({ message }) => 'run' in message))
       steps.push(harness.queues.takeAt(0) as Queued);
@@ -49,11 +51,13 @@ test('a warning that a slow release adds after the request does not count as sho
   };
   await harness.push('b');
   const release = await holdRuns();
+  harness.clock.advance(1000);
   await edited(harness, 'kim', selecting('apply'));
   for (const step of [...release, ...(await holdRuns())]) {
     await harness.deliver(step);
     await harness.quiet();
   }
+  expect(requestsNow(harness).flatMap(({ say }) => say ?? [])).toEqual([expect.stringContaining('did not show')]);
   expect(commands.ran()).toHaveLength(1);
   expect(bodyNow(harness)).toContain('was edited');
   await check(harness, 'apply');
@@ -73,4 +77,17 @@ test.each([undefined, 'Another warning.'])('a waiting release is not approved by
   expect(bodyNow(harness)).toContain('was edited');
   await check(harness, 'apply');
   expect(commands.ran()).toHaveLength(2);
+});
+
+test('new SQL that only an applied migration reads gets the warning too', async () => {
+  const { harness } = createCommandHarness();
+  for (const name of ['a', 'b']) {
+    commit(harness, name);
+    harness.code.commit(commitOf(name), 'sql/1_a.sql', '\\i views/v.sql');
+    if (name === 'b') harness.code.commit(commitOf(name), 'views/v.sql', 'v');
+    await harness.push(name);
+    await harness.quiet();
+    expect(bodyNow(harness).includes('may read views/v.sql')).toBe(name === 'b');
+    await check(harness, 'apply');
+  }
 });
