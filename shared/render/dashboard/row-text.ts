@@ -67,7 +67,8 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   const state = rowState(row);
   const notes: string[] = [];
   if (migrations && [pending?.digest, drift?.digest].includes(migrations.digest))
-    notes.push(`⚠️ ${code('MIGRATIONS_CHANGED')}: ${message(migrations.text)} The migration tool may skip the change.`);
+    for (const text of migrations.text.split('\n'))
+      notes.push(`⚠️ ${code('MIGRATIONS_CHANGED')}: ${message(text)} The migration tool may skip the change.`);
   if (row.unsure && (state === 'pending' || state === 'drift'))
     notes.push(
       '❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.',

@@ -91,3 +91,16 @@ test('new SQL that only an applied migration reads gets the warning too', async 
     await check(harness, 'apply');
   }
 });
+
+test('the row shows the warnings of five lines, and names the other lines', async () => {
+  const { harness } = createCommandHarness();
+  const lines = [1, 2, 3, 4, 5, 6].map((at) => commandLine(`m${at}`, { migrations: 'sql' }));
+  for (const name of ['a', 'b']) {
+    commit(harness, name);
+    await harness.push(name, lines);
+    await harness.quiet();
+    if (name === 'a') await check(harness, 'apply');
+  }
+  expect(bodyNow(harness).match(/^⚠️.*was edited/gm)).toHaveLength(5);
+  expect(bodyNow(harness)).toContain('such a warning too: `m6`');
+});

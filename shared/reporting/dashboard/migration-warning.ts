@@ -14,13 +14,16 @@ import { dashboardPartition } from '../../table/keys.ts';
 import { listed } from '../../text/quoted.ts';
 import { rowAddressOf } from './record-run.ts';
 
+const maxShown = 5;
+
 /** `lines` must be masked. */
 export function migrationWarning(digest: string | undefined, lines: readonly RunLine[]): Row['migrations'] {
-  const [first, ...others] = lines.filter(({ result }) => result?.notes?.[migrationsNote] !== undefined);
-  if (!first || digest === undefined) return undefined;
-  const ids = others.map(({ spec }) => spec.id);
-  const more = ids.length > 0 ? ` See also ${listed(ids, 'and', 5)}.` : '';
-  return { digest, text: `${first.result?.notes?.[migrationsNote]}${more}` };
+  const warned = lines.filter(({ result }) => result?.notes?.[migrationsNote] !== undefined);
+  if (warned.length === 0 || digest === undefined) return undefined;
+  const texts = warned.slice(0, maxShown).map(({ result }) => result?.notes?.[migrationsNote]);
+  const others = warned.slice(maxShown).map(({ spec }) => spec.id);
+  const more = others.length > 0 ? [`Other lines have such a warning too: ${listed(others, 'and', 20)}.`] : [];
+  return { digest, text: [...texts, ...more].join('\n') };
 }
 
 /** If the requester's page lacked the run's warning, adds it to the row and returns why the run must end. Idempotent. */

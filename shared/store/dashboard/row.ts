@@ -124,7 +124,7 @@ export interface Row {
   readonly pending?: Pending;
   readonly drift?: Drift;
   readonly check?: FailedCheck;
-  /** A masked warning about changed migrations, for the checkbox with this digest. */
+  /** Masked warnings about changed migrations, one per line of text, for the checkbox with this digest. */
   readonly migrations?: { readonly digest: string; readonly text: string };
   readonly lastFailed?: FailedRun;
   /** The last run that applied changes, or a no-op run if none has. */
