@@ -24,6 +24,12 @@ test.each<[string, string[], string[]]>([
   ['read(here, "%s.sql" % name)', ['lib/b.sql'], ['queries/c.sql']],
   ['read(FOLDER, name + ".sql")', ['lib/b.sql', 'views/orders.sql'], ['queries/c.sql']],
   ['read(FOLDER, name + ".sql")', ['queries/c.sql'], ['db/schema.sql']],
+  ['listdir("../data/countries")', ['data/countries/fr.json'], ['data/other.json', 'queries/c.sql']],
+  ['walk(join("db", "seeds"))', ['db/seeds/eu/fr.csv'], ['db/other/c.csv', 'db/schema.sql']],
+  ['[f for f in listdir("views") if f.endswith(".sql")]', ['views/b.sql'], ['queries/orders.sql']],
+  ['glob("views/*.sql")', ['views/b.sql'], ['queries/orders.sql']],
+  ['listdir(folder)', ['db/orders/b.sql'], ['analytics/c.sql', 'test/orders/c.sql']],
+  ['folder.rglob("*.sql")', ['orders/a.sql', 'orders/eu/b.sql'], ['analytics/c.sql']],
   ['render("b.sql.j2")', ['sql/b.sql.j2'], ['sql/b.sql']],
   ['read("b.sql")', ['sql/b.sql'], ['sql/ab.sql', 'lib/c.sql']],
 ])('a helper with %s may read %j, but not %j', (helper, read, others) => {
@@ -46,7 +52,7 @@ test.each([
   ['listdir("views")', undefined, true],
   ['listdir("views")', 'execute("other")', true],
   ['listdir("views")', 'from load import timestamps', true],
-  ['listdir("views")', 'from load import create_views', false],
+  ['listdir("views")', 'from load import timestamps\ncreate_table("orders_v2", "views")', true],
   ['listdir("views")', 'read("views/orders_v2.sql")', false],
   ['read("views", f"{name}_v{version}.sql")', 'execute("other")', true],
   ['read("views", f"{name}_v{version}.sql")', 'from load import run\nrun("orders", 2)', false],
@@ -58,6 +64,15 @@ test.each([
     warns ? expect.stringContaining('views/orders_v2.sql') : undefined,
   );
   expect(warnOfStaleReader('migrate', { ...line, ran: all })).toBeUndefined();
+});
+
+test('a listed folder may be named in a module that the helper imports', () => {
+  const texts = {
+    'm/1_a.py': 'import lib.load',
+    'lib/load.py': 'from paths import VIEWS\nlistdir(VIEWS)',
+    'paths.py': 'VIEWS = "db/views"',
+  };
+  expect(commit(texts, ['db/views/a.sql', 'lib/b.sql']).all.map(fileOf)).toContain('db/views/a.sql');
 });
 
 const many = Array.from({ length: 510 }, (_, at) => `n${at}`);

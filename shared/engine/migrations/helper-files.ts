@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { importsOf } from './imports.ts';
+import { listsFolder, quotedPaths } from './listed-folders.ts';
 import {
   code,
   contentOf,
@@ -38,27 +39,51 @@ export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boole
 const dataFilesIn = (tree: SourceTree): string[] =>
   [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
-/** The files of `migrations`, then the code and data that they load, nearest first. @param own the files that the limit leaves out. */
+/** The text of `migrations` and of the modules that they import, nearest first. `own` does not count towards the limit. */
+function sourcesOf(
+  tree: SourceTree,
+  root: string,
+  migrations: readonly Migration[],
+  own: ReadonlySet<string>,
+): Map<string, string> {
+  const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
+  const modules = new Set<string>();
+  for (const path of reached) {
+    if (modules.size > maxImported && !own.has(path)) continue;
+    for (const next of importsOf(tree, root, path)) {
+      reached.add(next);
+      if (!own.has(next) && !dataFile.test(next)) modules.add(next);
+    }
+  }
+  return new Map([...reached].map((path) => [path, codeOf(tree, path)]));
+}
+
+const codeOf = (tree: SourceTree, path: string): string => (code.test(path) ? contentOf(tree, path) : '');
+
+export interface LoadedFiles {
+  /** The migrations themselves, and the code and data that they load. */
+  readonly all: ReadonlySet<string>;
+  /** The data that they may find by listing a folder. */
+  readonly listed: ReadonlySet<string>;
+}
+
 export function filesLoadedBy(
   tree: SourceTree,
   root: string,
   migrations: readonly Migration[],
   own: ReadonlySet<string>,
-): Set<string> {
-  const data = dataFilesIn(tree);
-  const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
-  const sources = new Map<string, string>();
-  const modules = new Set<string>();
-  for (const path of reached) {
-    if (modules.size > maxImported && !own.has(path)) continue;
-    const text = code.test(path) ? contentOf(tree, path) : '';
-    sources.set(path, text);
-    for (const next of [...importsOf(tree, root, path), ...filesReadBy(path, text, data)]) {
-      reached.add(next);
-      if (!own.has(next) && !dataFile.test(next)) modules.add(next);
+): LoadedFiles {
+  const [data, sources] = [dataFilesIn(tree), sourcesOf(tree, root, migrations, own)];
+  const around = quotedPaths([...sources.values()].join('\n'));
+  const listed = new Set<string>();
+  for (const [path, text] of sources) {
+    const lists = listsFolder.test(text);
+    for (const next of filesReadBy(path, text, data, around)) {
+      if (!sources.has(next)) sources.set(next, codeOf(tree, next));
+      if (lists) listed.add(next);
     }
   }
-  return new Set([...reached, ...filesNamedTogether(sources, data)]);
+  return { all: new Set([...sources.keys(), ...filesNamedTogether(sources, data)]), listed };
 }
 
 /** The code and data outside `declared` that `migrations` load, nearest first. */
@@ -70,7 +95,7 @@ export function listImported(
 ): Migration[] {
   const own = new Set(declared.map((path) => targetOf(tree, path)));
   const reached = new Set([
-    ...filesLoadedBy(tree, root, migrations, own),
+    ...filesLoadedBy(tree, root, migrations, own).all,
     ...routersOf(tree, root, migrations),
     ...folderOrdersOf(tree, root),
   ]);

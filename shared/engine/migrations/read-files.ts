@@ -1,7 +1,7 @@
 /** Finds the SQL and data files that a migration may read. No table records them, so a change there only warns. */
 
 import { posix } from 'node:path';
-import { foldersUp } from '../../iac/checkout/tree.ts';
+import { filesInNamedFolders, inInnermost, listsFolder, quotedPaths } from './listed-folders.ts';
 import { isSql } from './migration.ts';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
@@ -11,8 +11,17 @@ const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim
 
 export const dataFile: RegExp = new RegExp(`(?<!\\bpackage)${extension}$`, 'i');
 
-/** Returns the candidates that the file at `path` may read. @param text that file's content. */
-export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
+/**
+ * Returns the candidates that the file at `path` may read.
+ * @param text that file's content.
+ * @param around the paths that its callers and imports quote.
+ */
+export function filesReadBy(
+  path: string,
+  text: string,
+  candidates: readonly string[],
+  around: ReadonlySet<string> = new Set(),
+): string[] {
   const code = text.replace(commentLine, '');
   const files = [...new Set(code.match(isSql(path) ? psqlInclude : quotedPath))].flatMap((name) => {
     const beside = posix.join(posix.dirname(path), name);
@@ -20,7 +29,9 @@ export function filesReadBy(path: string, text: string, candidates: readonly str
     const end = `/${name.replace(/^(?:\.{0,2}\/)+/, '')}`;
     return candidates.filter((one) => `/${one}`.endsWith(end));
   });
-  return [...new Set([...files, ...fixturesLoadedBy(code, candidates), ...filesComputedBy(path, code, candidates)])];
+  return [
+    ...new Set([...files, ...fixturesLoadedBy(code, candidates), ...filesComputedBy(path, code, candidates, around)]),
+  ];
 }
 
 /** Django loads the fixture of that name from every app, and needs no extension. The name may be in a variable. */
@@ -33,7 +44,7 @@ function fixturesLoadedBy(code: string, candidates: readonly string[]): string[]
   });
 }
 
-export const listsFolder: RegExp = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
+const schemaDump = /(?:^|\/)(?:schema|structure)\.sql$/;
 const nameEnd = new RegExp(`(?<![\\w.%-])[\\w.%-]*${extension}(?=["'\`$])`, 'g');
 
 /** Those of `candidates` of the kinds that `code` reads without naming them in full. Leaves out schema dumps. */
@@ -44,36 +55,41 @@ function ofComputedKinds(path: string, code: string, candidates: readonly string
     .filter((name) => !candidates.some((one) => `/${one}`.endsWith(`/${name}`)))
     .map((name) => name.replace(/^.*%\d*\w|^s(?=[._-])/, ''));
   if (ends.length === 0) return [];
-  return candidates.filter(
-    (one) => ends.some((end) => one.endsWith(end)) && !/(?:^|\/)(?:schema|structure)\.sql$/.test(one),
-  );
+  return candidates.filter((one) => ends.some((end) => one.endsWith(end)) && !schemaDump.test(one));
 }
 
 const quotedWords = (code: string): Set<string> =>
-  new Set(
-    code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.flatMap((path) => [...path.split('/'), ...path.split('.')]),
-  );
+  new Set([...quotedPaths(code)].flatMap((path) => [...path.split('/'), ...path.split('.')]));
 
 /** Guesses the files behind a computed path: those beside the code or in a folder that it names, or else all SQL files. */
-function filesComputedBy(path: string, code: string, candidates: readonly string[]): string[] {
+function filesComputedBy(
+  path: string,
+  code: string,
+  candidates: readonly string[],
+  around: ReadonlySet<string>,
+): string[] {
+  const lists = !dataFile.test(path) && listsFolder.test(code);
+  const listed = lists ? filesInNamedFolders(code, around, candidates).filter((one) => !schemaDump.test(one)) : [];
   const possible = ofComputedKinds(path, code, candidates);
-  if (possible.length === 0) return [];
+  if (possible.length === 0) return listed;
   const quoted = quotedWords(code);
   const isHinted = (folder: string): boolean =>
     folder !== '.' && (folder === posix.dirname(path) || quoted.has(posix.basename(folder)));
-  const byFolder = Map.groupBy(possible, (one) => foldersUp(posix.dirname(one)).find(isHinted));
-  // In `db/views`, `db` does not stand for its other subfolders.
-  const leadsOn = (folder: string): boolean => [...byFolder.keys()].some((one) => one?.startsWith(`${folder}/`));
-  const hinted = [...byFolder].flatMap(([folder, paths]) => {
-    if (folder === undefined) return [];
-    return leadsOn(folder) ? paths.filter((one) => posix.dirname(one) === folder) : paths;
-  });
+  const hinted = [...listed, ...inInnermost(possible, isHinted)];
   return hinted.length > 0 ? hinted : possible.filter(isSql);
 }
 
+/** A listing, or its filter by extension. Neither builds a name. */
+const listing = new RegExp(
+  `${listsFolder.source}|(?:ends?_?[wW]ith\\??\\(["']|=== ?["']|\\*)${extension}|${extension}\\$`,
+  'g',
+);
+
 /** The files whose extension one of `sources` adds, while any of them quotes the rest of the name. */
 export function filesNamedTogether(sources: ReadonlyMap<string, string>, candidates: readonly string[]): string[] {
-  const possible = new Set([...sources].flatMap(([path, text]) => ofComputedKinds(path, text, candidates)));
+  const possible = new Set(
+    [...sources].flatMap(([path, text]) => ofComputedKinds(path, text.replace(listing, ''), candidates)),
+  );
   if (possible.size === 0) return [];
   const quoted = quotedWords([...sources.values()].join('\n'));
   return [...possible].filter((path) => quoted.has(posix.basename(path).replace(/(?:[._-]up)?\.\w+$/, '')));
