@@ -30,6 +30,9 @@ test.each<[string, string[], string[]]>([
   ['glob("views/*.sql")', ['views/b.sql'], ['queries/orders.sql']],
   ['listdir(folder)', ['db/orders/b.sql'], ['analytics/c.sql', 'test/orders/c.sql']],
   ['folder.rglob("*.sql")', ['orders/a.sql', 'orders/eu/b.sql'], ['analytics/c.sql']],
+  ['walk("db/objects", skip="archive")', ['db/objects/views/a.sql', 'db/objects/archive/b.sql'], ['c.sql']],
+  ['folder.rglob("*.sql")', ['orders/a.sql'], ['orders/cart.html', 'orders/static/manifest.json']],
+  ['listdir("views")', ['views/a.sql'], ['views/show.ejs', 'locales/orders/en.json']],
   ['render("b.sql.j2")', ['sql/b.sql.j2'], ['sql/b.sql']],
   ['read("b.sql")', ['sql/b.sql'], ['sql/ab.sql', 'lib/c.sql']],
 ])('a helper with %s may read %j, but not %j', (helper, read, others) => {
@@ -73,6 +76,22 @@ test('a listed folder may be named in a module that the helper imports', () => {
     'paths.py': 'VIEWS = "db/views"',
   };
   expect(commit(texts, ['db/views/a.sql', 'lib/b.sql']).all.map(fileOf)).toContain('db/views/a.sql');
+});
+
+test.each([
+  ['read("db/tables", "a.sql")', ['db/tables/a.sql', 'sql/a.sql'], 'sql/a.sql'],
+  ['down_revision = "1"\nlistdir("sql" / revision)', ['sql/1/b.sql', 'sql/2/c.sql'], 'sql/1/b.sql'],
+  ['down_revision = "1"\nlistdir("sql" / revision)', ['sql/2/c.sql'], undefined],
+])('a new migration with %j and the files %j leaves %s to an applied one', (pending, added, left) => {
+  const texts = { 'm/1_a.py': 'listdir("sql" / revision)' };
+  const { tree, all } = commit({ ...texts, 'm/2_b.py': pending }, added);
+  const found = warnOfStaleReader('migrate', {
+    tree,
+    command: { path: '.' },
+    current: all,
+    ran: commit(texts, []).all,
+  });
+  expect(found?.problem.message).toEqual(left && expect.stringContaining(left));
 });
 
 const many = Array.from({ length: 510 }, (_, at) => `n${at}`);

@@ -15,7 +15,7 @@ import {
   targetOf,
   unplaced,
 } from './migration.ts';
-import { dataFile, filesNamedTogether, filesReadBy } from './read-files.ts';
+import { dataFile, filesNamedTogether, filesReadBy, withoutAppLabels } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './record.ts';
 
 /** Treats a numbered SQL file as a helper if a script in another folder reads it, unless it has a marker such as `-- +goose Up`. */
@@ -74,7 +74,7 @@ export function filesLoadedBy(
   own: ReadonlySet<string>,
 ): LoadedFiles {
   const [data, sources] = [dataFilesIn(tree), sourcesOf(tree, root, migrations, own)];
-  const around = quotedPaths([...sources.values()].join('\n'));
+  const around = quotedPaths([...sources.values()].map(withoutAppLabels).join('\n'));
   const listed = new Set<string>();
   for (const [path, text] of sources) {
     const lists = listsFolder.test(text);

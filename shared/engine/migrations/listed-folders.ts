@@ -2,15 +2,19 @@
 
 import { posix } from 'node:path';
 import { foldersUp } from '../../iac/checkout/tree.ts';
+import { isSql } from './migration.ts';
 
 export const listsFolder: RegExp = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
 
 const recursion = /\b(?:walk|rglob|recursive|isDirectory|is_?dir)\b|\*\*?\/\*/;
-const testFolder = /(?:^|\/)(?:tests?|__tests__|spec|e2e)(?:\/|$)/;
+const unrelatedFolder = /(?:^|\/)(?:tests?|__tests__|spec|e2e|\.\w+)\//;
+const adjacentNames = /["']([\w./-]+)["'](?=\s*[,/]\s*["']([\w-]+)["'])/g;
+
+const trimmed = (path: string): string => path.replace(/^[./]*\/|\/+$/g, '');
 
 /** The fixed part of each quoted path: `../db/views/*` gives `db/views`. */
 export const quotedPaths = (code: string): Set<string> =>
-  new Set(code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.map((path) => path.replace(/^[./]*\/|\/+$/g, '')));
+  new Set(code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.map(trimmed));
 
 /** `a/b` gives `a/b` and `b`. */
 const endsOf = (folder: string): string[] =>
@@ -22,20 +26,27 @@ export function filesInNamedFolders(
   around: ReadonlySet<string>,
   candidates: readonly string[],
 ): string[] {
-  const own = quotedPaths(code);
-  const isNamed = (folder: string): boolean =>
-    endsOf(folder).some((end) => own.has(end) || (end.includes('/') && around.has(end)));
-  // A single word elsewhere is often a table or an app, so it stands for as little as the listing allows.
-  const depth = recursion.test(code) ? undefined : 1;
-  const mayBeNamed = (path: string): boolean =>
-    !testFolder.test(path) &&
-    path
-      .split('/')
-      .slice(0, -1)
-      .reverse()
-      .slice(0, depth)
-      .some((name) => around.has(name));
-  return [...inInnermost(candidates, isNamed), ...candidates.filter(mayBeNamed)];
+  const [own, prefixes, isRecursive] = [quotedPaths(code), prefixesIn(code, candidates), recursion.test(code)];
+  const namesOf = (path: string, isDeep: boolean): string[] =>
+    (isDeep ? foldersUp(posix.dirname(path)) : [posix.dirname(path)])
+      .flatMap(endsOf)
+      .filter((name) => !prefixes.has(name));
+  const named = candidates.filter((path) =>
+    namesOf(path, isRecursive || isSql(path)).some((name) => own.has(name) || (name.includes('/') && around.has(name))),
+  );
+  // A single word elsewhere is often a table or an app, so it stands for other data only if nothing else is named.
+  const guessed = candidates
+    .filter((path) => (isSql(path) || named.length === 0) && !unrelatedFolder.test(path))
+    .filter((path) => namesOf(path, isRecursive).some((name) => around.has(name)));
+  return [...named, ...guessed];
+}
+
+/** The names that only lead to a subfolder, as `db` in `join('db', 'views')`. */
+function prefixesIn(code: string, paths: readonly string[]): Set<string> {
+  const pairs = [...code.matchAll(adjacentNames)].map(([, first = '', second]) => [trimmed(first), second] as const);
+  return new Set(
+    pairs.filter((pair) => paths.some((path) => `/${path}`.includes(`/${pair.join('/')}/`))).map(([first]) => first),
+  );
 }
 
 /** The `paths` below a named folder. If `db` and `views` are named, `db` does not stand for its other subfolders. */

@@ -34,10 +34,14 @@ export function filesReadBy(
   ];
 }
 
+/** Django quotes the names of apps, which are folders too. */
+export const withoutAppLabels = (code: string): string =>
+  code.replace(/\bdependencies *= *\[[^\]]*|\bget_model\([^)]*/g, '');
+
 /** Django loads the fixture of that name from every app, and needs no extension. The name may be in a variable. */
 function fixturesLoadedBy(code: string, candidates: readonly string[]): string[] {
   if (!/["']loaddata["']/.test(code)) return [];
-  const labels = new Set(code.replace(/\bdependencies *= *\[[^\]]*/, '').match(/(?<=["'])[\w./-]+(?=["'])/g));
+  const labels = new Set(withoutAppLabels(code).match(/(?<=["'])[\w./-]+(?=["'])/g));
   return candidates.filter((path) => {
     const [, ...names] = /(?:^|\/)fixtures\/((.+)\.(?:jsonl?|ya?ml|xml))$/.exec(path) ?? [];
     return names.some((name) => labels.has(name));
@@ -69,8 +73,10 @@ function filesComputedBy(
   around: ReadonlySet<string>,
 ): string[] {
   const lists = !dataFile.test(path) && listsFolder.test(code);
-  const listed = lists ? filesInNamedFolders(code, around, candidates).filter((one) => !schemaDump.test(one)) : [];
   const possible = ofComputedKinds(path, code, candidates);
+  const listed = lists
+    ? filesInNamedFolders(withoutAppLabels(code), around, [...possible, ...unfilteredData(code, candidates)])
+    : [];
   if (possible.length === 0) return listed;
   const quoted = quotedWords(code);
   const isHinted = (folder: string): boolean =>
@@ -79,16 +85,25 @@ function filesComputedBy(
   return hinted.length > 0 ? hinted : possible.filter(isSql);
 }
 
-/** A listing, or its filter by extension. Neither builds a name. */
-const listing = new RegExp(
-  `${listsFolder.source}|(?:ends?_?[wW]ith\\??\\(["']|=== ?["']|\\*)${extension}|${extension}\\$`,
+const listings = new RegExp(listsFolder, 'g');
+const listingFilters = new RegExp(
+  String.raw`(?:ends?_?[wW]ith\??\(["']|===? ?["']|\*)${extension}|${extension}\$`,
   'g',
 );
+const rowsFile = /\.(?:\w+sql|ddl|[ct]sv|\w*json\w?|ya?ml|xml)$/i;
+
+/** What a listing without a filter by extension may read besides SQL. */
+function unfilteredData(code: string, candidates: readonly string[]): string[] {
+  const count = (form: RegExp): number => code.match(form)?.length ?? 0;
+  return count(listings) > count(listingFilters) ? candidates.filter((one) => rowsFile.test(one)) : [];
+}
 
 /** The files whose extension one of `sources` adds, while any of them quotes the rest of the name. */
 export function filesNamedTogether(sources: ReadonlyMap<string, string>, candidates: readonly string[]): string[] {
   const possible = new Set(
-    [...sources].flatMap(([path, text]) => ofComputedKinds(path, text.replace(listing, ''), candidates)),
+    [...sources].flatMap(([path, text]) =>
+      ofComputedKinds(path, text.replace(listings, '').replace(listingFilters, ''), candidates),
+    ),
   );
   if (possible.size === 0) return [];
   const quoted = quotedWords([...sources.values()].join('\n'));

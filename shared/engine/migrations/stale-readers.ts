@@ -1,5 +1,6 @@
 /** Finds migrations that have run, and that would read other SQL on a new database. */
 
+import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
@@ -29,14 +30,33 @@ function findStale({ tree, command, current, ran }: Change): Migration | undefin
   const loadedBy = (some: readonly Migration[]): LoadedFiles =>
     filesLoadedBy(tree, targetOf(tree, command.path), some, own);
   const [earlier, now] = [loadedBy(applied), loadedBy(pending)];
-  const texts = pending.map((one) => sourceOf(tree, pathIn(one)));
-  const isNamed = (path: string): boolean =>
-    texts.some((text) => [...quotedPaths(text)].some((name) => `/${path}`.endsWith(`/${name}`)));
-  const listedAgain = loadedBy(pending.filter((_, at) => listsFolder.test(texts[at] ?? ''))).listed;
-  // An import of the helper that lists the folder proves nothing, because it may be for another function.
   const runsNow = (path: string): boolean =>
-    now.all.has(path) && (!earlier.listed.has(path) || isNamed(path) || listedAgain.has(path));
+    now.all.has(path) && (!earlier.listed.has(path) || pending.some((one) => pointsAt(tree, one, path, [...now.all])));
   return added.find((one) => earlier.all.has(pathIn(one)) && !runsNow(pathIn(one)));
+}
+
+/**
+ * Whether the migration itself singles out the file among `others`, lists its folder, or has that folder's version.
+ * Its import of a helper that lists the folder proves nothing, because it may be for another function.
+ */
+function pointsAt(tree: SourceTree, migration: Migration, path: string, others: readonly string[]): boolean {
+  const code = sourceOf(tree, targetOf(tree, fileOf(migration)));
+  // Alembic quotes the previous revision, which may be a folder too.
+  const names = [...quotedPaths(code.replace(/^down_revision\b.*/m, ''))];
+  const isOnly = (target: string, all: readonly string[]): boolean =>
+    names.some((name) => [...new Set(all.filter((one) => `/${one}`.endsWith(`/${name}`)))].join() === target);
+  const folder = posix.basename(posix.dirname(path));
+  const isVersion =
+    /\d/.test(folder) && migration.name.startsWith(folder) && /^[._-]/.test(migration.name.slice(folder.length));
+  return (
+    isVersion ||
+    isOnly(path, others) ||
+    (listsFolder.test(code) &&
+      isOnly(
+        posix.dirname(path),
+        others.map((one) => posix.dirname(one)),
+      ))
+  );
 }
 
 export function warnOfStaleReader(line: string, change: Change): HistoryFinding | undefined {
