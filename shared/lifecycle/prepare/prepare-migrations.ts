@@ -145,7 +145,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
   const { rebuild: causes, database, parent, warning, ...judged } = await judgeLine(context, spec, line, earlier);
   const times = attempt?.migrations?.latestTimes;
-  const findings = withSkipped(judged, spec, line, earlier.ran, times);
+  const findings = withSkipped(judged, spec, line, { ...earlier, parent }, times);
   const packed = recordOf(context, { ...earlier, current: line.current, parent });
   if (!packed) return { gap: `${line.current.length} are too many to record. Squash the oldest` };
   const isNewCopy = !attempt || causes !== undefined || run.request.options.recreate?.some((id) => id === database);
@@ -197,7 +197,7 @@ function withSkipped(
   judged: Judgement,
   { id }: LineSpec,
   { current, tree, command }: MigratingLine,
-  ran: readonly RecordedMigration[],
+  { ran, parent }: Pick<Histories, 'ran' | 'parent'>,
   times: MigrationRecord['latestTimes'],
 ): Judgement {
   const known = pairMigrations(current, ran);
@@ -206,10 +206,11 @@ function withSkipped(
     warnOfStaleTime(id, added, times) ?? warnOfHalfApplied(id, known, tree),
     warnOfStaleReader(id, { tree, command, current, ran }),
   );
+  const onCopy = parent && warnOfStaleReader(id, { tree, command, current, ran: parent.atFork });
   const anywhere = warnOfMissingPackage(id, added, tree) ?? warnOfEmptyUp(id, added, tree);
   return definedFields({
     onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(here, anywhere)),
-    onNewDatabase: joinFindings(judged.onNewDatabase, anywhere),
+    onNewDatabase: joinFindings(judged.onNewDatabase, joinFindings(onCopy, anywhere)),
     ifUnapplied: judged.ifUnapplied && joinFindings(judged.ifUnapplied, joinFindings(here, anywhere)),
   });
 }
