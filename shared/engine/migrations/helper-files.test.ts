@@ -33,6 +33,8 @@ test.each<[string, string[], string[]]>([
   ['walk("db/objects", skip="archive")', ['db/objects/views/a.sql', 'db/objects/archive/b.sql'], ['c.sql']],
   ['folder.rglob("*.sql")', ['orders/a.sql'], ['orders/cart.html', 'orders/static/manifest.json']],
   ['listdir("views")', ['views/a.sql'], ['views/show.ejs', 'locales/orders/en.json']],
+  ['glob(join("data", "eu", "*.json"))', ['shop/data/eu/fr.json'], ['shop/tests/data/order.json']],
+  ['glob("tests/data/*.json")', ['shop/tests/data/order.json'], []],
   ['render("b.sql.j2")', ['sql/b.sql.j2'], ['sql/b.sql']],
   ['read("b.sql")', ['sql/b.sql'], ['sql/ab.sql', 'lib/c.sql']],
 ])('a helper with %s may read %j, but not %j', (helper, read, others) => {
@@ -79,6 +81,8 @@ test('a listed folder may be named in a module that the helper imports', () => {
 });
 
 test.each([
+  ['', ['sql/a.sql', 'sql/b.sql'], 'sql/a.sql, sql/b.sql, which are'],
+  ['', [...'abcdefg'].map((name) => `sql/${name}.sql`), 'sql/e.sql and 2 more'],
   ['read("db/tables", "a.sql")', ['db/tables/a.sql', 'sql/a.sql'], 'sql/a.sql'],
   ['down_revision = "1"\nlistdir("sql" / revision)', ['sql/1/b.sql', 'sql/2/c.sql'], 'sql/1/b.sql'],
   ['down_revision = "1"\nlistdir("sql" / revision)', ['sql/2/c.sql'], undefined],

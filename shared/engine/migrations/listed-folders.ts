@@ -7,7 +7,7 @@ import { isSql } from './migration.ts';
 export const listsFolder: RegExp = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
 
 const recursion = /\b(?:walk|rglob|recursive|isDirectory|is_?dir)\b|\*\*?\/\*/;
-const unrelatedFolder = /(?:^|\/)(?:tests?|__tests__|spec|e2e|\.\w+)\//;
+export const unrelatedFolder: RegExp = /(?:^|\/)(tests?|__tests__|spec|e2e|\.\w+)\//;
 const adjacentNames = /["']([\w./-]+)["'](?=\s*[,/]\s*["']([\w-]+)["'])/g;
 
 const trimmed = (path: string): string => path.replace(/^[./]*\/|\/+$/g, '');

@@ -1,7 +1,7 @@
 /** Finds the SQL and data files that a migration may read. No table records them, so a change there only warns. */
 
 import { posix } from 'node:path';
-import { filesInNamedFolders, inInnermost, listsFolder, quotedPaths } from './listed-folders.ts';
+import { filesInNamedFolders, inInnermost, listsFolder, quotedPaths, unrelatedFolder } from './listed-folders.ts';
 import { isSql } from './migration.ts';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
@@ -77,12 +77,18 @@ function filesComputedBy(
   const listed = lists
     ? filesInNamedFolders(withoutAppLabels(code), around, [...possible, ...unfilteredData(code, candidates)])
     : [];
-  if (possible.length === 0) return listed;
+  if (possible.length + listed.length === 0) return [];
   const quoted = quotedWords(code);
   const isHinted = (folder: string): boolean =>
     folder !== '.' && (folder === posix.dirname(path) || quoted.has(posix.basename(folder)));
-  const hinted = [...listed, ...inInnermost(possible, isHinted)];
-  return hinted.length > 0 ? hinted : possible.filter(isSql);
+  const isRelated = (one: string): boolean => {
+    const [, folder] = unrelatedFolder.exec(one) ?? [];
+    return (
+      folder === undefined || quoted.has(folder) || [path, ...around].some((name) => name.split('/').includes(folder))
+    );
+  };
+  const hinted = [...listed, ...inInnermost(possible, isHinted)].filter(isRelated);
+  return hinted.length > 0 ? hinted : possible.filter(isSql).filter(isRelated);
 }
 
 const listings = new RegExp(listsFolder, 'g');

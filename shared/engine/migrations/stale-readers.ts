@@ -18,10 +18,10 @@ type Change = Pick<Histories, 'current' | 'ran'> & {
   readonly command: Pick<CommandLine, 'path'>;
 };
 
-function findStale({ tree, command, current, ran }: Change): Migration | undefined {
+function findStale({ tree, command, current, ran }: Change): Migration[] {
   const known = pairMigrations(current, ran);
   const added = current.filter((one) => !isDefinite(one) && !known.has(one) && dataFile.test(one.name));
-  if (added.length === 0) return undefined;
+  if (added.length === 0) return [];
   const { applied = [], pending = [] } = Object.groupBy(current.filter(isDefinite), (one) =>
     hasRun(known.get(one)) ? 'applied' : 'pending',
   );
@@ -32,7 +32,7 @@ function findStale({ tree, command, current, ran }: Change): Migration | undefin
   const [earlier, now] = [loadedBy(applied), loadedBy(pending)];
   const runsNow = (path: string): boolean =>
     now.all.has(path) && (!earlier.listed.has(path) || pending.some((one) => pointsAt(tree, one, path, [...now.all])));
-  return added.find((one) => earlier.all.has(pathIn(one)) && !runsNow(pathIn(one)));
+  return added.filter((one) => earlier.all.has(pathIn(one)) && !runsNow(pathIn(one)));
 }
 
 /**
@@ -59,9 +59,13 @@ function pointsAt(tree: SourceTree, migration: Migration, path: string, others: 
   );
 }
 
+const maxShown = 5;
+
 export function warnOfStaleReader(line: string, change: Change): HistoryFinding | undefined {
-  const file = findStale(change);
-  if (!file) return undefined;
-  const message = `Line ${line} may give a new database another schema, because a migration that has run may read ${pathOf(file)}, which is new or newly tracked.`;
-  return migrationsChanged('warn', message, 'Unless a new migration reads that file too, put its change in one.');
+  const files = findStale(change).map(pathOf);
+  if (files.length === 0) return undefined;
+  const names =
+    files.slice(0, maxShown).join(', ') + (files.length > maxShown ? ` and ${files.length - maxShown} more` : '');
+  const message = `Line ${line} may give a new database another schema, because a migration that has run may read ${names}, which ${files.length > 1 ? 'are' : 'is'} new or newly tracked.`;
+  return migrationsChanged('warn', message, 'Make sure that a new migration reads each such file, or has its change.');
 }
