@@ -39,7 +39,7 @@ export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boole
 const dataFilesIn = (tree: SourceTree): string[] =>
   [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
-/** The text of `migrations` and of the modules that they import, nearest first. `own` does not count towards the limit. */
+/** Reads the migrations and their imports, breadth first. Paths in `own` do not count towards `maxImported`. */
 function sourcesOf(
   tree: SourceTree,
   root: string,

@@ -41,7 +41,7 @@ export function filesInNamedFolders(
   return [...named, ...guessed];
 }
 
-/** The names that only lead to a subfolder, as `db` in `join('db', 'views')`. */
+/** Finds the parent folders in joined paths, such as `db` in `join('db', 'views')`. */
 function prefixesIn(code: string, paths: readonly string[]): Set<string> {
   const pairs = [...code.matchAll(adjacentNames)].map(([, first = '', second]) => [trimmed(first), second] as const);
   return new Set(

@@ -81,11 +81,10 @@ function filesComputedBy(
   const quoted = quotedWords(code);
   const isHinted = (folder: string): boolean =>
     folder !== '.' && (folder === posix.dirname(path) || quoted.has(posix.basename(folder)));
+  const segments = new Set([path, ...around].flatMap((name) => name.split('/')));
   const isRelated = (one: string): boolean => {
     const [, folder] = unrelatedFolder.exec(one) ?? [];
-    return (
-      folder === undefined || quoted.has(folder) || [path, ...around].some((name) => name.split('/').includes(folder))
-    );
+    return folder === undefined || quoted.has(folder) || segments.has(folder);
   };
   const hinted = [...listed, ...inInnermost(possible, isHinted)].filter(isRelated);
   return hinted.length > 0 ? hinted : possible.filter(isSql).filter(isRelated);
@@ -98,7 +97,7 @@ const listingFilters = new RegExp(
 );
 const rowsFile = /\.(?:\w+sql|ddl|[ct]sv|\w*json\w?|ya?ml|xml)$/i;
 
-/** What a listing without a filter by extension may read besides SQL. */
+/** If the code lists a folder without filtering by extension, returns the data files, such as CSV and JSON. */
 function unfilteredData(code: string, candidates: readonly string[]): string[] {
   const count = (form: RegExp): number => code.match(form)?.length ?? 0;
   return count(listings) > count(listingFilters) ? candidates.filter((one) => rowsFile.test(one)) : [];

@@ -25,6 +25,7 @@ function findStale({ tree, command, current, ran }: Change): Migration[] {
   const { applied = [], pending = [] } = Object.groupBy(current.filter(isDefinite), (one) =>
     hasRun(known.get(one)) ? 'applied' : 'pending',
   );
+  if (applied.length === 0) return [];
   const pathIn = (one: Migration): string => targetOf(tree, fileOf(one));
   const own = new Set(current.filter((one) => !isImported(one)).map(pathIn));
   const loadedBy = (some: readonly Migration[]): LoadedFiles =>
@@ -41,7 +42,7 @@ function findStale({ tree, command, current, ran }: Change): Migration[] {
  */
 function pointsAt(tree: SourceTree, migration: Migration, path: string, others: readonly string[]): boolean {
   const code = sourceOf(tree, targetOf(tree, fileOf(migration)));
-  // Alembic quotes the previous revision, which may be a folder too.
+  // Ignore Alembic's `down_revision`, or `sql/r1` would count as read by the revision after r1.
   const names = [...quotedPaths(code.replace(/^down_revision\b.*/m, ''))];
   const isOnly = (target: string, all: readonly string[]): boolean =>
     names.some((name) => [...new Set(all.filter((one) => `/${one}`.endsWith(`/${name}`)))].join() === target);

@@ -124,7 +124,7 @@ export interface Row {
   readonly pending?: Pending;
   readonly drift?: Drift;
   readonly check?: FailedCheck;
-  /** Masked warnings about changed migrations, one per line of text, for the checkbox with this digest. */
+  /** Migration warnings for the changes with this digest. `text` separates them with newlines, and has secrets masked. */
   readonly migrations?: { readonly digest: string; readonly text: string };
   readonly lastFailed?: FailedRun;
   /** The last run that applied changes, or a no-op run if none has. */

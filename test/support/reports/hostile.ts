@@ -42,7 +42,7 @@ export const hostile = fc
   )
   .map((parts) => parts.join(''));
 
-/** The control characters in `text` other than line feeds, and the format characters that no script needs there. */
+/** Finds invisible characters, except line feeds and those that languages such as Persian need for spelling. */
 export const hiddenCharactersIn = (text: string): string[] =>
   text
     // These have a glyph.
