@@ -22,3 +22,17 @@ test.each([
   expect(digestOf(run, { ...files, [own]: '2' })).not.toBe(digestOf(run, files));
   expect(digestOf(run, { ...files, [other]: '2' })).toBe(digestOf(run, files));
 });
+
+test.each<[string, Record<string, string>, string]>([
+  [
+    'node s.js',
+    { 's.js': 'require("./lib/sql").runDir("db/demo")', 'lib/sql.js': 'readdirSync(dir)' },
+    'db/demo/a.sql',
+  ],
+  ['python bin/s.py db/demo', { 'bin/s.py': 'Path(sys.argv[1]).glob("*.csv")' }, 'db/demo/a.csv'],
+  ['find db/demo -name "*.sql" | xargs cat | psql', {}, 'db/demo/eu/a.sql'],
+  ['knex seed:run', { 'knexfile.js': 'seeds: { directory: join(__dirname, "db", "demo") }' }, 'db/demo/a.js'],
+])('the seed `%s` with %j changes with a new %s, but not with a new migration', (run, files, added) => {
+  expect(digestOf(run, { ...files, [added]: '' })).not.toBe(digestOf(run, files));
+  expect(digestOf(run, { ...files, 'db/migrations/1_a.sql': '', 'drizzle/1_a.sql': '' })).toBe(digestOf(run, files));
+});

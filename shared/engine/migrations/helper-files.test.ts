@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
-import { isImported, migrateHooksOf } from './helper-files.ts';
+import { isImported } from './helper-files.ts';
 import { listMigrations } from './list.ts';
 import { fileOf } from './migration.ts';
 import { warnOfStaleReader } from './stale-readers.ts';
@@ -43,14 +43,56 @@ test.each<[string, string[], string[]]>([
   expect(all.filter(isImported).map(fileOf).sort()).toEqual(['lib/load.py', ...read].sort());
 });
 
-test('Django’s migrate loads the receivers of its signals, and their SQL', () => {
-  const texts = {
-    'm/1_a.py': 'from django.db import migrations',
-    'shop/apps.py': 'from shop.hooks import views\npost_migrate.connect(views)',
-    'shop/hooks.py': 'from shop.urls import all\nread("v.sql")',
-  };
-  const { tree, all } = commit(texts, ['shop/v.sql', 'shop/urls.py']);
-  expect(migrateHooksOf(tree, '.', all)).toEqual(['shop/apps.py', 'shop/hooks.py', 'shop/v.sql']);
+test.each<[string, Record<string, string>]>([
+  ['db/views/a.js', { 'm/1_a.js': 'for (const f of readdirSync(join(__dirname, "..", "db", "views"))) require(f)' }],
+  ['db/views/a.js', { 'm/1_a.js': 'require("../all")("db/views")', 'all.js': 'glob.sync(dir).map((f) => import(f))' }],
+  [
+    'db/views/a.js',
+    { 'm/1_a.js': 'require("../db/views")', 'db/views/index.js': 'readdirSync(__dirname); require(f)' },
+  ],
+  ['db/views/a.js', { 'm/1_a.js': 'require("require-dir")("../db/views")' }],
+  [
+    'db/views/a.py',
+    { 'm/1_a.py': 'from db import views\niter_modules(views.__path__)\nimport_module(n)', 'db/views/__init__.py': '' },
+  ],
+  ['db/views/a.rb', { 'm/1_a.rb': 'Dir["db/views/*.rb"].each { |f| load f }' }],
+  ['m/views/a.sql', { 'm/1_a.go': '//go:embed views/*.sql' }],
+])('a new %s warns if an applied migration lists it: %j', (added, texts) => {
+  const others = ['db/pool.js', 'db/pool.py', 'src/views/home.js', 'db/views/a.test.js', 'queries/a.sql'];
+  const { tree, all } = commit(texts, [added, ...others]);
+  const found = warnOfStaleReader('migrate', {
+    tree,
+    command: { path: '.' },
+    current: all,
+    ran: commit(texts, []).all,
+  });
+  expect(found?.problem.message).toContain(`may read ${added}, which is`);
+});
+
+test.each([
+  ['m/1_a.js', 'require("../db/views/" + name)', 'db/views/a.js'],
+  ['m/1_a.js', 'require(join(__dirname, "../db/views/a"))', 'db/views/a.js'],
+  ['m/1_a.py', 'import_module(f"db.views.{name}")', 'db/views/a.py'],
+  ['m/1_a.py', 'import_module("db.views.a"); globals()', 'db/views/a.py'],
+])('%s with %s loads %s', (path, text, loaded) => {
+  const { all } = commit({ [path]: text }, [loaded, 'db/pool.js', 'db/pool.py', 'queries/a.sql']);
+  expect(all.filter(isImported).map(fileOf)).toEqual([loaded]);
+});
+
+test.each([
+  ['from load import timestamps', 'views/2/a.sql', true],
+  ['from load import timestamps', 'views/a.py', true],
+  ['from views.a import create', 'views/a.py', false],
+])('migration 2 with %j, and a new %s that a helper lists: warns is %s', (pending, added, warns) => {
+  const texts = { 'm/1_a.py': 'import load', 'load.py': 'walk("views"); run_path(f)' };
+  const { tree, all } = commit({ ...texts, 'm/2_b.py': pending }, [added]);
+  const found = warnOfStaleReader('migrate', {
+    tree,
+    command: { path: '.' },
+    current: all,
+    ran: commit(texts, []).all,
+  });
+  expect(found !== undefined).toBe(warns);
 });
 
 test.each([

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { computedImportsOf } from './computed-imports.ts';
 import { importsOf } from './imports.ts';
 import { listsFolder, quotedPaths } from './listed-folders.ts';
 import {
@@ -36,17 +37,17 @@ const maxImported = 500;
 
 export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boolean => folder === importedPrefix;
 
-const dataFilesIn = (tree: SourceTree): string[] =>
+export const dataFilesIn = (tree: SourceTree): string[] =>
   [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
-/** Reads the migrations and their imports, breadth first. Paths in `own` do not count towards `maxImported`. */
+/** Reads `paths` and their imports, breadth first. Paths in `own` do not count towards `maxImported`. */
 function sourcesOf(
   tree: SourceTree,
   root: string,
-  migrations: readonly Migration[],
+  paths: readonly string[],
   own: ReadonlySet<string>,
 ): Map<string, string> {
-  const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
+  const reached = new Set(paths);
   const modules = new Set<string>();
   for (const path of reached) {
     if (modules.size > maxImported && !own.has(path)) continue;
@@ -63,7 +64,7 @@ const codeOf = (tree: SourceTree, path: string): string => (code.test(path) ? co
 export interface LoadedFiles {
   /** The migrations themselves, and the code and data that they load. */
   readonly all: ReadonlySet<string>;
-  /** The data that they may find by listing a folder. */
+  /** The files that they may find by listing a folder. */
   readonly listed: ReadonlySet<string>;
 }
 
@@ -73,9 +74,16 @@ export function filesLoadedBy(
   migrations: readonly Migration[],
   own: ReadonlySet<string>,
 ): LoadedFiles {
-  const [data, sources] = [dataFilesIn(tree), sourcesOf(tree, root, migrations, own)];
+  const start = migrations.map((one) => targetOf(tree, fileOf(one)));
+  const [data, sources] = [dataFilesIn(tree), sourcesOf(tree, root, start, own)];
+  const imported = [...sources.keys()];
+  const byListing = Map.groupBy(imported, (path) => listsFolder.test(sources.get(path) ?? ''));
+  const modulesOf = (lists: boolean): string[] =>
+    (byListing.get(lists) ?? []).flatMap((path) => computedImportsOf(tree, root, path, imported));
+  const listed = new Set(modulesOf(true));
+  const modules = [...new Set([...listed, ...modulesOf(false)])].slice(0, maxImported);
+  for (const [path, text] of sourcesOf(tree, root, modules, own)) sources.set(path, text);
   const around = quotedPaths([...sources.values()].map(withoutAppLabels).join('\n'));
-  const listed = new Set<string>();
   for (const [path, text] of sources) {
     const lists = listsFolder.test(text);
     for (const next of filesReadBy(path, text, data, around)) {
@@ -132,11 +140,8 @@ const routersOf = (tree: SourceTree, root: string, migrations: readonly Migratio
 /** What Django runs with every `migrate`. Further imports would lead to the whole app. */
 export function migrateHooksOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
   const hooks = djangoFilesWith(/\b(?:pre|post)_migrate\b/, tree, root, migrations);
-  const data = hooks.length > 0 ? dataFilesIn(tree) : [];
-  return [...new Set(hooks.flatMap((path) => [path, ...importsOf(tree, root, path)]))].flatMap((path) => [
-    path,
-    ...filesReadBy(path, contentOf(tree, path), data),
-  ]);
+  const imported = hooks.flatMap((path) => [path, ...importsOf(tree, root, path)]);
+  return [...new Set([...imported, ...imported.flatMap((path) => computedImportsOf(tree, root, path, hooks))])];
 }
 
 function djangoFilesWith(form: RegExp, tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {

@@ -12,7 +12,7 @@ export function sourceOf(tree: SourceTree, path: string): string {
   return new TextDecoder()
     .decode(body)
     .replace(/\r\n?/g, '\n')
-    .replace(/^[ \t]*(?:#|\/\/|\* ).*/gm, '')
+    .replace(/^[ \t]*(?:#|\/\/(?!go:embed)|\* ).*/gm, '')
     .replaceAll('\\\n', ' ');
 }
 
@@ -92,3 +92,31 @@ function pythonImports(tree: SourceTree, root: string, folder: string, source: s
   const whole = /^class Migration\(/m.test(code) ? [] : captured(code, /^[ \t]*import (.+)/gm).flatMap(namesIn);
   return [...named, ...whole.flatMap((one) => pythonFiles(tree, roots, one))];
 }
+
+interface Language {
+  readonly extension: RegExp;
+  readonly computedImport: RegExp;
+  readonly modules: (tree: SourceTree, folders: readonly string[], name: string) => string[];
+}
+
+const languages: readonly Language[] = [
+  {
+    extension: scriptExtension,
+    computedImport: /\b(?:require|import)\((?!\s*(["'`])[^"'`$]*\1\s*[,)])|\brequire-(?:dir|all)/,
+    modules: scriptFiles,
+  },
+  {
+    extension: /\.py$/,
+    computedImport: /\b(?:import_module|__import__|run_path|spec_from_file_location|exec)\(/,
+    modules: (tree, folders, name) => pythonFiles(tree, folders, name.replace(/\.py$/, '')),
+  },
+  {
+    extension: /\.(?:rb|rake)$/,
+    computedImport: /(?<![\w.])(?:require(?:_relative)?|load)[ (]+(?:\w|"[^"\n]*#\{)/,
+    modules: (tree, folders, name) => filesAt(tree, folders, [name, `${name}.rb`]),
+  },
+];
+
+/** The file's language, if `code` imports a module whose name it may compute. */
+export const computingLanguage = (path: string, code: string): Language | undefined =>
+  languages.find(({ extension, computedImport }) => extension.test(path) && computedImport.test(code));

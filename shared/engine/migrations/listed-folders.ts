@@ -4,9 +4,10 @@ import { posix } from 'node:path';
 import { foldersUp } from '../../iac/checkout/tree.ts';
 import { isSql } from './migration.ts';
 
-export const listsFolder: RegExp = /\b(?:readdir(?:Sync)?|listdir|iterdir|scandir|walk|ReadDir|\w*glob\w*)\(/;
+export const listsFolder: RegExp =
+  /\b(?:(?:read|open)dir(?:Sync)?|listdir|iterdir|scandir|[wW]alk(?:Dir|Sync|_packages)?|iter_modules|ReadDir|(?:\w*[gG]lob(?!al)\w*|fg)(?:\.a?sync)?)\(|\bDir(?:\[|\.(?:children|each_child|entries|foreach)\b)|\brequire-(?:dir|all)/;
 
-const recursion = /\b(?:walk|rglob|recursive|isDirectory|is_?dir)\b|\*\*?\/\*/;
+export const recursion: RegExp = /\b(?:[wW]alk\w*|rglob|recursive|isDirectory|is_?dir)\b|\*\*?\/\*/;
 export const unrelatedFolder: RegExp = /(?:^|\/)(tests?|__tests__|spec|e2e|\.\w+)\//;
 const adjacentNames = /["']([\w./-]+)["'](?=\s*[,/]\s*["']([\w-]+)["'])/g;
 

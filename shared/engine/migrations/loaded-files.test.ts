@@ -75,6 +75,37 @@ test.each<[string, Files]>([
   expect(new Set(load(run, files)?.files)).toEqual(new Set(Object.keys(files)));
 });
 
+test.each<[string, Files, string]>([
+  ['alembic upgrade head', { 'alembic/env.py': 'glob.glob("db/views/*.sql")' }, 'db/views/a.sql'],
+  ['node up.js', { 'up.js': 'require("./all")("db/views")', 'all.js': 'readdirSync(dir)' }, 'db/views/a.sql'],
+  ['node up.js', { 'up.js': 'require("./all")("db/views")', 'all.js': 'readdirSync(d); require(f)' }, 'db/views/a.js'],
+  ['node up.js ./db/views', { 'up.js': 'readdirSync(process.argv[2])' }, 'db/views/a.sql'],
+  ['node up.js', { 'up.js': 'await knex.seed.run()' }, 'db/seeds/a.js'],
+  ['cat db/views/*.sql | psql', {}, 'db/views/a.sql'],
+  ['cat db/{views,roles}/[a-z]*.sql | psql', {}, 'db/views/a.sql'],
+  ['cat */views.sql | psql', {}, 'shop/views.sql'],
+  ['cd db/views && cat *.sql | psql', {}, 'db/views/a.sql'],
+  ['for v in a b; do psql -f "db/views/$v.sql"; done', {}, 'db/views/a.sql'],
+  ['find db/views -name "*.sql" | xargs cat | psql', {}, 'db/views/eu/a.sql'],
+  ['bin/up', { 'bin/up': 'DIR="$ROOT/db/views"\nfor f in "$DIR"/*.sql; do psql -f "$f"; done' }, 'db/views/a.sql'],
+  ['bin/up', { 'bin/up': 'cat "$(dirname "$0")"/../db/views/* | psql' }, 'db/views/a.sql'],
+  ['make up', { Makefile: 'ALL := $(wildcard db/views/*.sql)\nup:\n\tcat $(ALL) | psql' }, 'db/views/a.sql'],
+  ['knex migrate:latest && knex seed:run', {}, 'db/seeds/a.js'],
+  ['./manage.py migrate && ./manage.py loaddata roles', {}, 'shop/fixtures/roles.json'],
+  [
+    'django-admin migrate',
+    {
+      'db/m/1_a.py': 'from django.db import migrations',
+      'shop/apps.py': 'from shop.hooks import views\npost_migrate.connect(views)',
+      'shop/hooks.py': 'from shop.urls import all\nread("v.sql")',
+    },
+    'shop/v.sql',
+  ],
+])('`%s` with %j watches %s, but not the app’s queries', (run, files, read) => {
+  const watched = load(run, { ...files, [read]: '', 'queries/a.sql': '', 'db/schema.sql': '' })?.files;
+  expect(new Set(watched)).toEqual(new Set([...Object.keys(files).filter((path) => !path.startsWith('db/m/')), read]));
+});
+
 test.each<Files>([
   { 'knexfile.js': 'directory: ["./db/m", join(__dirname, "db", "more")], seeds: "db/seeds", views: "pages"' },
   { 'alembic.ini': 'version_locations = %(here)s/db/m:%(here)s/db/more' },

@@ -14,6 +14,8 @@ import {
   readPackages,
   workingFolders,
 } from './called-scripts.ts';
+import { dataMatchedBy, dataReadBy, seedFiles } from './command-data.ts';
+import { computedImportsOf } from './computed-imports.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { isImported, migrateHooksOf } from './helper-files.ts';
 import {
@@ -66,11 +68,12 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   const inside = new Map([...folders, ...(app ? [app] : [])].map((one) => [one, migrationFilesIn(tree, one)]));
   const isLeftOut = (paths: readonly string[] = []): boolean => paths.length > 0 && !paths.some((one) => own.has(one));
   const migrations = listMigrations(tree, declared, line);
+  const loaded = [...filesIn(references), ...migrateHooksOf(tree, folder, migrations)];
   return {
     files: [
-      ...references.flatMap((one) => (one.is === 'file' ? one.path : [])),
+      ...loaded,
+      ...dataReadBy(tree, loaded.filter(isCode), commandsIn(references)),
       ...migrations.filter(isImported).map(fileOf),
-      ...migrateHooksOf(tree, folder, migrations),
       ...[...inside.values()].flat(),
     ],
     undeclared: used.filter((one) => one !== app && isLeftOut(inside.get(one))),
@@ -85,6 +88,11 @@ export function calledCommands(tree: SourceTree, path: string, run: CommandLine[
 
 const commandsIn = (references: readonly Reference[]): string =>
   [...new Set(references.flatMap((one) => (one.is === 'command' && one.text) || []))].join('\n');
+
+const filesIn = (references: readonly Reference[]): string[] =>
+  references.flatMap((one) => (one.is === 'file' ? one.path : []));
+
+export const isCode = (path: string): boolean => scriptExtension.test(path) || /\.(?:py|rb|rake|go)$/.test(path);
 
 const foldersIn = (references: readonly Reference[]): string[] =>
   references.flatMap((one) => (one.is === 'named folder' ? one.folder : []));
@@ -144,6 +152,7 @@ function followCommand(tree: SourceTree, packages: Packages, folder: string, tex
     { is: 'working folder', folder },
     ...called.map((one): Reference => ({ is: 'command', ...one })),
     ...asFiles(folder, [...make.files, ...scripts, ...toolSettings(tree, folder, text)]),
+    ...asFiles(folder, [...dataMatchedBy(tree, folder, text), ...seedFiles(tree, folder, text)]),
     ...pathsNamed(tree, folder, folder, text),
     ...modulesNamed(tree, folder, folder, text),
   ];
@@ -151,7 +160,7 @@ function followCommand(tree: SourceTree, packages: Packages, folder: string, tex
 
 /** These name no files, or the whole app's. */
 const notFollowed =
-  /(?:^|\/)(?:package\.json|[tj]sconfig[^/]*|config\.toml|go\.sum)$|[.-](?:lock|shrinkwrap)(?:\.json|\.yaml)?$/;
+  /(?:^|\/)(?:package\.json|[tj]sconfig[^/]*|config\.toml|go\.sum)$|[.-](?:lock|shrinkwrap)(?:\.json|\.yaml)?$|\.[ct]sv$/;
 
 function relevantText(tree: SourceTree, path: string): string {
   if (notFollowed.test(path) || makefileName.test(path)) return '';
@@ -163,14 +172,16 @@ function relevantText(tree: SourceTree, path: string): string {
 
 function followFile(tree: SourceTree, folder: string, path: string): Reference[] {
   const [own, text] = [posix.dirname(path), relevantText(tree, path)];
-  const imported = asFiles(folder, [...importsOf(tree, folder, path), ...pythonCompanions(tree, path)]);
+  const modules = importsOf(tree, folder, path);
+  const computed = [path, ...modules].flatMap((one) => computedImportsOf(tree, folder, one, [path]));
+  const seeds = text.includes('.seed.run(') ? seedFiles(tree, folder, 'seed:run') : [];
+  const imported = asFiles(folder, [...modules, ...computed, ...seeds, ...pythonCompanions(tree, path)]);
   if (/\.(?:ba|z)?sh$|(?:^|\/)[a-z][\w-]*$/.test(path))
     return [...imported, { is: 'command', folder, text, scriptFolder: own }];
-  const isCode = scriptExtension.test(path) || /\.(?:py|rb|rake|go)$/.test(path);
-  const strings = isCode
+  const strings = isCode(path)
     ? (text.replace(/\bfrom ["'].*/g, '').match(/"[^"\n]*"|'[^'\n]*'|`[^`]*`/g) ?? []).join(' ')
     : text;
-  const startsPrograms = isCode && /\b(?:child_process|execa|subprocess)\b/.test(text);
+  const startsPrograms = isCode(path) && /\b(?:child_process|execa|subprocess)\b/.test(text);
   return [
     ...imported,
     ...pathsNamed(tree, folder, own, strings),

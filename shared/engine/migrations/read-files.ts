@@ -1,6 +1,7 @@
 /** Finds the SQL and data files that a migration may read. No table records them, so a change there only warns. */
 
 import { posix } from 'node:path';
+import { computingLanguage } from './imports.ts';
 import { filesInNamedFolders, inInnermost, listsFolder, quotedPaths, unrelatedFolder } from './listed-folders.ts';
 import { isSql } from './migration.ts';
 
@@ -22,7 +23,7 @@ export function filesReadBy(
   candidates: readonly string[],
   around: ReadonlySet<string> = new Set(),
 ): string[] {
-  const code = text.replace(commentLine, '');
+  const code = withEmbedsAsCalls(text).replace(commentLine, '');
   const files = [...new Set(code.match(isSql(path) ? psqlInclude : quotedPath))].flatMap((name) => {
     const beside = posix.join(posix.dirname(path), name);
     if (name.startsWith('.') && candidates.includes(beside)) return beside;
@@ -33,6 +34,12 @@ export function filesReadBy(
     ...new Set([...files, ...fixturesLoadedBy(code, candidates), ...filesComputedBy(path, code, candidates, around)]),
   ];
 }
+
+/** Go names its embedded files in a comment. */
+const withEmbedsAsCalls = (code: string): string =>
+  code.replace(/^[ \t]*\/\/go:embed (.*)/gm, (_, names: string) =>
+    names.replace(/\S+/g, (name) => `${dataFile.test(name) && !name.includes('*') ? 'read' : 'glob'}("./${name}")`),
+  );
 
 /** Django quotes the names of apps, which are folders too. */
 export const withoutAppLabels = (code: string): string =>
@@ -48,7 +55,7 @@ function fixturesLoadedBy(code: string, candidates: readonly string[]): string[]
   });
 }
 
-const schemaDump = /(?:^|\/)(?:schema|structure)\.sql$/;
+export const schemaDump: RegExp = /(?:^|\/)(?:schema|structure)\.sql$/;
 const nameEnd = new RegExp(`(?<![\\w.%-])[\\w.%-]*${extension}(?=["'\`$])`, 'g');
 
 /** Those of `candidates` of the kinds that `code` reads without naming them in full. Leaves out schema dumps. */
@@ -87,7 +94,8 @@ function filesComputedBy(
     return folder === undefined || quoted.has(folder) || segments.has(folder);
   };
   const hinted = [...listed, ...inInnermost(possible, isHinted)].filter(isRelated);
-  return hinted.length > 0 ? hinted : possible.filter(isSql).filter(isRelated);
+  const listsModules = !/sql|\bread(?!dir)/i.test(code) && computingLanguage(path, code);
+  return hinted.length > 0 || listsModules ? hinted : possible.filter(isSql).filter(isRelated);
 }
 
 const listings = new RegExp(listsFolder, 'g');
@@ -95,7 +103,7 @@ const listingFilters = new RegExp(
   String.raw`(?:ends?_?[wW]ith\??\(["']|===? ?["']|\*)${extension}|${extension}\$`,
   'g',
 );
-const rowsFile = /\.(?:\w+sql|ddl|[ct]sv|\w*json\w?|ya?ml|xml)$/i;
+export const rowsFile: RegExp = /\.(?:\w+sql|ddl|[ct]sv|\w*json\w?|ya?ml|xml)$/i;
 
 /** If the code lists a folder without filtering by extension, returns the data files, such as CSV and JSON. */
 function unfilteredData(code: string, candidates: readonly string[]): string[] {

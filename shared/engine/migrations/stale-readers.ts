@@ -1,4 +1,4 @@
-/** Finds migrations that have run, and that would read other SQL on a new database. */
+/** Finds migrations that have run, and that would load other files on a new database. */
 
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
@@ -6,7 +6,7 @@ import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migra
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { filesLoadedBy, isImported, type LoadedFiles } from './helper-files.ts';
-import { sourceOf } from './imports.ts';
+import { importsOf, sourceOf } from './imports.ts';
 import { listsFolder, quotedPaths } from './listed-folders.ts';
 import { fileOf, type Migration, targetOf } from './migration.ts';
 import type { Histories } from './parent-changes.ts';
@@ -20,7 +20,7 @@ type Change = Pick<Histories, 'current' | 'ran'> & {
 
 function findStale({ tree, command, current, ran }: Change): Migration[] {
   const known = pairMigrations(current, ran);
-  const added = current.filter((one) => !isDefinite(one) && !known.has(one) && dataFile.test(one.name));
+  const added = current.filter((one) => !isDefinite(one) && !known.has(one));
   if (added.length === 0) return [];
   const { applied = [], pending = [] } = Object.groupBy(current.filter(isDefinite), (one) =>
     hasRun(known.get(one)) ? 'applied' : 'pending',
@@ -31,13 +31,17 @@ function findStale({ tree, command, current, ran }: Change): Migration[] {
   const loadedBy = (some: readonly Migration[]): LoadedFiles =>
     filesLoadedBy(tree, targetOf(tree, command.path), some, own);
   const [earlier, now] = [loadedBy(applied), loadedBy(pending)];
+  const imported = new Set(pending.flatMap((one) => importsOf(tree, targetOf(tree, command.path), pathIn(one))));
   const runsNow = (path: string): boolean =>
-    now.all.has(path) && (!earlier.listed.has(path) || pending.some((one) => pointsAt(tree, one, path, [...now.all])));
-  return added.filter((one) => earlier.all.has(pathIn(one)) && !runsNow(pathIn(one)));
+    now.all.has(path) &&
+    (!earlier.listed.has(path) || imported.has(path) || pending.some((one) => pointsAt(tree, one, path, [...now.all])));
+  // A new import by name edits the importing file, which has its own warning.
+  const isLoaded = (path: string): boolean => (dataFile.test(path) ? earlier.all : earlier.listed).has(path);
+  return added.filter((one) => isLoaded(pathIn(one)) && !runsNow(pathIn(one)));
 }
 
 /**
- * Whether the migration itself singles out the file among `others`, lists its folder, or has that folder's version.
+ * Whether the migration itself singles out the file among `others`, or lists its folder by name or by version.
  * Its import of a helper that lists the folder proves nothing, because it may be for another function.
  */
 function pointsAt(tree: SourceTree, migration: Migration, path: string, others: readonly string[]): boolean {
@@ -49,15 +53,8 @@ function pointsAt(tree: SourceTree, migration: Migration, path: string, others: 
   const folder = posix.basename(posix.dirname(path));
   const isVersion =
     /\d/.test(folder) && migration.name.startsWith(folder) && /^[._-]/.test(migration.name.slice(folder.length));
-  return (
-    isVersion ||
-    isOnly(path, others) ||
-    (listsFolder.test(code) &&
-      isOnly(
-        posix.dirname(path),
-        others.map((one) => posix.dirname(one)),
-      ))
-  );
+  const folders = others.map((one) => posix.dirname(one));
+  return isOnly(path, others) || (listsFolder.test(code) && (isVersion || isOnly(posix.dirname(path), folders)));
 }
 
 const maxShown = 5;
