@@ -23,7 +23,9 @@ export function computedImportsOf(tree: SourceTree, root: string, path: string, 
         (one) => language.extension.test(one) && !testFile.test(one) && !unrelatedFolder.test(one.slice(folder.length)),
       ),
     );
-  const names = namesIn(code);
+  // Names elsewhere in a helper are often an app's plug-ins. A migration has no such list.
+  const calls = code.split('\n').filter((line) => language.computedImport.test(line));
+  const names = namesIn(/^\d/.test(posix.basename(path)) || /^down_revision\b/m.test(code) ? code : calls.join('\n'));
   const named = names
     .filter((name) => /\w$/.test(name))
     .flatMap((name) => language.modules(tree, basesOf(root, path), name));

@@ -113,6 +113,11 @@ test.each([
   expect(warnOfStaleReader('migrate', { ...line, ran: all })).toBeUndefined();
 });
 
+test('the plug-ins in an app’s settings are not taken for parts of a migration', () => {
+  const texts = { 'm/1_a.py': 'import settings', 'settings.py': 'PLUGINS = ["shop.mail"]\nimport_module(name)' };
+  expect(commit(texts, ['shop/mail.py']).all.filter(isImported).map(fileOf)).toEqual(['settings.py']);
+});
+
 test('a listed folder may be named in a module that the helper imports', () => {
   const texts = {
     'm/1_a.py': 'import lib.load',
