@@ -36,3 +36,13 @@ test.each<[string, Record<string, string>, string]>([
   expect(digestOf(run, { ...files, [added]: '' })).not.toBe(digestOf(run, files));
   expect(digestOf(run, { ...files, 'db/migrations/1_a.sql': '', 'drizzle/1_a.sql': '' })).toBe(digestOf(run, files));
 });
+
+test.each([
+  ['seeds/users', true],
+  ['data', true],
+  ['schema', false],
+])('editing %s, which a seed imports, changes the seed: %s', (name, changes) => {
+  const digest = (text: string) =>
+    digestOf('tsx db/seed.ts', { 'db/seed.ts': `import a from "./${name}"`, [`db/${name}.ts`]: text });
+  expect(digest('1') !== digest('2')).toBe(changes);
+});

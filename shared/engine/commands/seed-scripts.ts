@@ -1,40 +1,60 @@
+/** Finds a seed's own files. A wrong guess would warn on every run, so the app's code is left out. */
+
 import { posix } from 'node:path';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { dataMatchedBy, dataReadBy, seedFiles } from '../migrations/command-data.ts';
+import { computedImportsOf, namesIn } from '../migrations/computed-imports.ts';
 import { importsOf, sourceOf } from '../migrations/imports.ts';
-import { quotedPaths } from '../migrations/listed-folders.ts';
-import { calledCommands, isCode } from '../migrations/loaded-files.ts';
-import { withoutAppLabels } from '../migrations/read-files.ts';
-import { managementCommands, matching } from '../migrations/settings-files.ts';
+import { calledCommands } from '../migrations/loaded-files.ts';
+import { targetOf } from '../migrations/migration.ts';
+import { dataFile, dataReadBy } from '../migrations/read-files.ts';
+import { filesStartedBy, isCode, scriptsFrom } from '../migrations/references.ts';
+import { seedFiles } from '../migrations/task-files.ts';
 import { scriptsIn } from './destroy-scripts.ts';
 
 /** Covers the scripts and files that `run` names, what they name or list in turn, and a tool's usual seed files. */
 export function digestScripts(tree: SourceTree, { path, run }: Pick<CommandLine, 'path' | 'run'>): string {
-  const text = calledCommands(tree, path, run);
+  const [folder, text] = [targetOf(tree, path), calledCommands(tree, path, run)];
   const scripts = scriptsIn(tree, { path, text });
   // A large file has no text in `scripts`.
   const files = [...scripts.keys()]
     .flatMap((word) => resolvePath(tree, path, word) ?? [])
     .filter((one) => tree.files.has(one));
-  const named = [...files, ...seedFiles(tree, path, text), ...matching(tree, path, managementCommands(text))];
-  const data = named.filter(isCode).flatMap((script) => dataOf(tree, path, script, text));
-  const others = [...new Set([...dataMatchedBy(tree, path, text), ...data])].filter((one) => !named.includes(one));
-  const digest = digestFiles(tree, [...named, ...others]);
+  const named = [...files, ...seedFiles(tree, path, text)];
+  const reached = new Set([...named, ...scriptsFrom(tree, [{ is: 'command', folder, text: [run].flat().join(' ') }])]);
+  for (const one of reached) for (const part of isCode(one) ? partsOf(tree, folder, one, text) : []) reached.add(part);
+  const digest = digestFiles(tree, [...named, ...[...reached].filter((one) => !named.includes(one))]);
   return sha256(JSON.stringify([text, [...scripts.values()], digest])).slice(0, 16);
 }
 
-/**
- * What a seed script reads, itself or through a helper. A wrong guess would warn on every run, so the file must be
- * beside the script, or the script or the command must name it or its folder.
- */
-function dataOf(tree: SourceTree, root: string, script: string, commands: string): string[] {
-  const names = [...quotedPaths(withoutAppLabels(sourceOf(tree, script))), ...(commands.match(/\w[\w./-]*\w/g) ?? [])];
+const seedModule = /(?:^|[/._-])(?:seed|fixture|demo|sample)|^data[/.]/i;
+
+/** What a script starts, lists or reads, and the imports that are named like seeds. */
+function partsOf(tree: SourceTree, root: string, script: string, commands: string): string[] {
+  const [own, imports] = [posix.dirname(script), importsOf(tree, root, script)];
+  const names = [...namesIn(sourceOf(tree, script)), ...(commands.match(/[\w./-]+/g) ?? [])].map(
+    (name) => `/${name.replace(/^[./]+|[./]+$/g, '')}`,
+  );
   const isNamed = (path: string): boolean =>
-    posix.dirname(path) === posix.dirname(script) ||
-    [path, posix.dirname(path)].some((one) => names.some((name) => `/${one}`.endsWith(`/${name}`)));
-  const helpers = importsOf(tree, root, script).filter(isCode);
-  return dataReadBy(tree, [script, ...helpers], commands).filter((path) => isNamed(path) && !/migrat/i.test(path));
+    [path, posix.dirname(path), posix.dirname(posix.dirname(path))].some((one) =>
+      names.some((name) => `/${one}`.endsWith(name)),
+    );
+  const helpers = imports.filter(isCode);
+  const data = dataReadBy(tree, [script, ...helpers], commands);
+  return [
+    ...imports.filter(
+      (path) =>
+        dataFile.test(path) ||
+        seedModule.test(posix.relative(own, path)) ||
+        (posix.dirname(path) === own && seedModule.test(posix.basename(own))),
+    ),
+    ...filesStartedBy(tree, root, script),
+    ...computedImportsOf(tree, root, script, []),
+    ...helpers.flatMap((one) => computedImportsOf(tree, root, one, [script])).filter(isNamed),
+    ...data.filter(
+      (path) => posix.dirname(path) === own || isNamed(path) || names.includes(`/${posix.parse(path).name}`),
+    ),
+  ].filter((path) => !/migrat/i.test(posix.relative(own, path)));
 }

@@ -1,9 +1,9 @@
 /** A repository can have a folder for each dialect or customer, with the same versions. A table's row then fits them all. */
 
 import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
-import { knexfilesIn } from './helper-files.ts';
 import { contentOf, type Migration } from './migration.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { knexfilesIn } from './settings-files.ts';
 import { toolsFor } from './tables.ts';
 
 interface Change {

@@ -33,16 +33,19 @@ export function computedImportsOf(tree: SourceTree, root: string, path: string, 
     const prefixes = names.filter((name) => /\w[./]$/.test(name));
     return [...named, ...modulesIn(foldersNamed(tree, root, path, prefixes))];
   }
-  const listedBy = (one: string): string[] => modulesIn(foldersNamed(tree, root, one, namesIn(sourceOf(tree, one))));
+  const listedBy = (one: string): string[] => modulesIn(foldersQuotedBy(tree, root, one));
   const own = [...listedBy(path), ...modulesIn(listedPackages(tree, root, path, code))];
   const callers = own.length > 0 ? [] : others.filter((one) => importsOf(tree, root, one).includes(path));
   return [...named, ...own, ...callers.flatMap(listedBy)];
 }
 
+export const foldersQuotedBy = (tree: SourceTree, root: string, path: string): string[] =>
+  foldersNamed(tree, root, path, namesIn(sourceOf(tree, path)));
+
 const basesOf = (root: string, path: string): string[] => [...foldersUp(posix.dirname(path)), root];
 
 /** The quoted names. `join('db', 'views')` also gives `db/views`. */
-function namesIn(code: string): string[] {
+export function namesIn(code: string): string[] {
   const text = withoutAppLabels(code).replace(staticImport, '');
   return captured(`${text}\n${text.replace(/["']\s*[,/]\s*["']/g, '/')}`, quotedName).filter((name) => /\w/.test(name));
 }

@@ -1,6 +1,5 @@
 /** Lists the files that migrations read or import, and the settings that decide what they do. */
 
-import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { computedImportsOf } from './computed-imports.ts';
 import { importsOf } from './imports.ts';
@@ -16,8 +15,10 @@ import {
   targetOf,
   unplaced,
 } from './migration.ts';
-import { dataFile, filesNamedTogether, filesReadBy, withoutAppLabels } from './read-files.ts';
+import { dataFile, dataFilesIn, filesNamedTogether, filesReadBy, withoutAppLabels } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './record.ts';
+import { filesStartedBy, isCode } from './references.ts';
+import { knexfilesIn } from './settings-files.ts';
 
 /** Treats a numbered SQL file as a helper if a script in another folder reads it, unless it has a marker such as `-- +goose Up`. */
 export function doubtReadFiles(tree: SourceTree, all: readonly Migration[]): Migration[] {
@@ -36,9 +37,6 @@ const importedPrefix = './';
 const maxImported = 500;
 
 export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boolean => folder === importedPrefix;
-
-export const dataFilesIn = (tree: SourceTree): string[] =>
-  [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
 /** Reads `paths` and their imports, breadth first. Paths in `own` do not count towards `maxImported`. */
 function sourcesOf(
@@ -59,7 +57,30 @@ function sourcesOf(
   return new Map([...reached].map((path) => [path, codeOf(tree, path)]));
 }
 
-const codeOf = (tree: SourceTree, path: string): string => (code.test(path) ? contentOf(tree, path) : '');
+const codeOf = (tree: SourceTree, path: string): string =>
+  code.test(path) || isCode(path) ? contentOf(tree, path) : '';
+
+/** Adds what `sources` start or import by a computed name. Returns those files that they may find by listing a folder. */
+function addIndirect(
+  tree: SourceTree,
+  root: string,
+  sources: Map<string, string>,
+  own: ReadonlySet<string>,
+): Set<string> {
+  const [listed, limit] = [new Set<string>(), sources.size + maxImported];
+  const loaded = [...sources.keys()];
+  for (const [path, text] of sources) {
+    if (sources.size > limit && !own.has(path)) continue;
+    const [started, computed] = [filesStartedBy(tree, root, path), computedImportsOf(tree, root, path, loaded)];
+    for (const one of [...started, ...(listsFolder.test(text) ? computed : [])]) listed.add(one);
+    const added = [...started, ...computed].filter((one) => !sources.has(one) && mayBeApplied(tree, one));
+    for (const [one, itsText] of sourcesOf(tree, root, added, own)) {
+      sources.set(one, itsText);
+      loaded.push(one);
+    }
+  }
+  return listed;
+}
 
 export interface LoadedFiles {
   /** The migrations themselves, and the code and data that they load. */
@@ -76,13 +97,7 @@ export function filesLoadedBy(
 ): LoadedFiles {
   const start = migrations.map((one) => targetOf(tree, fileOf(one)));
   const [data, sources] = [dataFilesIn(tree), sourcesOf(tree, root, start, own)];
-  const imported = [...sources.keys()];
-  const byListing = Map.groupBy(imported, (path) => listsFolder.test(sources.get(path) ?? ''));
-  const modulesOf = (lists: boolean): string[] =>
-    (byListing.get(lists) ?? []).flatMap((path) => computedImportsOf(tree, root, path, imported));
-  const listed = new Set(modulesOf(true));
-  const modules = [...new Set([...listed, ...modulesOf(false)])].slice(0, maxImported);
-  for (const [path, text] of sourcesOf(tree, root, modules, own)) sources.set(path, text);
+  const listed = addIndirect(tree, root, sources, own);
   const around = quotedPaths([...sources.values()].map(withoutAppLabels).join('\n'));
   for (const [path, text] of sources) {
     const lists = listsFolder.test(text);
@@ -141,7 +156,11 @@ const routersOf = (tree: SourceTree, root: string, migrations: readonly Migratio
 export function migrateHooksOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
   const hooks = djangoFilesWith(/\b(?:pre|post)_migrate\b/, tree, root, migrations);
   const imported = hooks.flatMap((path) => [path, ...importsOf(tree, root, path)]);
-  return [...new Set([...imported, ...imported.flatMap((path) => computedImportsOf(tree, root, path, hooks))])];
+  return [...new Set(imported)].flatMap((path) => [
+    path,
+    ...computedImportsOf(tree, root, path, hooks),
+    ...filesStartedBy(tree, root, path),
+  ]);
 }
 
 function djangoFilesWith(form: RegExp, tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
@@ -150,11 +169,6 @@ function djangoFilesWith(form: RegExp, tree: SourceTree, root: string, migration
     .filter((path) => path.endsWith('.py') && (root === '.' || path.startsWith(`${root}/`)))
     .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && form.test(contentOf(tree, path)));
 }
-
-export const knexfilesIn = (tree: SourceTree, root: string): string[] =>
-  [...tree.files.keys()]
-    .filter((path) => root === '.' || path.startsWith(`${root}/`))
-    .filter((path) => posix.basename(path).startsWith('knexfile.'));
 
 /** With `sortDirsSeparately`, Knex runs the folders in the order of its settings. */
 const folderOrdersOf = (tree: SourceTree, root: string): string[] =>

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 
-const maxSourceBytes = 256 * 1024;
+const [maxSourceBytes, maxPathLength] = [256 * 1024, 1024];
 
 /** The start of a file, without its comment lines. Empty for a binary file. */
 export function sourceOf(tree: SourceTree, path: string): string {
@@ -24,6 +24,7 @@ export const captured = (text: string, form: RegExp): string[] => [
 /** Where each of `names` leads from each of `folders`. Most words are no path, so the first step is checked cheaply. */
 function pathsAt(tree: SourceTree, folders: readonly string[], names: readonly string[]): string[] {
   return names.flatMap((name) => {
+    if (name.length > maxPathLength) return [];
     const [first = ''] = name.split('/', 1);
     const starts = /^\.\.?$/.test(first) ? folders : folders.filter((one) => tree.folders.get(one)?.has(first));
     return starts.flatMap((folder) => resolvePath(tree, folder, name) ?? []);
@@ -120,3 +121,6 @@ const languages: readonly Language[] = [
 /** The file's language, if `code` imports a module whose name it may compute. */
 export const computingLanguage = (path: string, code: string): Language | undefined =>
   languages.find(({ extension, computedImport }) => extension.test(path) && computedImport.test(code));
+
+export const startsProgram: RegExp =
+  /\b(?:child_process|execa|shelljs|subprocess|os\.system|Open3)\b|^[ \t]*system[ (]/m;

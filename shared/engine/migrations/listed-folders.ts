@@ -5,7 +5,7 @@ import { foldersUp } from '../../iac/checkout/tree.ts';
 import { isSql } from './migration.ts';
 
 export const listsFolder: RegExp =
-  /\b(?:(?:read|open)dir(?:Sync)?|listdir|iterdir|scandir|[wW]alk(?:Dir|Sync|_packages)?|iter_modules|ReadDir|(?:\w*[gG]lob(?!al)\w*|fg)(?:\.a?sync)?)\(|\bDir(?:\[|\.(?:children|each_child|entries|foreach)\b)|\brequire-(?:dir|all)/;
+  /\b(?:(?:read|open)dir(?:Sync)?|listdir|iterdir|scandir|[wW]alk(?:Dir|Sync|_packages)?|iter_modules|ReadDir|(?:\w{0,30}[gG]lob(?!al)\w{0,30}|fg)(?:\.a?sync)?)\(|\bDir(?:\[|\.(?:children|each_child|entries|foreach)\b)|\brequire-(?:dir|all)/;
 
 export const recursion: RegExp = /\b(?:[wW]alk\w*|rglob|recursive|isDirectory|is_?dir)\b|\*\*?\/\*/;
 export const unrelatedFolder: RegExp = /(?:^|\/)(tests?|__tests__|spec|e2e|\.\w+)\//;

@@ -1,9 +1,10 @@
 /** Finds the SQL and data files that a migration may read. No table records them, so a change there only warns. */
 
 import { posix } from 'node:path';
-import { computingLanguage } from './imports.ts';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { computingLanguage, sourceOf, startsProgram } from './imports.ts';
 import { filesInNamedFolders, inInnermost, listsFolder, quotedPaths, unrelatedFolder } from './listed-folders.ts';
-import { isSql } from './migration.ts';
+import { isSql, mayBeApplied } from './migration.ts';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
 const extension = String.raw`\.(?:(?:p|pg|plpg)?sql|ddl|[ct]sv|(?:geo|nd)?json[l5]?|ya?ml|xml|txt|dat|xlsx|gz|zip|j2|jinja2?|tm?pl|template|hbs|ejs|erb|html)`;
@@ -94,8 +95,8 @@ function filesComputedBy(
     return folder === undefined || quoted.has(folder) || segments.has(folder);
   };
   const hinted = [...listed, ...inInnermost(possible, isHinted)].filter(isRelated);
-  const listsModules = !/sql|\bread(?!dir)/i.test(code) && computingLanguage(path, code);
-  return hinted.length > 0 || listsModules ? hinted : possible.filter(isSql).filter(isRelated);
+  const listsCode = !/sql|\bread(?!dir)/i.test(code) && (computingLanguage(path, code) || startsProgram.test(code));
+  return hinted.length > 0 || listsCode ? hinted : possible.filter(isSql).filter(isRelated);
 }
 
 const listings = new RegExp(listsFolder, 'g');
@@ -103,7 +104,7 @@ const listingFilters = new RegExp(
   String.raw`(?:ends?_?[wW]ith\??\(["']|===? ?["']|\*)${extension}|${extension}\$`,
   'g',
 );
-export const rowsFile: RegExp = /\.(?:\w+sql|ddl|[ct]sv|\w*json\w?|ya?ml|xml)$/i;
+const rowsFile = /\.(?:\w+sql|ddl|[ct]sv|\w*json\w?|ya?ml|xml)$/i;
 
 /** If the code lists a folder without filtering by extension, returns the data files, such as CSV and JSON. */
 function unfilteredData(code: string, candidates: readonly string[]): string[] {
@@ -121,4 +122,15 @@ export function filesNamedTogether(sources: ReadonlyMap<string, string>, candida
   if (possible.size === 0) return [];
   const quoted = quotedWords([...sources.values()].join('\n'));
   return [...possible].filter((path) => quoted.has(posix.basename(path).replace(/(?:[._-]up)?\.\w+$/, '')));
+}
+
+export const dataFilesIn = (tree: SourceTree): string[] =>
+  [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
+
+/** The SQL and data that `scripts` may read. @param commands may pass them a folder. */
+export function dataReadBy(tree: SourceTree, scripts: readonly string[], commands: string): string[] {
+  const data = dataFilesIn(tree).filter((path) => /\.sql\b/i.test(path) || rowsFile.test(path));
+  const sources = new Map(scripts.map((path) => [path, sourceOf(tree, path)]));
+  const around = quotedPaths([...sources.values(), JSON.stringify(commands.match(/[\w./*-]+/g))].join('\n'));
+  return [...sources].flatMap(([path, text]) => filesReadBy(path, text, data, around));
 }

@@ -47,7 +47,7 @@ export const replacedSettings = (commands: string): string[] =>
 
 /** Patterns for the code of the Django commands that `command` calls. */
 export const managementCommands = (command: string): string[] =>
-  captured(command, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
+  captured(command, /(?:manage\.py|django-admin|-m django) (\w+)/g).map((name) => `**/management/commands/${name}.py`);
 
 export function toolSettings(tree: SourceTree, folder: string, command: string): string[] {
   const ofGo = captured(command, /\bgo run (?:-\S+ )*(\.[\w./-]*)/g).map((name) => `${name}/*.go`);
@@ -68,3 +68,8 @@ export function pythonCompanions(tree: SourceTree, path: string): string[] {
   const settings = posix.basename(folder) === 'settings' ? matching(tree, folder, ['**/*.py']) : [];
   return [...filesAt(tree, foldersUp(folder), ['__init__.py']), ...settings];
 }
+
+export const knexfilesIn = (tree: SourceTree, root: string): string[] =>
+  [...tree.files.keys()]
+    .filter((path) => root === '.' || path.startsWith(`${root}/`))
+    .filter((path) => posix.basename(path).startsWith('knexfile.'));

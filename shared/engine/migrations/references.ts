@@ -1,0 +1,242 @@
+/** Follows a command through its scripts, settings and imports, to the repository's files. */
+
+import { posix } from 'node:path';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import {
+  makefileName,
+  makeRules,
+  type Packages,
+  packageScripts,
+  readPackages,
+  workingFolders,
+} from './called-scripts.ts';
+import { computedImportsOf, foldersQuotedBy } from './computed-imports.ts';
+import {
+  captured,
+  filesAt,
+  foldersAt,
+  importsOf,
+  pythonFiles,
+  scriptExtension,
+  scriptFiles,
+  sourceOf,
+  startsProgram,
+} from './imports.ts';
+import { listsFolder } from './listed-folders.ts';
+import { isSql } from './migration.ts';
+import { dataFile } from './read-files.ts';
+import { managementCommands, matching, pythonCompanions, toolSettings, usualSettings } from './settings-files.ts';
+import { filesMatchedBy } from './shell-wildcards.ts';
+import { seedFiles, tasksCalledBy } from './task-files.ts';
+
+/** `folder` is where the command runs. The text of `data` is not searched for further names. */
+export type Reference =
+  | { readonly is: 'command'; readonly folder: string; readonly text: string; readonly scriptFolder?: string }
+  | { readonly is: 'file' | 'data'; readonly folder: string; readonly path: string }
+  | { readonly is: 'working folder' | 'named folder'; readonly folder: string };
+
+const [maxReferences, maxCharacters, maxBases] = [5000, 8 * 1024 * 1024, 30];
+
+/**
+ * `scripts` leaves out settings and imports, which lead to the app.
+ * `replaced` has name prefixes of default config files, such as `knexfile.`, to follow only if a command or file names them.
+ */
+type Reach = { readonly is: 'scripts' } | { readonly is: 'everything'; readonly replaced: readonly string[] };
+
+export const commandsIn = (references: readonly Reference[]): string =>
+  [...new Set(references.flatMap((one) => (one.is === 'command' && one.text) || []))].join('\n');
+
+export const filesIn = (references: readonly Reference[]): string[] =>
+  references.flatMap((one) => ('path' in one ? one.path : []));
+
+export const isCode = (path: string): boolean => scriptExtension.test(path) || /\.(?:py|rb|rake|go)$/.test(path);
+
+export const foldersIn = (references: readonly Reference[]): string[] =>
+  references.flatMap((one) => (one.is === 'named folder' ? one.folder : []));
+
+/** Undefined if there is too much to follow. */
+export function followAll(
+  tree: SourceTree,
+  start: readonly Reference[],
+  reach: Reach = { is: 'everything', replaced: [] },
+): Reference[] | undefined {
+  const packages = readPackages(tree);
+  const found = new Map(start.map((one) => [JSON.stringify(one), one]));
+  let characters = 0;
+  for (const [key, one] of found) {
+    characters += key.length + (one.is === 'file' ? relevantText(tree, one.path).length : 0);
+    if (found.size > maxReferences || characters > maxCharacters) return undefined;
+    for (const next of follow(tree, packages, one, reach)) found.set(JSON.stringify(next), next);
+  }
+  return [...found.values()];
+}
+
+function follow(tree: SourceTree, packages: Packages, one: Reference, reach: Reach): Reference[] {
+  switch (one.is) {
+    case 'command': {
+      const start = [one.folder, one.scriptFolder ?? one.folder];
+      const folders = workingFolders(tree, packages, start, withoutComputedFolders(one.text));
+      return folders.flatMap((folder) => followCommand(tree, packages, folder, one.text, reach));
+    }
+    case 'file':
+      return followFile(tree, one.folder, one.path, reach);
+    case 'working folder':
+      if (reach.is === 'scripts') return [];
+      return asFiles(
+        one.folder,
+        usualSettings(tree, one.folder).filter(
+          (path) => !reach.replaced.some((name) => posix.basename(path).startsWith(name)),
+        ),
+      );
+    case 'data':
+    case 'named folder':
+      return [];
+  }
+}
+
+/** A linter's settings would lead to the whole app. */
+const neverLoaded =
+  /\.(?:mdx?|rst|html|s?css|png|jpe?g|svg|ico)$|(?:^|\/)(?:README|LICENSE|\.?rubocop|\.?eslint)[^/]*$/;
+
+export const asFiles = (folder: string, paths: readonly string[]): Reference[] =>
+  paths.filter((path) => !neverLoaded.test(path)).map((path) => ({ is: 'file', folder, path }));
+
+function followCommand(tree: SourceTree, packages: Packages, folder: string, text: string, reach: Reach): Reference[] {
+  const make = makeRules(tree, folder, text);
+  const called = [...packageScripts(packages, folder, text), { folder, text: make.text }];
+  const scripts = captured(text, /\b(?:node|tsx|bun) (?:-\S+ )*([\w./-]+)/g).flatMap((name) =>
+    scriptFiles(tree, [folder], name),
+  );
+  const settings =
+    reach.is === 'scripts'
+      ? matching(tree, folder, managementCommands(text))
+      : [...make.files, ...toolSettings(tree, folder, text)];
+  return [
+    { is: 'working folder', folder },
+    ...called.map((one): Reference => ({ is: 'command', ...one })),
+    ...asFiles(folder, [...scripts, ...settings]),
+    ...asFound(folder, [
+      ...filesMatchedBy(tree, folder, text),
+      ...seedFiles(tree, folder, text),
+      ...inArguments(tree, folder, text),
+    ]),
+    ...pathsNamed(tree, folder, folder, text),
+    ...modulesNamed(tree, folder, folder, text),
+  ];
+}
+
+/** A folder can hold more data than is worth searching. SQL may include other files. */
+const asFound = (folder: string, paths: readonly string[]): Reference[] =>
+  paths
+    .filter((path) => !neverLoaded.test(path))
+    .map((path) => ({ is: dataFile.test(path) && !isSql(path) ? 'data' : 'file', folder, path }));
+
+/** The files in each folder that the command passes to a script that lists folders. */
+function inArguments(tree: SourceTree, folder: string, text: string): string[] {
+  return text.split(/[\n;|&]/).flatMap((call) => {
+    const words = call.match(/[\w./-]+/g) ?? [];
+    const lists = (path: string): boolean =>
+      isShell(path) ? /\$\{?[1-9@]/.test(sourceOf(tree, path)) : listsFolder.test(sourceOf(tree, path));
+    const at = words.findIndex((word) => filesAt(tree, [folder], [word]).some(lists));
+    const given = at < 0 ? [] : foldersAt(tree, [folder], words.slice(at + 1));
+    return given.filter((one) => one !== folder).flatMap((one) => matching(tree, one, ['*']));
+  });
+}
+
+/** These name no files, or the whole app's. */
+const packageFile =
+  /(?:^|\/)(?:package\.json|[tj]sconfig[^/]*|config\.toml|go\.sum)$|[.-](?:lock|shrinkwrap)(?:\.json|\.yaml)?$/;
+
+function relevantText(tree: SourceTree, path: string): string {
+  if (packageFile.test(path) || makefileName.test(path)) return '';
+  const text = sourceOf(tree, path);
+  if (path.endsWith('.sql')) return captured(text, /^[ \t]*\\(?:i\w*|copy .* from) (.+)/gim).join('\n');
+  if (!path.endsWith('pyproject.toml')) return text;
+  return text.split(/^\[/m).find((table) => table.startsWith('tool.alembic]')) ?? '';
+}
+
+const isShell = (path: string): boolean => /\.(?:ba|z)?sh$|(?:^|\/)[a-z][\w-]*$/.test(path);
+
+const stringsIn = (code: string): string =>
+  (code.replace(/\bfrom ["'].*/g, '').match(/"[^"\n]*"|'[^'\n]*'|`[^`]*`/g) ?? []).join(' ');
+
+function followFile(tree: SourceTree, folder: string, path: string, reach: Reach): Reference[] {
+  const [own, text] = [posix.dirname(path), relevantText(tree, path)];
+  const imported = reach.is === 'scripts' ? [] : asFiles(folder, modulesOf(tree, folder, path));
+  if (isShell(path)) return [...imported, { is: 'command', folder, text, scriptFolder: own }];
+  const started = startedBy(tree, folder, path);
+  if (reach.is === 'scripts') return isSql(path) ? pathsNamed(tree, folder, own, text) : started;
+  return [
+    ...imported,
+    ...pathsNamed(tree, folder, own, isCode(path) ? stringsIn(text) : text),
+    ...modulesNamed(tree, folder, own, text),
+    ...started,
+  ];
+}
+
+function modulesOf(tree: SourceTree, folder: string, path: string): string[] {
+  const named = importsOf(tree, folder, path);
+  const computed = [path, ...named].flatMap((one) => computedImportsOf(tree, folder, one, [path]));
+  return [...named, ...computed, ...pythonCompanions(tree, path)];
+}
+
+/** The programs, seeds and tasks that the code at `path` starts. */
+function startedBy(tree: SourceTree, folder: string, path: string): Reference[] {
+  const code = isCode(path) ? sourceOf(tree, path) : '';
+  const tasks = asFound(folder, tasksCalledBy({ tree, root: folder, path, code }));
+  // Rails loads every task's file, including those that start a formatter.
+  if (path.endsWith('.rake') || !startsProgram.test(code)) return tasks;
+  const strings = stringsIn(code.replace(/\brequire\(["']\.[^()]*\)/g, ''));
+  const listed = listsFolder.test(code) ? foldersQuotedBy(tree, folder, path) : [];
+  return [
+    ...tasks,
+    { is: 'command', folder, text: strings.replace(/["'`]/g, '') },
+    ...pathsNamed(tree, folder, posix.dirname(path), strings),
+    ...asFound(
+      folder,
+      listed.flatMap((one) => matching(tree, one, ['*'])),
+    ),
+  ];
+}
+
+/** The scripts and data that `start` leads to, without settings or imports. */
+export const scriptsFrom = (tree: SourceTree, start: readonly Reference[]): string[] =>
+  start.length === 0
+    ? []
+    : filesIn(followAll(tree, start, { is: 'scripts' }) ?? start).filter((path) => !packageFile.test(path));
+
+export const filesStartedBy = (tree: SourceTree, folder: string, path: string): string[] =>
+  scriptsFrom(tree, startedBy(tree, folder, path));
+
+/** Reads `$DIR/a`, `$(dirname "$0")/a` and Alembic's `%(here)s/a` as `./a`. */
+const withoutComputedFolders = (text: string): string =>
+  text.replace(/(?:\$\w+|[$#]\{[^{}\n]*\}|[$%]\([^()\n]*\)s?)"?(?=\/)/g, '.');
+
+/** A name may continue an earlier folder, as in `join(base, 'changes')`. @param own the folder of the text's file. */
+function pathsNamed(tree: SourceTree, folder: string, own: string, text: string): Reference[] {
+  const plain = withoutComputedFolders(text);
+  const words = [
+    ...(plain.match(/[\p{L}\d_.][\p{L}\w./@-]*/gu) ?? []),
+    ...captured(plain, /["']([\w.][\w./ -]*)(?=["'])/g),
+  ];
+  const [folders, files] = [new Set<string>(), new Set<string>()];
+  for (const word of new Set(words)) {
+    const bases = [folder, own, ...(word.startsWith('.') ? [] : [...folders].slice(0, maxBases))];
+    for (const one of foldersAt(tree, bases, [word, word.replace(/\b\.\b/g, '/')])) folders.add(one);
+    for (const one of scriptExtension.test(word) ? scriptFiles(tree, bases, word) : filesAt(tree, bases, [word]))
+      files.add(one);
+  }
+  return [
+    ...asFiles(folder, [...files]),
+    ...[...folders].map((one): Reference => ({ is: 'named folder', folder: one })),
+  ];
+}
+
+/** Other dotted names, such as Django's ROOT_URLCONF, lead to code that does not decide what is migrated. */
+const moduleSetting =
+  /(?:_SETTINGS|_MODULE|_CONFIG|FLASK_APP|DATABASE_ROUTERS|--settings|--app| -m|from_object|import_module)\b[\s"'=:?,([\]-]+(\w[\w.]*)/g;
+
+function modulesNamed(tree: SourceTree, folder: string, own: string, text: string): Reference[] {
+  const names = captured(text, moduleSetting).flatMap((name) => [name, `${name}.__main__`, name.replace(/\.\w+$/, '')]);
+  return names.flatMap((name) => asFiles(folder, pythonFiles(tree, [folder, own], name)));
+}

@@ -1,0 +1,99 @@
+/** Finds the seeds and tasks that a tool locates by itself, whether a command or code asks it to. */
+
+import { posix } from 'node:path';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { captured, foldersAt, sourceOf } from './imports.ts';
+import { quotedPaths } from './listed-folders.ts';
+import { knexfilesIn, matching } from './settings-files.ts';
+
+const seedPath = /(?:^|\/)(?:seed(?:s|ers)?|fixtures)[/.]/;
+
+/** Commands that find their files by themselves. */
+const usualFiles: readonly (readonly [RegExp, RegExp])[] = [
+  [/\bseed:run\b|\bdb:seed:all\b/, /(?:^|\/)seed(?:s|ers)\//],
+  [/\bprisma\S* db seed\b/, /(?:^|\/)prisma\/seed[/.]/],
+  [/\b(?:rails|rake) (?:\S+ )?db:seed\b/, /(?:^|\/)db\/seeds[/.]/],
+];
+
+export function seedFiles(tree: SourceTree, root: string, text: string): string[] {
+  const words = new Set(text.match(/[\w./-]+/g));
+  const folders = new Set(foldersAt(tree, [root], [...words]));
+  const configured = new Set(/\bseed:run\b/.test(text) ? knexSeeds(tree, root) : []);
+  const isLoaded = (path: string): boolean => {
+    const { dir, base } = posix.parse(path);
+    if (seedPath.test(`${dir}/`) && folders.has(dir)) return true;
+    if (root !== '.' && !path.startsWith(`${root}/`)) return false;
+    if (words.has('loaddata')) {
+      const [, below] = /(?:^|\/)fixtures\/(.+)/.exec(path) ?? [];
+      return below !== undefined && (words.has(below) || words.has(below.replace(/\..*/, '')));
+    }
+    if (words.has('--specific')) return words.has(base);
+    return configured.has(path) || usualFiles.some(([call, own]) => call.test(text) && own.test(path));
+  };
+  return [...tree.files.keys()].filter(
+    (path) => (seedPath.test(path) || configured.has(path)) && !path.endsWith('.md') && isLoaded(path),
+  );
+}
+
+/** The files in each knexfile's `seeds.directory`. */
+const knexSeeds = (tree: SourceTree, root: string): string[] =>
+  knexfilesIn(tree, root).flatMap((path) =>
+    captured(sourceOf(tree, path), /\bseeds["']?: *\{(.{0,500})/gs).flatMap((options) =>
+      inDirectory(tree, [posix.dirname(path)], options),
+    ),
+  );
+
+/** @param options the code of Knex's seed options, after the opening brace. */
+function inDirectory(tree: SourceTree, bases: readonly string[], options: string): string[] {
+  const [, value = ''] = /^[^{}]*?\bdirectory["']?: *(\[[^\]]*|[^:\n;]*)/.exec(options) ?? [];
+  const names = captured(value, /["'`}]\/?([\w./-]+)(?=["'`])/g);
+  const folders = value.includes('[') ? names : [names.join('/')].filter(Boolean);
+  return bases.flatMap((base) =>
+    matching(
+      tree,
+      base,
+      folders.map((folder) => `${folder}/*`),
+    ),
+  );
+}
+
+interface Caller {
+  readonly tree: SourceTree;
+  /** Where the command runs. */
+  readonly root: string;
+  readonly path: string;
+  readonly code: string;
+}
+
+function knexSeedsRunBy({ tree, root, path, code }: Caller): string[] {
+  return captured(code, /\.seed\s*\.run\(\s*\{?(?=([^;]{0,500}))/g).flatMap((options) => {
+    const given = inDirectory(tree, [root, posix.dirname(path)], options);
+    const [, specific] = /\bspecific: *["']([^"'\n]+)["']/.exec(options) ?? [];
+    const all = given.length > 0 ? given : seedFiles(tree, root, 'seed:run');
+    return all.filter((one) => specific === undefined || posix.basename(one) === specific);
+  });
+}
+
+function djangoCommandsCalledBy({ tree, code }: Caller): string[] {
+  const quoted = quotedPaths(code);
+  return [...tree.files.keys()].filter(
+    (path) => path.includes('management/commands/') && quoted.has(posix.basename(path, '.py')),
+  );
+}
+
+function rakeTasksCalledBy({ tree, root, code }: Caller): string[] {
+  const names = captured(code, /\bRake::Task\[:?["']?(?:\w+:)*(\w+)/g);
+  return matching(tree, root, ['lib/tasks/**/*.rake']).filter((path) =>
+    captured(sourceOf(tree, path), /\btask[ (:"']+(\w+)/g).some((name) => names.includes(name)),
+  );
+}
+
+const calls: readonly (readonly [RegExp, (caller: Caller) => string[]])[] = [
+  [/\.seed\s*\.run\(/, knexSeedsRunBy],
+  [/\bcall_command\(/, djangoCommandsCalledBy],
+  [/\bRake::Task\[/, rakeTasksCalledBy],
+  [/\.load_seed\b|Task\[["']db:seed["']/, ({ tree, root }) => seedFiles(tree, root, 'rails db:seed')],
+];
+
+export const tasksCalledBy = (caller: Caller): string[] =>
+  calls.flatMap(([call, files]) => (call.test(caller.code) ? files(caller) : []));
