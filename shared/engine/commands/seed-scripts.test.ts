@@ -46,3 +46,11 @@ test.each([
     digestOf('tsx db/seed.ts', { 'db/seed.ts': `import a from "./${name}"`, [`db/${name}.ts`]: text });
   expect(digest('1') !== digest('2')).toBe(changes);
 });
+
+test('a seed may take its folder from `env`', () => {
+  const digest = (text: string) => {
+    const tree = sourceTree({ files: [{ path: 'demo/a.sql', body: Buffer.from(text) }], gaps: [] });
+    return digestScripts(tree, { path: '.', run: 'cat $SEED_DIR/*.sql' }, ['SEED_DIR=demo']);
+  };
+  expect(digest('1')).not.toBe(digest('2'));
+});

@@ -15,7 +15,11 @@ import { seedFiles } from '../migrations/task-files.ts';
 import { scriptsIn } from './destroy-scripts.ts';
 
 /** Covers the scripts and files that `run` names, what they name or list in turn, and a tool's usual seed files. */
-export function digestScripts(tree: SourceTree, { path, run }: Pick<CommandLine, 'path' | 'run'>): string {
+export function digestScripts(
+  tree: SourceTree,
+  { path, run }: Pick<CommandLine, 'path' | 'run'>,
+  variables: readonly string[] = [],
+): string {
   const [folder, text] = [targetOf(tree, path), calledCommands(tree, path, run)];
   const scripts = scriptsIn(tree, { path, text });
   // A large file has no text in `scripts`.
@@ -23,8 +27,15 @@ export function digestScripts(tree: SourceTree, { path, run }: Pick<CommandLine,
     .flatMap((word) => resolvePath(tree, path, word) ?? [])
     .filter((one) => tree.files.has(one));
   const named = [...files, ...seedFiles(tree, path, text)];
-  const reached = new Set([...named, ...scriptsFrom(tree, [{ is: 'command', folder, text: [run].flat().join(' ') }])]);
-  for (const one of reached) for (const part of isCode(one) ? partsOf(tree, folder, one, text) : []) reached.add(part);
+  // Other variables, such as DJANGO_SETTINGS_MODULE, lead to the app.
+  const folders = variables.filter((one) => /^\w*(?:DIR|FOLDER|_PATH)=/.test(one));
+  const withFolders = (command: string): string => [command, ...folders].join('\n');
+  const reached = new Set([
+    ...named,
+    ...scriptsFrom(tree, [{ is: 'command', folder, text: withFolders([run].flat().join(' ')) }]),
+  ]);
+  for (const one of reached)
+    for (const part of isCode(one) ? partsOf(tree, folder, one, withFolders(text)) : []) reached.add(part);
   const digest = digestFiles(tree, [...named, ...[...reached].filter((one) => !named.includes(one))]);
   return sha256(JSON.stringify([text, [...scripts.values()], digest])).slice(0, 16);
 }

@@ -124,3 +124,5 @@ export const computingLanguage = (path: string, code: string): Language | undefi
 
 export const startsProgram: RegExp =
   /\b(?:child_process|execa|shelljs|subprocess|os\.system|Open3)\b|^[ \t]*system[ (]/m;
+
+export const isShell = (path: string): boolean => /\.(?:ba|z)?sh$|(?:^|\/)[a-z][\w-]*$/.test(path);

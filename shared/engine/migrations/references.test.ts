@@ -19,6 +19,11 @@ const python = (text: string, more: Files = {}): [string, Files] => ['python up.
 describe.each<[string, Files, string]>([
   ['for f in db/tasks/*.js; do node $f; done', {}, 'db/tasks/a.js'],
   ['for f in db/tasks/*; do $f; done', {}, 'db/tasks/a.sh'],
+  ['goose -dir demo -no-versioning up', {}, 'demo/1_a.sql'],
+  ['npx prettier@3 src/*.js && run-sql db/v', {}, 'db/v/a.sql'],
+  ['DIR=db/v sh all.sh', { 'all.sh': 'cat $DIR/*.sql' }, 'db/v/a.sql'],
+  ['knex --knexfile db/k.js seed:run', { 'db/k.js': 'seeds: { directory: "v", recursive: true }' }, 'db/v/eu/a.js'],
+  [...script('node -e "readdirSync(\'db/v\').map(run)"'), 'db/v/a.sql'],
   ['run-parts db/tasks', {}, 'db/tasks/a'],
   ['django-admin loaddata */fixtures/*.json', {}, 'shop/fixtures/a.json'],
   ['django-admin loaddata eu/a', {}, 'shop/fixtures/eu/a.yaml'],

@@ -11,11 +11,13 @@ import {
   workingFolders,
 } from './called-scripts.ts';
 import { computedImportsOf, foldersQuotedBy } from './computed-imports.ts';
+import { inFolderArguments } from './folder-arguments.ts';
 import {
   captured,
   filesAt,
   foldersAt,
   importsOf,
+  isShell,
   pythonFiles,
   scriptExtension,
   scriptFiles,
@@ -68,7 +70,19 @@ export function followAll(
     if (found.size > maxReferences || characters > maxCharacters) return undefined;
     for (const next of follow(tree, packages, one, reach)) found.set(JSON.stringify(next), next);
   }
-  return [...found.values()];
+  const all = [...found.values()];
+  // A script may take its folder from a variable that another command sets.
+  const shared = start
+    .slice(0, 1)
+    .flatMap(({ folder }) => asFound(folder, filesMatchedBy(tree, folder, variablesIn(commandsIn(all)))));
+  return [...all, ...shared];
+}
+
+/** The assignments in `commands`, and the lines that use one of those variables. */
+function variablesIn(commands: string): string {
+  const names = new Set(captured(commands, /\b(\w+)=/g));
+  const uses = commands.split('\n').filter((line) => captured(line, /\$[{(]?(\w+)/g).some((name) => names.has(name)));
+  return [...captured(commands, /\b\w+=(\S+)/g), ...uses].join('\n');
 }
 
 function follow(tree: SourceTree, packages: Packages, one: Reference, reach: Reach): Reference[] {
@@ -118,7 +132,7 @@ function followCommand(tree: SourceTree, packages: Packages, folder: string, tex
     ...asFound(folder, [
       ...filesMatchedBy(tree, folder, text),
       ...seedFiles(tree, folder, text),
-      ...inArguments(tree, folder, text),
+      ...inFolderArguments(tree, folder, text),
     ]),
     ...pathsNamed(tree, folder, folder, text),
     ...modulesNamed(tree, folder, folder, text),
@@ -131,18 +145,6 @@ const asFound = (folder: string, paths: readonly string[]): Reference[] =>
     .filter((path) => !neverLoaded.test(path))
     .map((path) => ({ is: dataFile.test(path) && !isSql(path) ? 'data' : 'file', folder, path }));
 
-/** The files in each folder that the command passes to a script that lists folders. */
-function inArguments(tree: SourceTree, folder: string, text: string): string[] {
-  return text.split(/[\n;|&]/).flatMap((call) => {
-    const words = call.match(/[\w./-]+/g) ?? [];
-    const lists = (path: string): boolean =>
-      isShell(path) ? /\$\{?[1-9@]/.test(sourceOf(tree, path)) : listsFolder.test(sourceOf(tree, path));
-    const at = words.findIndex((word) => filesAt(tree, [folder], [word]).some(lists));
-    const given = at < 0 ? [] : foldersAt(tree, [folder], words.slice(at + 1));
-    return given.filter((one) => one !== folder).flatMap((one) => matching(tree, one, ['*']));
-  });
-}
-
 /** These name no files, or the whole app's. */
 const packageFile =
   /(?:^|\/)(?:package\.json|[tj]sconfig[^/]*|config\.toml|go\.sum)$|[.-](?:lock|shrinkwrap)(?:\.json|\.yaml)?$/;
@@ -154,8 +156,6 @@ function relevantText(tree: SourceTree, path: string): string {
   if (!path.endsWith('pyproject.toml')) return text;
   return text.split(/^\[/m).find((table) => table.startsWith('tool.alembic]')) ?? '';
 }
-
-const isShell = (path: string): boolean => /\.(?:ba|z)?sh$|(?:^|\/)[a-z][\w-]*$/.test(path);
 
 const stringsIn = (code: string): string =>
   (code.replace(/\bfrom ["'].*/g, '').match(/"[^"\n]*"|'[^'\n]*'|`[^`]*`/g) ?? []).join(' ');

@@ -13,7 +13,8 @@ const choice = /\{[\w,.]+\}|\[[\w-]+\]|\?/g;
 const search = /(?<![\w.-])(?:find|ls|ls-files|run-parts) ([^\n;|&)]+)/g;
 const nameFilter = / -i?name (\S+)/g;
 /** Their wildcards would lead to the whole app. */
-const housekeeping = /(?<![\w./-])(?:rm|rimraf|chmod|eslint|prettier|biome|ruff|tsc|swc|esbuild|jest|mocha) [^\n;|&]*/g;
+const housekeeping =
+  /(?<![\w./-])(?:rm|rimraf|chmod|eslint|prettier|biome|ruff|tsc|swc|esbuild|jest|mocha)[ @][^\n;|&]*/g;
 
 /** @param folder where the command runs. */
 export function filesMatchedBy(tree: SourceTree, folder: string, command: string): string[] {

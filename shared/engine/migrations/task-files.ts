@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { captured, foldersAt, sourceOf } from './imports.ts';
+import { captured, filesAt, foldersAt, sourceOf } from './imports.ts';
 import { quotedPaths } from './listed-folders.ts';
 import { knexfilesIn, matching } from './settings-files.ts';
 
@@ -18,7 +18,7 @@ const usualFiles: readonly (readonly [RegExp, RegExp])[] = [
 export function seedFiles(tree: SourceTree, root: string, text: string): string[] {
   const words = new Set(text.match(/[\w./-]+/g));
   const folders = new Set(foldersAt(tree, [root], [...words]));
-  const configured = new Set(/\bseed:run\b/.test(text) ? knexSeeds(tree, root) : []);
+  const configured = new Set(/\bseed:run\b/.test(text) ? knexSeeds(tree, root, text) : []);
   const isLoaded = (path: string): boolean => {
     const { dir, base } = posix.parse(path);
     if (seedPath.test(`${dir}/`) && folders.has(dir)) return true;
@@ -36,11 +36,12 @@ export function seedFiles(tree: SourceTree, root: string, text: string): string[
 }
 
 /** The files in each knexfile's `seeds.directory`. */
-const knexSeeds = (tree: SourceTree, root: string): string[] =>
-  knexfilesIn(tree, root).flatMap((path) =>
-    captured(sourceOf(tree, path), /\bseeds["']?: *\{(.{0,500})/gs).flatMap((options) =>
-      inDirectory(tree, [posix.dirname(path)], options),
-    ),
+const knexSeeds = (tree: SourceTree, root: string, command: string): string[] =>
+  [...knexfilesIn(tree, root), ...filesAt(tree, [root], captured(command, /--knexfile[ =]([\w./-]+)/g))].flatMap(
+    (path) =>
+      captured(sourceOf(tree, path), /\bseeds["']?: *\{(.{0,500})/gs).flatMap((options) =>
+        inDirectory(tree, [posix.dirname(path)], options),
+      ),
   );
 
 /** @param options the code of Knex's seed options, after the opening brace. */
@@ -52,7 +53,7 @@ function inDirectory(tree: SourceTree, bases: readonly string[], options: string
     matching(
       tree,
       base,
-      folders.map((folder) => `${folder}/*`),
+      folders.map((folder) => `${folder}/${options.includes('recursive') ? '**/' : ''}*`),
     ),
   );
 }

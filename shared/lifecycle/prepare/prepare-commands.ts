@@ -72,7 +72,7 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   const { path, destroy } = command;
   const scripts = destroy === undefined ? [] : [...scriptsIn(tree, { path, text: destroy })];
   const named = scripts.length > 0 && { destroyFiles: sha256(JSON.stringify(scripts)).slice(0, 16) };
-  const seed = command.once && { scripts: digestScripts(tree, command) };
+  const seed = command.once && { scripts: digestScripts(tree, command, literalVariables(line)) };
   const warning = ignoredErrorsWarning(line.id, tree, command);
   const warned = warning && { warnings: [...(line.warnings ?? []), warning] };
   const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named, ...seed } };
@@ -81,14 +81,16 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   return command.migrations ? watchLoaded(tracked, spec, command) : watchFiles(tracked, spec, command, []);
 }
 
+const literalVariables = (spec: LineSpec): string[] =>
+  ['env', 'setup_env']
+    .flatMap((key) => Object.entries(spec.params[key] ?? {}))
+    .flatMap(([name, value]) => (typeof value === 'string' ? `${name}=${value}` : []));
+
 type TrackedTree = Required<SourceTree>;
 
 /** A line with `migrations` also watches what its command loads. */
 function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine): LineSpec {
-  const variables = ['env', 'setup_env']
-    .flatMap((key) => Object.entries(spec.params[key] ?? {}))
-    .flatMap(([name, value]) => (typeof value === 'string' ? `${name}=${value}` : []));
-  const loaded = findLoaded(tree, command, variables);
+  const loaded = findLoaded(tree, command, literalVariables(spec));
   if (!loaded) return unwatched(spec, 'the command loads too many files');
   const warnings = [...(spec.warnings ?? []), ...undeclaredFolderWarnings(spec.id, loaded.undeclared)];
   return watchFiles(tree, { ...spec, ...(warnings.length > 0 && { warnings }) }, command, loaded.files);

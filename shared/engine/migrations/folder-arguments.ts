@@ -1,0 +1,30 @@
+/** Finds the files in the folders that a shell command passes to a program. */
+
+import { posix } from 'node:path';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { captured, filesAt, foldersAt, isShell, sourceOf } from './imports.ts';
+import { listsFolder } from './listed-folders.ts';
+import { isSql } from './migration.ts';
+import { schemaDump } from './read-files.ts';
+import { matching } from './settings-files.ts';
+
+/** An option's value, or a word with a slash. A plain word is more often a subcommand, as in `prisma db seed`. */
+const pathArgument =
+  /(?:\s-(?!(?:[CFw]|-prefix|-cwd|-filter|-workspace)\b)[\w-]+[ =]|(?<!\bcd)\s(?=["']?[\w.-]+\/))["']?([\w.][\w./-]*)(?![^\s"'])/g;
+
+/** All files count for code that lists folders. For an unknown program, only SQL and numbered files do. */
+export function inFolderArguments(tree: SourceTree, folder: string, text: string): string[] {
+  const filesIn = (names: readonly string[]): string[] =>
+    foldersAt(tree, [folder], names)
+      .filter((one) => one !== folder && one !== '.')
+      .flatMap((one) => matching(tree, one, ['*']))
+      .filter((path) => !schemaDump.test(path));
+  const lists = (path: string): boolean =>
+    listsFolder.test(sourceOf(tree, path)) || (isShell(path) && /\$\{?[1-9@]/.test(sourceOf(tree, path)));
+  return text.split(/[\n;|&]/).flatMap((call) => {
+    const words = call.match(/[\w./-]+/g) ?? [];
+    const at = words.findIndex((word) => filesAt(tree, [folder], [word]).some(lists));
+    if (at >= 0 || listsFolder.test(call)) return filesIn(words.slice(at + 1));
+    return filesIn(captured(call, pathArgument)).filter((path) => isSql(path) || /^\d/.test(posix.basename(path)));
+  });
+}
