@@ -26,7 +26,7 @@ export function unseededWarning(job: CommandContext, current: CurrentInputs, las
 export function editedWarning(job: CommandContext, current: CurrentInputs, last: CommandInputs): Problem | undefined {
   const { id } = job.line.spec;
   const { definition, scripts } = current.inputs;
-  const script = scripts && last.scripts && scripts !== last.scripts ? ['its script'] : [];
+  const script = scripts && last.scripts && scripts !== last.scripts ? ['its script or data'] : [];
   const edits = [...(definition === last.definition ? script : ['the line']), ...editedVariables(job, current, last)];
   if (edits.length === 0) return undefined;
   return {

@@ -42,6 +42,12 @@ export function digestScripts(
 
 const seedModule = /(?:^|[/._-])(?:seed|fixture|demo|sample)|^data[/.]/i;
 
+const seedData = /(?:^|[/._-])(?:seed|fixture|demo|sample|initial)|(?:^|\/)data\/|\.[ct]sv$/i;
+
+/** The app's modules also read its queries and settings, so only data that is named like a seed's counts. */
+const seedDataOf = (tree: SourceTree, modules: readonly string[]): string[] =>
+  dataReadBy(tree, modules.filter(isCode), '').filter((path) => seedData.test(path));
+
 /** What a script starts, lists or reads, and the imports that are named like seeds. */
 function partsOf(tree: SourceTree, root: string, script: string, commands: string): string[] {
   const [own, imports] = [posix.dirname(script), importsOf(tree, root, script)];
@@ -49,7 +55,7 @@ function partsOf(tree: SourceTree, root: string, script: string, commands: strin
     (name) => `/${name.replace(/^[./]+|[./]+$/g, '')}`,
   );
   const isNamed = (path: string): boolean =>
-    [path, posix.dirname(path), posix.dirname(posix.dirname(path))].some((one) =>
+    [path, path.replace(/\.[^/]*$/, ''), posix.dirname(path), posix.dirname(posix.dirname(path))].some((one) =>
       names.some((name) => `/${one}`.endsWith(name)),
     );
   const helpers = imports.filter(isCode);
@@ -61,11 +67,10 @@ function partsOf(tree: SourceTree, root: string, script: string, commands: strin
         seedModule.test(posix.relative(own, path)) ||
         (posix.dirname(path) === own && seedModule.test(posix.basename(own))),
     ),
+    ...seedDataOf(tree, [...helpers, ...helpers.flatMap((one) => importsOf(tree, root, one))]),
     ...filesStartedBy(tree, root, script),
     ...computedImportsOf(tree, root, script, []),
     ...helpers.flatMap((one) => computedImportsOf(tree, root, one, [script])).filter(isNamed),
-    ...data.filter(
-      (path) => posix.dirname(path) === own || isNamed(path) || names.includes(`/${posix.parse(path).name}`),
-    ),
+    ...data.filter((path) => posix.dirname(path) === own || isNamed(path)),
   ].filter((path) => !/migrat/i.test(posix.relative(own, path)));
 }

@@ -135,12 +135,12 @@ export function listImported(
   });
 }
 
-/** The files that migrations imported in the last run, and that were deleted since. A moved file does not count. */
-export function deletedImports(
+/** The files that migrations imported in `ran`, and that were deleted since. A moved file does not count. */
+export function deletedImports<M extends RecordedMigration>(
   tree: SourceTree,
   current: readonly Migration[],
-  ran: readonly RecordedMigration[],
-): RecordedMigration[] {
+  ran: readonly M[],
+): M[] {
   const [ids, digests] = [new Set(current.map(({ id }) => id)), new Set(current.map(({ digest }) => digest))];
   const former = ran.filter((one) => isImported(one) && !ids.has(one.id) && !digests.has(one.digest));
   if (former.length === 0) return [];

@@ -22,8 +22,9 @@ import { inToolOrder, sortable } from './order.ts';
 import { isDefinite, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
 import { nodePgMigrateName, upSectionOf } from './sections.ts';
+import { unversionedFolders } from './unversioned.ts';
 
-type Declaration = Pick<CommandLine, 'path' | 'migrations'>;
+type Declaration = Pick<CommandLine, 'path' | 'migrations'> & Partial<Pick<CommandLine, 'run'>>;
 type Place = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate' | 'precedes'>;
 
 const script = /\.[cm]?[jt]s$/;
@@ -38,13 +39,15 @@ const harmless: readonly RegExp[] = [
 const versionPrefix = /^(?:v|m|migration|version)?[-_]?(\d+(?:[._-]\d+)*)/i;
 
 /** The files in the line's `migrations`. A link to a file keeps its own name, which is the one that the tool sees. */
-export function declaredFiles(tree: SourceTree, { path, migrations = [] }: Declaration): string[] {
+export function declaredFiles(tree: SourceTree, { path, run = '', migrations = [] }: Declaration): string[] {
   const root = targetOf(tree, path);
   const matches = migrations.flatMap((pattern) => matchAcrossFolders(tree, root, pattern));
   const inside = matches
     .flatMap((one) => expand(tree, one))
     .flatMap((one) => [...(tree.folders.get(one) ?? [])].map((name) => posix.join(one, name)));
+  const unversioned = unversionedFolders(tree, root, run);
   return [...new Set([...matches, ...inside])].flatMap((one) => {
+    if (unversioned.includes(posix.dirname(one))) return [];
     const target = targetOf(tree, one);
     if (tree.gaps.has(target)) return target;
     return tree.files.has(target) ? one : [];

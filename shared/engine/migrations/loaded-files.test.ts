@@ -130,6 +130,25 @@ test.each([
   });
 });
 
+test.each([
+  ['goose -dir db/more -no-versioning up', [], []],
+  ['goose -dir db/more up; goose -dir db/more -no-versioning status', [], ['db/more']],
+  ['for f in db/more/*.sql; do psql -f $f; done', [], []],
+  ['run-all db/more', ['db/more/**'], []],
+  ['run-all db/more', ['db/**'], ['db/more']],
+])('`%s` with when_changed %j asks to declare %j', (run, watches, undeclared) => {
+  const tree = treeOf({ 'db/m/1_a.sql': '', 'db/more/1_b.sql': '' });
+  expect(findLoaded(tree, { ...line, run, watches }, [])).toEqual({
+    files: expect.arrayContaining(['db/more/1_b.sql']),
+    undeclared,
+  });
+});
+
+test('a folder that goose applies without versions has no history, even if it is declared', () => {
+  const tree = treeOf({ 'db/m/1_a.sql': '', 'db/more/1_b.sql': '', 'up.sh': 'goose -no-versioning -dir ./db/more up' });
+  expect(declaredFiles(tree, { path: '.', migrations: ['db'], run: 'sh up.sh' })).toEqual(['db/m/1_a.sql']);
+});
+
 test('the search gives up on too many files', () => {
   const chain = Array.from({ length: 5001 }, (_, at) => [`${at}.js`, `import "./${at + 1}.js"`]);
   expect(load('node 0.js', Object.fromEntries(chain))).toBeUndefined();

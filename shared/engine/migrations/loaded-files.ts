@@ -8,12 +8,15 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { isImported, migrateHooksOf } from './helper-files.ts';
+import { foldersAt } from './imports.ts';
 import { declaredFiles, listMigrations } from './list.ts';
 import { fileOf, targetOf } from './migration.ts';
 import { migrationFilesIn } from './misplaced.ts';
 import { dataReadBy } from './read-files.ts';
 import { asFiles, commandsIn, filesIn, foldersIn, followAll, isCode, type Reference } from './references.ts';
 import { replacedSettings, settingsBeside } from './settings-files.ts';
+import { filesMatchedBy } from './shell-wildcards.ts';
+import { unversionedFolders } from './unversioned.ts';
 
 export interface Loaded {
   readonly files: readonly string[];
@@ -42,6 +45,7 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   const app = findUnwatchedApp(tree, declared);
   const inside = new Map([...folders, ...(app ? [app] : [])].map((one) => [one, migrationFilesIn(tree, one)]));
   const isLeftOut = (paths: readonly string[] = []): boolean => paths.length > 0 && !paths.some((one) => own.has(one));
+  const repeated = repeatedFolders(tree, folder, line, commandsIn(references));
   const migrations = listMigrations(tree, declared, line);
   const loaded = [...filesIn(references), ...migrateHooksOf(tree, folder, migrations)];
   return {
@@ -51,8 +55,27 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
       ...migrations.filter(isImported).map(fileOf),
       ...[...inside.values()].flat(),
     ],
-    undeclared: used.filter((one) => one !== app && isLeftOut(inside.get(one))),
+    undeclared: used.filter((one) => one !== app && !repeated.includes(one) && isLeftOut(inside.get(one))),
   };
+}
+
+/** The folders whose files need no history, because every run applies them or `when_changed` names the folder itself. */
+function repeatedFolders(
+  tree: SourceTree,
+  root: string,
+  { run, watches = [], migrations = [] }: CommandLine,
+  commands: string,
+): string[] {
+  const looped = /\bpsql\b/.test(commands) ? filesMatchedBy(tree, root, commands) : [];
+  return [
+    ...unversionedFolders(tree, root, run),
+    ...looped.map((path) => posix.dirname(path)),
+    ...foldersAt(
+      tree,
+      [root],
+      watches.filter((pattern) => !migrations.includes(pattern)).map((pattern) => pattern.replace(/\/\*.*/, '')),
+    ),
+  ];
 }
 
 /** The text of `run`, and of the package scripts, Make rules and shell scripts that it starts. */

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { fixturesNamedIn } from './fixtures.ts';
 import { computingLanguage, sourceOf, startsProgram } from './imports.ts';
 import { filesInNamedFolders, inInnermost, listsFolder, quotedPaths, unrelatedFolder } from './listed-folders.ts';
 import { isSql, mayBeApplied } from './migration.ts';
@@ -46,14 +47,10 @@ const withEmbedsAsCalls = (code: string): string =>
 export const withoutAppLabels = (code: string): string =>
   code.replace(/\bdependencies *= *\[[^\]]*|\bget_model\([^)]*/g, '');
 
-/** Django loads the fixture of that name from every app, and needs no extension. The name may be in a variable. */
 function fixturesLoadedBy(code: string, candidates: readonly string[]): string[] {
   if (!/["']loaddata["']/.test(code)) return [];
   const labels = new Set(withoutAppLabels(code).match(/(?<=["'])[\w./-]+(?=["'])/g));
-  return candidates.filter((path) => {
-    const [, ...names] = /(?:^|\/)fixtures\/((.+)\.(?:jsonl?|ya?ml|xml))$/.exec(path) ?? [];
-    return names.some((name) => labels.has(name));
-  });
+  return fixturesNamedIn(code, labels, candidates);
 }
 
 export const schemaDump: RegExp = /(?:^|\/)(?:schema|structure)\.sql$/;
@@ -127,9 +124,11 @@ export function filesNamedTogether(sources: ReadonlyMap<string, string>, candida
 export const dataFilesIn = (tree: SourceTree): string[] =>
   [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
+const pageTemplate = /(?<!\.sql)\.(?:html|hbs|ejs|erb)$/i;
+
 /** The SQL and data that `scripts` may read. @param commands may pass them a folder. */
 export function dataReadBy(tree: SourceTree, scripts: readonly string[], commands: string): string[] {
-  const data = dataFilesIn(tree).filter((path) => /\.sql\b/i.test(path) || rowsFile.test(path));
+  const data = dataFilesIn(tree).filter((path) => !pageTemplate.test(path));
   const sources = new Map(scripts.map((path) => [path, sourceOf(tree, path)]));
   const around = quotedPaths([...sources.values(), JSON.stringify(commands.match(/[\w./*-]+/g))].join('\n'));
   return [...sources].flatMap(([path, text]) => filesReadBy(path, text, data, around));

@@ -142,8 +142,12 @@ function followCommand(tree: SourceTree, packages: Packages, folder: string, tex
 /** A folder can hold more data than is worth searching. SQL may include other files. */
 const asFound = (folder: string, paths: readonly string[]): Reference[] =>
   paths
-    .filter((path) => !neverLoaded.test(path))
-    .map((path) => ({ is: dataFile.test(path) && !isSql(path) ? 'data' : 'file', folder, path }));
+    .filter((path) => !/^(?:readme|\.)/i.test(posix.basename(path)))
+    .map((path) => ({
+      is: neverLoaded.test(path) || (dataFile.test(path) && !isSql(path)) ? 'data' : 'file',
+      folder,
+      path,
+    }));
 
 /** These name no files, or the whole app's. */
 const packageFile =

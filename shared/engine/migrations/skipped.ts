@@ -54,7 +54,9 @@ export function unlistedWarning(line: string, tree: SourceTree, files: readonly 
 export function undeclaredFolderWarnings(line: string, folders: readonly string[]): Problem[] {
   if (folders.length === 0) return [];
   const message = `Line ${line} does not detect edited migrations in ${newestPaths(folders, 3)}, which its command or settings name.`;
-  return [migrationsChanged('warn', message, 'Add each folder to `migrations`, unless another line runs it.').problem];
+  const hint =
+    'Add each folder to `migrations`, unless another line runs it. If every run applies all of its files, add it to `when_changed` instead.';
+  return [migrationsChanged('warn', message, hint).problem];
 }
 
 function siblingWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {

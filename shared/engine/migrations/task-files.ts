@@ -2,7 +2,8 @@
 
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { captured, filesAt, foldersAt, sourceOf } from './imports.ts';
+import { fixturesNamedIn } from './fixtures.ts';
+import { captured, filesAt, foldersAt, importsOf, sourceOf } from './imports.ts';
 import { quotedPaths } from './listed-folders.ts';
 import { knexfilesIn, matching } from './settings-files.ts';
 
@@ -18,31 +19,50 @@ const usualFiles: readonly (readonly [RegExp, RegExp])[] = [
 export function seedFiles(tree: SourceTree, root: string, text: string): string[] {
   const words = new Set(text.match(/[\w./-]+/g));
   const folders = new Set(foldersAt(tree, [root], [...words]));
-  const configured = new Set(/\bseed:run\b/.test(text) ? knexSeeds(tree, root, text) : []);
+  const configured = new Set(
+    configuredSeeds.flatMap(([call, files]) => (call.test(text) ? files(tree, root, text) : [])),
+  );
   const isLoaded = (path: string): boolean => {
     const { dir, base } = posix.parse(path);
     if (seedPath.test(`${dir}/`) && folders.has(dir)) return true;
-    if (root !== '.' && !path.startsWith(`${root}/`)) return false;
-    if (words.has('loaddata')) {
-      const [, below] = /(?:^|\/)fixtures\/(.+)/.exec(path) ?? [];
-      return below !== undefined && (words.has(below) || words.has(below.replace(/\..*/, '')));
-    }
+    if (root !== '.' && !configured.has(path) && !path.startsWith(`${root}/`)) return false;
     if (words.has('--specific')) return words.has(base);
     return configured.has(path) || usualFiles.some(([call, own]) => call.test(text) && own.test(path));
   };
-  return [...tree.files.keys()].filter(
+  const all = [...tree.files.keys()];
+  const seeds = all.filter(
     (path) => (seedPath.test(path) || configured.has(path)) && !path.endsWith('.md') && isLoaded(path),
   );
+  return [...new Set([...seeds, ...(words.has('loaddata') ? fixturesNamedIn(text, words, all) : [])])];
 }
 
 /** The files in each knexfile's `seeds.directory`. */
 const knexSeeds = (tree: SourceTree, root: string, command: string): string[] =>
   [...knexfilesIn(tree, root), ...filesAt(tree, [root], captured(command, /--knexfile[ =]([\w./-]+)/g))].flatMap(
     (path) =>
-      captured(sourceOf(tree, path), /\bseeds["']?: *\{(.{0,500})/gs).flatMap((options) =>
-        inDirectory(tree, [posix.dirname(path)], options),
+      [path, ...importsOf(tree, root, path)].flatMap((one) =>
+        captured(sourceOf(tree, one), /\bseeds["']?: *\{(.{0,500})/gs).flatMap((options) =>
+          inDirectory(tree, [posix.dirname(path), posix.dirname(one)], options),
+        ),
       ),
   );
+
+const sequelizeSeeds = (tree: SourceTree, root: string): string[] =>
+  captured(sourceOf(tree, posix.join(root, '.sequelizerc')), /seeders-path["'](:.*)/g).flatMap((value) =>
+    inDirectory(tree, [root], `directory${value}`),
+  );
+
+const prismaSeeds = (tree: SourceTree, root: string): string[] =>
+  matching(tree, root, ['package.json', 'prisma.config.*'])
+    .flatMap((path) => captured(sourceOf(tree, path), /(?:"prisma"|\bmigrations): *\{[^{}]*?\bseed"?:(.*)/g))
+    .flatMap((command) => filesAt(tree, [root], command.match(/[\w./-]+/g) ?? []));
+
+/** Settings can move a tool's seeds. */
+const configuredSeeds: readonly (readonly [RegExp, typeof knexSeeds])[] = [
+  [/\bseed:run\b/, knexSeeds],
+  [/\bdb:seed:all\b/, sequelizeSeeds],
+  [/\bprisma\S* db seed\b/, prismaSeeds],
+];
 
 /** @param options the code of Knex's seed options, after the opening brace. */
 function inDirectory(tree: SourceTree, bases: readonly string[], options: string): string[] {

@@ -157,7 +157,8 @@ function migrationsIn({ tree, command, current }: MigratingLine, other: SourceTr
   const sources = pairMigrations(unplaced, listMigrations(other, gone)).values();
   const folders = [...new Set([...sources].map(({ folder }) => `${folder}/`))];
   const moved = gone.filter((path) => folders.some((folder) => path.startsWith(folder)));
-  return withoutFormerImports(current, listMigrations(other, new Set([...declared, ...moved]), command));
+  const all = listMigrations(other, new Set([...declared, ...moved]), command);
+  return [...deletedImports(tree, current, all), ...withoutFormerImports(current, all)];
 }
 
 async function readCommit(line: MigratingLine, commit: string): Promise<SourceTree | undefined> {

@@ -1,4 +1,4 @@
-name: New SQL in a folder that the parent's migration lists warns, even on the first push
+name: New or deleted SQL in a folder that the parent's migration lists warns, even on the first push
 policy:
   version: 1
   events: { push: [] }
@@ -18,3 +18,6 @@ steps:
     files: { views/b.sql: b }
     expect: { status: complete, warnings: [MIGRATIONS_CHANGED] }
   - { push: true, files: { sql/2_b.js: "exports.up = () => read('views/b.sql')" }, expect: { warnings: [] } }
+  - open: other
+    files: { views/a.sql: null }
+    expect: { status: complete, warnings: [MIGRATIONS_CHANGED] }

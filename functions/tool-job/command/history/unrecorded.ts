@@ -68,8 +68,8 @@ export async function compareWithTable(
   };
 }
 
-export function migrationsOf({ root, migrations = [] }: CommandWork, tree: SourceTree): Migration[] {
-  const line = { path: root.path, migrations };
+export function migrationsOf({ root, command, migrations = [] }: CommandWork, tree: SourceTree): Migration[] {
+  const line = { path: root.path, run: command.text, migrations };
   return listMigrations(tree, declaredFiles(tree, line), line);
 }
 
