@@ -124,7 +124,7 @@ export function filesNamedTogether(sources: ReadonlyMap<string, string>, candida
 export const dataFilesIn = (tree: SourceTree): string[] =>
   [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
 
-const pageTemplate = /(?<!\.sql)\.(?:html|hbs|ejs|erb)$/i;
+const pageTemplate = /(?<!\.sql)\.(?:html|hbs|ejs|erb)$|\btemplates\/.*\.txt$/i;
 
 /** The SQL and data that `scripts` may read. @param commands may pass them a folder. */
 export function dataReadBy(tree: SourceTree, scripts: readonly string[], commands: string): string[] {
