@@ -54,3 +54,7 @@ test('a seed may take its folder from `env`', () => {
   };
   expect(digest('1')).not.toBe(digest('2'));
 });
+
+test('moving a seed does not change it', () => {
+  expect(digestOf('knex seed:run', { 'db/seeds/a.js': '1' })).toBe(digestOf('knex seed:run', { 'seeds/a.js': '1' }));
+});

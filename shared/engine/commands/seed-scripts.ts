@@ -1,14 +1,13 @@
 /** Finds a seed's own files. A wrong guess would warn on every run, so the app's code is left out. */
 
 import { posix } from 'node:path';
-import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { computedImportsOf, namesIn } from '../migrations/computed-imports.ts';
 import { importsOf, sourceOf } from '../migrations/imports.ts';
 import { calledCommands } from '../migrations/loaded-files.ts';
-import { targetOf } from '../migrations/migration.ts';
+import { digestOf, targetOf } from '../migrations/migration.ts';
 import { dataFile, dataReadBy } from '../migrations/read-files.ts';
 import { filesStartedBy, isCode, scriptsFrom } from '../migrations/references.ts';
 import { seedFiles } from '../migrations/task-files.ts';
@@ -26,18 +25,19 @@ export function digestScripts(
   const files = [...scripts.keys()]
     .flatMap((word) => resolvePath(tree, path, word) ?? [])
     .filter((one) => tree.files.has(one));
-  const named = [...files, ...seedFiles(tree, path, text)];
   // Other variables, such as DJANGO_SETTINGS_MODULE, lead to the app.
   const folders = variables.filter((one) => /^\w*(?:DIR|FOLDER|_PATH)=/.test(one));
   const withFolders = (command: string): string => [command, ...folders].join('\n');
   const reached = new Set([
-    ...named,
+    ...files,
+    ...seedFiles(tree, path, text),
     ...scriptsFrom(tree, [{ is: 'command', folder, text: withFolders([run].flat().join(' ')) }]),
   ]);
   for (const one of reached)
     for (const part of isCode(one) ? partsOf(tree, folder, one, withFolders(text)) : []) reached.add(part);
-  const digest = digestFiles(tree, [...named, ...[...reached].filter((one) => !named.includes(one))]);
-  return sha256(JSON.stringify([text, [...scripts.values()], digest])).slice(0, 16);
+  // Only the content counts, because moving a seed changes no rows.
+  const digests = [...reached].map((one) => digestOf(tree, one)).sort();
+  return sha256(JSON.stringify([text, [...scripts.values()], digests])).slice(0, 16);
 }
 
 const seedModule = /(?:^|[/._-])(?:seed|fixture|demo|sample)|^data[/.]/i;

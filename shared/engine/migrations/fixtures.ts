@@ -12,13 +12,15 @@ export function fixturesNamedIn(text: string, words: ReadonlySet<string>, paths:
     const [, name] = /(?:^|\/)fixtures\/(.+)/.exec(path) ?? [];
     return name !== undefined && (words.has(name) || words.has(name.replace(extension, '')));
   });
-  // FIXTURE_DIRS can name any folder.
+  // FIXTURE_DIRS can name any folder, even one among the tests.
   const anywhere = (labels: readonly string[]): string[] =>
-    fixtures
-      .filter((path) => !unrelatedFolder.test(path))
-      .filter((path) =>
-        [path, path.replace(extension, '')].some((name) => labels.some((label) => `/${name}`.endsWith(`/${label}`))),
+    labels.flatMap((label) => {
+      const all = fixtures.filter((path) =>
+        [path, path.replace(extension, '')].some((name) => `/${name}`.endsWith(`/${label}`)),
       );
+      const usual = all.filter((path) => !unrelatedFolder.test(path));
+      return usual.length > 0 ? usual : all;
+    });
   const given = captured(text, /\bloaddata\b([^\n;&|)]*)/g).flatMap((list) =>
     captured(list, /[ "'](?:\.\/)?(\w[\w./-]*)/g),
   );

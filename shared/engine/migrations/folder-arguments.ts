@@ -8,9 +8,9 @@ import { isSql } from './migration.ts';
 import { schemaDump } from './read-files.ts';
 import { matching } from './settings-files.ts';
 
-/** An option's value, or a word with a slash. A plain word is more often a subcommand, as in `prisma db seed`. */
+/** The value of an option or a variable, or a word with a slash. A plain word is more often a subcommand, as in `prisma db seed`. */
 const pathArgument =
-  /(?:\s-(?!(?:[CFw]|-prefix|-cwd|-filter|-workspace)\b)[\w-]+[ =]|(?<!\bcd)\s(?=["']?[\w.-]+\/))["']?([\w.][\w./-]*)(?![^\s"'])/g;
+  /(?:\s-(?!(?:[CFw]|-prefix|-cwd|-filter|-workspace)\b)[\w-]+[ =]|(?:DIR|FOLDER|_PATH)=|(?<!\bcd)\s(?=["']?[\w.-]+\/))["']?([\w.][\w./-]*)(?![^\s"'])/g;
 
 /** All files count for code that lists folders. For an unknown program, only SQL and numbered files do. */
 export function inFolderArguments(tree: SourceTree, folder: string, text: string): string[] {

@@ -45,8 +45,14 @@ export function declaredFiles(tree: SourceTree, { path, run = '', migrations = [
   const inside = matches
     .flatMap((one) => expand(tree, one))
     .flatMap((one) => [...(tree.folders.get(one) ?? [])].map((name) => posix.join(one, name)));
-  const unversioned = unversionedFolders(tree, root, run);
-  return [...new Set([...matches, ...inside])].flatMap((one) => {
+  const all = [...new Set([...matches, ...inside])];
+  const unversioned = unversionedFolders(
+    tree,
+    root,
+    run,
+    all.map((one) => posix.dirname(one)),
+  );
+  return all.flatMap((one) => {
     if (unversioned.includes(posix.dirname(one))) return [];
     const target = targetOf(tree, one);
     if (tree.gaps.has(target)) return target;

@@ -144,9 +144,26 @@ test.each([
   });
 });
 
-test('a folder that goose applies without versions has no history, even if it is declared', () => {
-  const tree = treeOf({ 'db/m/1_a.sql': '', 'db/more/1_b.sql': '', 'up.sh': 'goose -no-versioning -dir ./db/more up' });
-  expect(declaredFiles(tree, { path: '.', migrations: ['db'], run: 'sh up.sh' })).toEqual(['db/m/1_a.sql']);
+const goose = { 'db/m/1_a.sql': '-- +goose Up', 'db/more/1_b.sql': '-- +goose Up' };
+
+test('`when_changed` does not stand in for the history of a tool’s migrations', () => {
+  const watching = { ...line, run: 'goose -dir db/more up', watches: ['db/more'] };
+  expect(findLoaded(treeOf(goose), watching, [])?.undeclared).toEqual(['db/more']);
+});
+
+test.each<[string, Files]>([
+  ['sh bin/up.sh', { 'bin/up.sh': 'goose -no-versioning -dir "$(dirname "$0")/../db/more" up' }],
+  ['goose up; cd db/more && goose -no-versioning up', {}],
+  ['cd db && goose -dir m up && goose -dir more -no-versioning up', {}],
+  ['V=db/more; goose -dir "$V" --no-versioning up', {}],
+  ['GOOSE_MIGRATION_DIR=db/more goose -no-versioning up; goose up', {}],
+  ['goose -dir db/m up; goose -dir $FROM_ENV -no-versioning up', {}],
+  ['goose -dir db/m -no-versioning reset; goose up; goose -dir db/more -no-versioning up', {}],
+  ['make up', { Makefile: 'V := db/more\nG = goose -no-versioning\nup:\n\t$(G) -dir $(V) up' }],
+])('the folder that `%s` applies without versions has no history, even if it is declared', (run, files) => {
+  expect(declaredFiles(treeOf({ ...goose, ...files }), { path: '.', migrations: ['db'], run })).toEqual([
+    'db/m/1_a.sql',
+  ]);
 });
 
 test('the search gives up on too many files', () => {

@@ -8,12 +8,13 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { isImported, migrateHooksOf } from './helper-files.ts';
-import { foldersAt } from './imports.ts';
+import { foldersAt, sourceOf } from './imports.ts';
 import { declaredFiles, listMigrations } from './list.ts';
 import { fileOf, targetOf } from './migration.ts';
 import { migrationFilesIn } from './misplaced.ts';
 import { dataReadBy } from './read-files.ts';
 import { asFiles, commandsIn, filesIn, foldersIn, followAll, isCode, type Reference } from './references.ts';
+import { upMarker } from './sections.ts';
 import { replacedSettings, settingsBeside } from './settings-files.ts';
 import { filesMatchedBy } from './shell-wildcards.ts';
 import { unversionedFolders } from './unversioned.ts';
@@ -45,7 +46,12 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   const app = findUnwatchedApp(tree, declared);
   const inside = new Map([...folders, ...(app ? [app] : [])].map((one) => [one, migrationFilesIn(tree, one)]));
   const isLeftOut = (paths: readonly string[] = []): boolean => paths.length > 0 && !paths.some((one) => own.has(one));
-  const repeated = repeatedFolders(tree, folder, line, commandsIn(references));
+  const isVersioned = (path: string): boolean =>
+    /migrat|versions\/|drizzle/i.test(path) || upMarker.test(sourceOf(tree, path));
+  const repeated = [
+    ...unversionedFolders(tree, folder, [...variables, [line.run].flat().join(' ')].join('\n'), used),
+    ...repeatedFolders(tree, folder, line, commandsIn(references)).filter((one) => !inside.get(one)?.some(isVersioned)),
+  ];
   const migrations = listMigrations(tree, declared, line);
   const loaded = [...filesIn(references), ...migrateHooksOf(tree, folder, migrations)];
   return {
@@ -59,16 +65,15 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   };
 }
 
-/** The folders whose files need no history, because every run applies them or `when_changed` names the folder itself. */
+/** The folders that every run seems to apply: a wildcard for `psql` matches them, or `when_changed` names them. */
 function repeatedFolders(
   tree: SourceTree,
   root: string,
-  { run, watches = [], migrations = [] }: CommandLine,
+  { watches = [], migrations = [] }: CommandLine,
   commands: string,
 ): string[] {
   const looped = /\bpsql\b/.test(commands) ? filesMatchedBy(tree, root, commands) : [];
   return [
-    ...unversionedFolders(tree, root, run),
     ...looped.map((path) => posix.dirname(path)),
     ...foldersAt(
       tree,

@@ -213,7 +213,7 @@ export const filesStartedBy = (tree: SourceTree, folder: string, path: string): 
   scriptsFrom(tree, startedBy(tree, folder, path));
 
 /** Reads `$DIR/a`, `$(dirname "$0")/a` and Alembic's `%(here)s/a` as `./a`. */
-const withoutComputedFolders = (text: string): string =>
+export const withoutComputedFolders = (text: string): string =>
   text.replace(/(?:\$\w+|[$#]\{[^{}\n]*\}|[$%]\([^()\n]*\)s?)"?(?=\/)/g, '.');
 
 /** A name may continue an earlier folder, as in `join(base, 'changes')`. @param own the folder of the text's file. */

@@ -110,3 +110,12 @@ test.each([
   expect(findConflicts(all, commit('a1 b2').all)).toEqual([]);
   expect(journalOrderWarning('migrate', tree, all)?.message).toEqual(subject && expect.stringContaining(subject));
 });
+
+test.each([
+  ['up', false],
+  ['wipe', true],
+  ['$ACTION', true],
+])('a script that resets in one branch, called with %s: warns is %s', (argument, warns) => {
+  const script = 'case "$1" in\n up) goose up ;;\n wipe|clear) goose reset ;;\nesac';
+  expect(resetWarning('migrate', `sh db.sh ${argument}\n${script}`) !== undefined).toBe(warns);
+});

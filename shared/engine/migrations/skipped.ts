@@ -5,6 +5,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { foreignText } from '../../text/foreign-text.ts';
+import { withoutUnusedBranches } from './case-branches.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { journalFaults } from './journal.ts';
@@ -115,7 +116,7 @@ const recordsOnly = /\bstamp heads?\b|--fake(?![\w-])/;
 
 /** The tool's table then has every migration, so the job cannot find a skipped one. */
 export function fakedWarning(line: string, run: CommandLine['run']): Problem | undefined {
-  const [words] = recordsOnly.exec([run].flat().join(' ')) ?? [];
+  const [words] = recordsOnly.exec(withoutUnusedBranches([run].flat().join(' '))) ?? [];
   if (words === undefined) return undefined;
   const message = `Line ${line} may skip migrations, because \`${words}\` records them without running them.`;
   const hint =
@@ -128,7 +129,7 @@ const emptiesDatabase =
 
 /** The database stays the same one, so nothing else shows that its rows are gone. */
 export function resetWarning(line: string, commands: string): Problem | undefined {
-  if (!emptiesDatabase.test(commands.replace(/^\s*#.*/gm, ''))) return undefined;
+  if (!emptiesDatabase.test(withoutUnusedBranches(commands.replace(/^\s*#.*/gm, '')))) return undefined;
   const message = `Line ${line} may delete the database’s data on every run, because its command resets the database or undoes all migrations.`;
   const hint = 'Remove that step. A seed with `once` does not restore its rows until you recreate its line.';
   return { code: 'TOOL_WARNING', message, hint };

@@ -41,10 +41,37 @@ const knexSeeds = (tree: SourceTree, root: string, command: string): string[] =>
   [...knexfilesIn(tree, root), ...filesAt(tree, [root], captured(command, /--knexfile[ =]([\w./-]+)/g))].flatMap(
     (path) =>
       [path, ...importsOf(tree, root, path)].flatMap((one) =>
-        captured(sourceOf(tree, one), /\bseeds["']?: *\{(.{0,500})/gs).flatMap((options) =>
-          inDirectory(tree, [posix.dirname(path), posix.dirname(one)], options),
+        captured(
+          environmentIn(sourceOf(tree, one), command),
+          /\b\w{0,20}[sS]eed\w{0,20}["']? *[:=] *\{(?=(.{0,500}))/gs,
+        ).flatMap((options) =>
+          inDirectory(tree, [posix.dirname(path), posix.dirname(one)], withConstant(options, sourceOf(tree, one))),
         ),
       ),
+  );
+
+/** The block of the one environment that `--env` selects, if that has its own folder of seeds. Otherwise all of `code`. */
+function environmentIn(code: string, command: string): string {
+  const calls = command.split(/[\n;&|]/).filter((call) => call.includes('seed:run'));
+  const names = new Set(calls.map((call) => /--env[ =]([\w-]+)/.exec(call)?.[1]));
+  const [name] = names;
+  const start = name && names.size === 1 ? code.search(new RegExp(String.raw`\b${name}["']?: *\{`)) : -1;
+  if (start < 0) return code;
+  let depth = 0;
+  for (const { 0: brace, index } of code.slice(start).matchAll(/[{}]/g)) {
+    depth += brace === '{' ? 1 : -1;
+    if (depth > 0) continue;
+    const block = code.slice(start, start + index);
+    return /\bseeds["']?: *\{[^{}]*directory/.test(block) ? block : code;
+  }
+  return code;
+}
+
+/** Resolves `directory: SEED_DIR`. */
+const withConstant = (options: string, code: string): string =>
+  options.replace(
+    /(?<=\bdirectory: ?)\w+(?=\s*[,}])/,
+    (name) => `${new RegExp(String.raw`\b${name} *= *(.*)`).exec(code)?.[1] ?? name}\n`,
   );
 
 const sequelizeSeeds = (tree: SourceTree, root: string): string[] =>
@@ -66,14 +93,17 @@ const configuredSeeds: readonly (readonly [RegExp, typeof knexSeeds])[] = [
 
 /** @param options the code of Knex's seed options, after the opening brace. */
 function inDirectory(tree: SourceTree, bases: readonly string[], options: string): string[] {
-  const [, value = ''] = /^[^{}]*?\bdirectory["']?: *(\[[^\]]*|[^:\n;]*)/.exec(options) ?? [];
+  const [, value = ''] = /^[^{}]*?\bdirectory["']?:\s*(\[[^\]]*|[^?:\n;]*\?[^\n;]*|[^:\n;]*)/.exec(options) ?? [];
   const names = captured(value, /["'`}]\/?([\w./-]+)(?=["'`])/g);
-  const folders = value.includes('[') ? names : [names.join('/')].filter(Boolean);
+  const folders = /[[?|]/.test(value) ? names : [names.join('/')].filter(Boolean);
   return bases.flatMap((base) =>
     matching(
       tree,
       base,
-      folders.map((folder) => `${folder}/${options.includes('recursive') ? '**/' : ''}*`),
+      folders.map(
+        (folder) =>
+          `${folder}/${/recursive|\$\{(?!__dirname)|\.env\b/.test(`${value} ${options.split('},')[0]}`) ? '**/' : ''}*`,
+      ),
     ),
   );
 }

@@ -2,20 +2,75 @@
 
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { captured, foldersAt } from './imports.ts';
-import { followAll } from './references.ts';
+import { captured, foldersAt, sourceOf } from './imports.ts';
+import { commandsIn, followAll, type Reference, withoutComputedFolders } from './references.ts';
+import { matching } from './settings-files.ts';
 
-/** Leaves out a folder that another call migrates as usual. */
-export function unversionedFolders(tree: SourceTree, root: string, run: CommandLine['run']): string[] {
-  const references = followAll(tree, [{ is: 'command', folder: root, text: [run].flat().join(' ') }], {
-    is: 'scripts',
-  });
-  const calls = (references ?? []).flatMap((one) =>
-    (one.is === 'command' ? one.text.split(/[\n;&|]/) : []).map((call) => ({
-      isVersioned: !/-no-versioning\b(?!=false)/.test(call),
-      folders: foldersAt(tree, [one.folder], captured(call, /\s--?dir[ =]+["']?([\w./-]+)/g)),
-    })),
+interface GooseCall {
+  readonly isVersioned: boolean;
+  /** Undefined if the command's text does not tell. */
+  readonly folder: string | undefined;
+}
+
+/** Those of `folders` that `run` applies only without versions. */
+export function unversionedFolders(
+  tree: SourceTree,
+  root: string,
+  run: CommandLine['run'],
+  folders: readonly string[],
+): string[] {
+  const start: Reference = { is: 'command', folder: root, text: [run].flat().join(' ') };
+  const references = followAll(tree, [start], { is: 'scripts' }) ?? [];
+  const commands = commandsIn(references);
+  if (!commands.includes('-no-versioning')) return [];
+  const calls = references.flatMap((one) =>
+    one.is === 'command'
+      ? callsIn(tree, [one.folder, one.scriptFolder ?? one.folder], expanded(one.text, commands))
+      : [],
   );
-  const versioned = calls.flatMap(({ isVersioned, folders }) => (isVersioned ? folders : []));
-  return calls.flatMap(({ folders }) => folders).filter((folder) => !versioned.includes(folder));
+  const foldersOf = (isVersioned: boolean): Set<string | undefined> =>
+    new Set(calls.filter((call) => call.isVersioned === isVersioned).map(({ folder }) => folder));
+  const [versioned, unversioned] = [foldersOf(true), foldersOf(false)];
+  // If every versioned call names its folder, goose's other files are for the call that does not.
+  const takesRest = unversioned.has(undefined) && versioned.size > 0 && !versioned.has(undefined);
+  const isGoose = (folder: string): boolean =>
+    matching(tree, folder, ['*.sql']).some((path) => sourceOf(tree, path).includes('+goose'));
+  return [...new Set(folders)].filter(
+    (one) => !versioned.has(one) && (unversioned.has(one) || (takesRest && isGoose(one))),
+  );
+}
+
+const assignment = /\b(\w+)(?: +[:?]?= *(.*)|[:?]?=("[^"\n]*"|[^\s;]*))/g;
+
+/** Fills in the shell and Make variables that `commands` give a single value. */
+function expanded(text: string, commands: string): string {
+  const byName = Map.groupBy(commands.matchAll(assignment), ([, name]) => name);
+  const fill = (part: string): string =>
+    part.replace(/\$+(?:(\w+)|[{(](\w+)[})])/g, (whole, plain, enclosed) => {
+      const [only, other] = byName.get(plain ?? enclosed) ?? [];
+      return only && !other ? (only[2] ?? only[3] ?? '').slice(0, 200) : whole;
+    });
+  return withoutComputedFolders(fill(fill(text))).replace(/["']/g, '');
+}
+
+function callsIn(tree: SourceTree, bases: readonly string[], text: string): GooseCall[] {
+  const calls: GooseCall[] = [];
+  let [entered, exported]: [string[], string[]] = [[], []];
+  for (const call of text.split(/[\n;&|]/)) {
+    const resolve = (names: string[]): string[] => foldersAt(tree, [...entered, ...bases], names).slice(0, 1);
+    const [targets, assigned] = [
+      captured(call, /\b(?:cd|pushd) (\S+)/g),
+      captured(call, /GOOSE_MIGRATION_DIR *[:?]?= *(\S+)/g),
+    ];
+    if (targets.length > 0) entered = resolve(targets);
+    if (!/\bgoose(?![\w-])|-no-versioning|\$[{(]?GOOSE\b/.test(call)) {
+      if (assigned.length > 0) exported = assigned;
+    } else if (/ up\b| \$[@\d*]/.test(call)) {
+      const [name] = [...captured(call, /\s--?dir[ =]+(\S+)/g), ...assigned, ...exported];
+      const [folder] = name === undefined ? entered : resolve([name]);
+      const hasSql = folder !== undefined && matching(tree, folder, ['*.sql']).length > 0;
+      calls.push({ isVersioned: !/-no-versioning\b(?!=false)/.test(call), folder: hasSql ? folder : undefined });
+    }
+  }
+  return calls;
 }
