@@ -7,7 +7,11 @@ steps:
       open: feat,
       files: { package.json: '{"scripts":{"db:seed":"node seed.js"}}', seed.js: read('rows.csv'), rows.csv: a },
     }
-  - { push: true, files: { rows.csv: b }, expect: { ran: [], warnings: [{ says: its script or data was not applied }] } }
+  - {
+      push: true,
+      files: { rows.csv: b },
+      expect: { ran: [], warnings: [{ says: its script or data was not applied }] },
+    }
   - push: true
     files: { rows.csv: a, package.json: '{"version":"2","scripts":{"db:seed":"node seed.js"}}' }
     expect: { ran: [], warnings: [] }
