@@ -26,12 +26,11 @@ import { emptyRecord, failureNote, withRolledBack } from '../migrations/failed-r
 import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from '../migrations/ran-elsewhere.ts';
 import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
-import { dueCommand, runEffect, unchangedCommand } from './change.ts';
+import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
 import { removalAhead } from './crossing.ts';
 import { unseededWarning } from './edited-seed.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
-import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
@@ -39,6 +38,7 @@ import { isNewDatabase } from './new-database.ts';
 import { checkRunnable } from './plan.ts';
 import { readBuildWriters } from './rebuilt.ts';
 import { droppedTeardowns, endRun, withinLimits } from './teardowns.ts';
+import { withWarned } from './unseen-warnings.ts';
 import { readUsedResources } from './used-resources.ts';
 import { resultWithOutputs, sealValues, variablesOf } from './values.ts';
 
@@ -72,8 +72,7 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
   // The confirmation still counts for this run, so a crash before the next write loses nothing.
   if (confirmation) await consumeOverride(base.ports, base.scope, base.run.id, confirmation);
   const job = await recordKnownState(base, evaluation);
-  if (last && isInterrupted)
-    return waitForPerson(job, last, withFinding<Omit<LineResult, 'status'>>(emptyResult, evaluation.finding));
+  if (last && isInterrupted) return waitForPerson(job, last, withHistoryWarnings(emptyResult, evaluation));
   if (last && !isDue) {
     const notes = confirmation && { notes: { done: `confirmed by ${confirmation.by.name}` } };
     return resultWithOutputs(job, last, { ...unchangedCommand(job, evaluation), command: {}, ...notes });
@@ -91,7 +90,7 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
 
 /** Saves what the evaluation learned without running anything: a rename, a confirmation, an abandoned attempt or another scope's seed. */
 async function recordKnownState(job: CommandApplyContext, evaluation: CommandEvaluation): Promise<CommandApplyContext> {
-  const { found, recorded, last, inputs, reasons } = evaluation;
+  const { found, recorded, last, inputs, reasons, unseen } = evaluation;
   if (!found && !last) return job;
   // An unchanged command follows its dependencies' new resources from now on.
   const { resources, addresses, migrations } = inputs;
@@ -99,7 +98,10 @@ async function recordKnownState(job: CommandApplyContext, evaluation: CommandEva
   // A database that the seed may have missed must not count as seeded.
   const isUnseeded = last && evaluation.command.once && unseededWarning(job, evaluation, last);
   const current = last && reasons.length === 0 && !isUnseeded ? { ...last, resources, ...learned } : last;
-  const entry = entryOf(job, evaluation, { ...recorded, ...(current && { last: current }) });
+  const entry = entryOf(job, evaluation, {
+    ...recorded,
+    ...(current && { last: withWarned(current, job.run.id, unseen) }),
+  });
   const ledger = await saveCommand(job, entry);
   await finishRename(job, entry);
   return { ...job, ledger };
@@ -133,7 +135,7 @@ async function newAttempt(
   sources: readonly CredentialSource[],
 ): Promise<CommandAttempt> {
   const { ports, run, params } = job;
-  const { inputs, destroy, command, last } = evaluation;
+  const { inputs, destroy, command, last, finding, unseen } = evaluation;
   // A rollback runs fewer migrations than the database has.
   const migrations = command.migrations && last && !isNewDatabase(evaluation, last) ? last.migrations : undefined;
   const source = run.settings.sources?.[run.commit];
@@ -149,7 +151,8 @@ async function newAttempt(
     ...teardown,
     ...(hasPurpose(run, 'rollback') && { inRollback: { after: await readBuildWriters(job) } }),
   };
-  return sealValues(ports, attempt, {
+  const warned = withWarned(attempt, run.id, [...unseen, ...(finding ? [finding.problem.message] : [])]);
+  return sealValues(ports, warned, {
     variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),
     outputs: {},
   });
@@ -221,7 +224,18 @@ async function finish(
     earlier: isNewCopy ? emptyRecord : earlier?.migrations,
     acceptsEdits: evaluation.finding !== undefined && isAccepted(job),
   });
-  const command = withinLimits(endRun(job.ports, ran, outcome, outputs));
+  const ranElsewhere = ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, {
+    begun: before.begun,
+    earlier,
+  });
+  const begun =
+    ran.begun &&
+    withWarned(
+      ran.begun,
+      job.run.id,
+      ranElsewhere.map(({ message }) => message),
+    );
+  const command = withinLimits(endRun(job.ports, { ...ran, ...definedFields({ begun }) }, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;
@@ -233,7 +247,7 @@ async function finish(
     outcome === 'failed' && before.last && job.run.scope !== mainScope && failureNote(ran, earlier?.migrations);
   const added = [
     ...warnings,
-    ...ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, { begun: before.begun, earlier }),
+    ...ranElsewhere,
     ...(unrecorded?.length ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded)] : []),
   ];
   const shown = {

@@ -18,6 +18,7 @@ import type { CommandEvaluation } from './evaluate.ts';
 import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
 import { repeatedRun } from './repeated-run.ts';
+import { unseenWarnings } from './unseen-warnings.ts';
 
 const maxShownFiles = 20;
 const unreadText = 'no watched file or input changed. To migrate anyway, recreate this line';
@@ -47,18 +48,27 @@ export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): 
     command: formerKeyOf(evaluation),
     ...(warnings.length > 0 && { warnings }),
   };
-  return withFinding(due, evaluation.finding);
+  return withHistoryWarnings(due, evaluation);
+}
+
+export function withHistoryWarnings(
+  result: Omit<LineResult, 'status'>,
+  { finding, unseen }: CommandEvaluation,
+): Omit<LineResult, 'status'> {
+  const warnings = [...(result.warnings ?? []), ...unseenWarnings(unseen, finding?.problem)];
+  return withFinding({ ...result, ...(warnings.length > 0 && { warnings }) }, finding);
 }
 
 export function unchangedCommand(job: CommandContext, evaluation: CommandEvaluation): LineResult {
   const { run, line } = job;
   const { key, label } = evaluation.change;
   const changes = [{ key, label, kind: 'unchanged' as const, fields: [] }];
-  const { command, last } = evaluation;
+  const { command, last, unseen } = evaluation;
   const warning =
     command.once && last?.outcome === 'succeeded'
       ? (unseededWarning(job, evaluation, last) ?? editedWarning(job, evaluation, last))
       : command.migrations && standingWarning(run, line.spec.id, last);
+  const warnings = [warning ?? [], unseenWarnings(unseen)].flat();
   const ranEarlier = last?.outcome === 'succeeded' && last.run !== run.id;
   return {
     ...emptyResult,
@@ -68,7 +78,7 @@ export function unchangedCommand(job: CommandContext, evaluation: CommandEvaluat
     ...(command.once &&
       ranEarlier && { notes: { once: 'it has run on this database, so later edits are not applied' } }),
     ...(command.migrations && ranEarlier && { notes: { [unreadNote]: unreadText } }),
-    ...(warning && { warnings: [warning] }),
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 

@@ -27,6 +27,7 @@ import { reusedIdProblem } from './reused-id.ts';
 import { secondSeedWarning } from './second-seed.ts';
 import { readSharedAttempts, sharedFinding, sharedSuccess } from './shared-database.ts';
 import { settleCommand } from './teardowns.ts';
+import { readUnseen } from './unseen-warnings.ts';
 import { variablesOf } from './values.ts';
 
 /** The state of a command line, from the ledger alone. */
@@ -45,6 +46,8 @@ export interface CommandEvaluation extends CurrentInputs {
   readonly isInterrupted: boolean;
   readonly confirmation?: Override;
   readonly finding: HistoryFinding | undefined;
+  /** The messages of earlier warnings that this run repeats. */
+  readonly unseen: readonly string[];
   /** Shown if the command is due. */
   readonly warning: Problem | undefined;
   /** Stops the line before it runs or records anything, even if it is not due. */
@@ -66,7 +69,8 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   const isShareable = command.once && !destroy && !hasOutputs(job) && (!own || isNewDatabase(current, own));
   const last = (isShareable && sharedSuccess(current, shared)) || own;
   const seed = await checkSeed(job, command, current, last);
-  const known = { ...current, ...seed, finding, command, destroy, change, found, recorded, isInterrupted: false };
+  const history = { finding, unseen: await readUnseen(job, current, own) };
+  const known = { ...current, ...seed, ...history, command, destroy, change, found, recorded, isInterrupted: false };
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 
   const changed = whyDue(job, command, current, last);

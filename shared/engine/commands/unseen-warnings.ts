@@ -1,0 +1,49 @@
+/**
+ * Repeats the warnings about a line's migrations until a run has shown them without failing. The attempt records the changed
+ * files, so the next run finds no change, and its report replaces the one that had the warning.
+ */
+
+import type { Problem } from '../../errors/error.ts';
+import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
+import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import type { RunStatus } from '../../model/run/report.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
+import type { CommandContext, CurrentInputs } from './inputs.ts';
+import { isNewDatabase } from './new-database.ts';
+
+/** They share a ledger item with two records of migrations. */
+const [maxMessages, maxLength] = [4, 600];
+const seenIn: readonly (RunStatus | undefined)[] = ['complete', 'partial'];
+
+const cut = (message: string): string => (message.length > maxLength ? `${message.slice(0, maxLength - 1)}…` : message);
+
+export async function readUnseen(
+  { ports }: CommandContext,
+  current: CurrentInputs,
+  last: CommandEntry['last'],
+): Promise<readonly string[]> {
+  if (!last?.warned || isNewDatabase(current, last)) return [];
+  if (last.outcome !== 'succeeded') return last.warned.messages;
+  const run = await readIntactRun(ports.table, last.warned.run);
+  return run && !seenIn.includes(run.outcome) ? last.warned.messages : [];
+}
+
+/** Records that `run` shows `messages`, after those that it shows already. */
+export function withWarned<A extends CommandAttempt>(attempt: A, run: string, messages: readonly string[]): A {
+  if (messages.length === 0) return attempt;
+  const shown = attempt.warned?.run === run ? attempt.warned.messages : [];
+  return { ...attempt, warned: { run, messages: [...new Set([...shown, ...messages.map(cut)])].slice(-maxMessages) } };
+}
+
+/** @param own the warning that this run has found itself. */
+export const unseenWarnings = (unseen: readonly string[], own?: Problem): Problem[] =>
+  unseen
+    .filter((message) => !own?.message.includes(message.replace(/…$/, '')))
+    .map(
+      (message) =>
+        migrationsChanged(
+          'warn',
+          `An earlier attempt warned: ${message}`,
+          'Unless you have dealt with it since, check the schema, and put any missing change in a new migration.',
+        ).problem,
+    );
