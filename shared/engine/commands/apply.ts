@@ -100,7 +100,7 @@ async function recordKnownState(job: CommandApplyContext, evaluation: CommandEva
   const current = last && reasons.length === 0 && !isUnseeded ? { ...last, resources, ...learned } : last;
   const entry = entryOf(job, evaluation, {
     ...recorded,
-    ...(current && { last: withWarned(current, job.run.id, unseen) }),
+    ...(current && { last: withWarned(job, current, unseen) }),
   });
   const ledger = await saveCommand(job, entry);
   await finishRename(job, entry);
@@ -151,7 +151,7 @@ async function newAttempt(
     ...teardown,
     ...(hasPurpose(run, 'rollback') && { inRollback: { after: await readBuildWriters(job) } }),
   };
-  const warned = withWarned(attempt, run.id, [...unseen, ...(finding ? [finding.problem.message] : [])]);
+  const warned = withWarned(job, attempt, [...unseen, ...(finding ? [finding.problem.message] : [])]);
   return sealValues(ports, warned, {
     variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),
     outputs: {},
@@ -231,8 +231,8 @@ async function finish(
   const begun =
     ran.begun &&
     withWarned(
+      job,
       ran.begun,
-      job.run.id,
       ranElsewhere.map(({ message }) => message),
     );
   const command = withinLimits(endRun(job.ports, { ...ran, ...definedFields({ begun }) }, outcome, outputs));

@@ -8,6 +8,7 @@ import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-en
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
 import { isNewDatabase } from './new-database.ts';
 
@@ -18,21 +19,26 @@ const seenIn: readonly (RunStatus | undefined)[] = ['complete', 'partial'];
 const cut = (message: string): string => (message.length > maxLength ? `${message.slice(0, maxLength - 1)}…` : message);
 
 export async function readUnseen(
-  { ports }: CommandContext,
+  { ports, run }: CommandContext,
   current: CurrentInputs,
   last: CommandEntry['last'],
 ): Promise<readonly string[]> {
   if (!last?.warned || isNewDatabase(current, last)) return [];
-  if (last.outcome !== 'succeeded') return last.warned.messages;
-  const run = await readIntactRun(ports.table, last.warned.run);
-  return run && !seenIn.includes(run.outcome) ? last.warned.messages : [];
+  // A run that was already waiting replaces the report at once.
+  if (last.outcome !== 'succeeded' || run.request.startedAt < last.warned.at) return last.warned.messages;
+  const earlier = await readIntactRun(ports.table, last.warned.run);
+  return earlier && !seenIn.includes(earlier.outcome) ? last.warned.messages : [];
 }
 
-/** Records that `run` shows `messages`, after those that it shows already. */
-export function withWarned<A extends CommandAttempt>(attempt: A, run: string, messages: readonly string[]): A {
-  if (messages.length === 0) return attempt;
-  const shown = attempt.warned?.run === run ? attempt.warned.messages : [];
-  return { ...attempt, warned: { run, messages: [...new Set([...shown, ...messages.map(cut)])].slice(-maxMessages) } };
+/** Records that the job's run shows `messages`, after those that it shows already. */
+export function withWarned<A extends CommandAttempt>(
+  { ports, run }: CommandContext,
+  attempt: A,
+  messages: readonly string[],
+): A {
+  const shown = attempt.warned?.run === run.id ? attempt.warned.messages : [];
+  const all = [...new Set([...shown, ...messages.map(cut)])].slice(-maxMessages);
+  return all.length > 0 ? { ...attempt, warned: { run: run.id, at: isoNow(ports.clock), messages: all } } : attempt;
 }
 
 /** @param own the warning that this run has found itself. */

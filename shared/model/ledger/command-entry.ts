@@ -69,8 +69,8 @@ export interface CommandAttempt extends CommandInputs {
   readonly outputs?: CommandWork['outputs'];
   /** The outputs, and the variables that `destroy` needs, encrypted with the long-lived key. */
   readonly sealed?: string;
-  /** Warnings about its migrations, and the latest run that showed them. */
-  readonly warned?: { readonly run: string; readonly messages: readonly string[] };
+  /** Warnings about its migrations, the latest run that showed them, and when (ISO 8601). */
+  readonly warned?: { readonly run: string; readonly at: string; readonly messages: readonly string[] };
 }
 
 /** `unknown`: the command was interrupted, or its job gave no result. */
