@@ -90,6 +90,7 @@ test.each<[string, Change, string, string, string]>([
     '1_a',
     'clear',
   ],
+  ['is ahead, with Supabase', [{ '4_b.sql': '' }, { '4_b.sql': 'b' }, { '3_c.sql': '' }], 'supabase', '3', 'kept'],
   ['ran a newer file', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'goose', '3', 'kept'],
   ['ran a newer file, with dbmate', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'rails', '3', 'clear'],
   [

@@ -321,7 +321,7 @@ test('accepted files get no advice to restore them, which would be another edit'
     judgeHistory({ ...edit, ...more } as Situation).onSameDatabase?.problem.hint;
   expect(hint({})).toMatch(/as it is\. After this run, keep the files.* delete its data\.$/);
   expect(hint({ obstacle: 'it is shared' })).not.toMatch(/Restor/);
-  expect(hint({ isProtected: true })).toContain('already succeeded, keep the files');
+  expect(hint({ isProtected: true })).toContain('already started the command, keep the files');
 });
 
 test('an edit keeps the database if the parent has the migration under another number', () => {
@@ -404,6 +404,8 @@ test.each([
   ['20260301120000_a.sql', '20260301_b.sql', '-- migrate:up'],
   ['20260201120000_a/migration.sql', '20260301_b/migration.sql', ''],
   ['supabase/migrations/20260201120000_a.sql', 'supabase/migrations/20260301_b.sql', ''],
+  ['supabase/migrations/20260301_a.sql', 'supabase/migrations/20260301010000_b.sql', ''],
+  ['supabase/migrations/1_a.sql', 'supabase/migrations/10_b.sql', ''],
   ['20260301_a.sql', '20260201120000_b.sql', '-- +goose Up'],
 ])('the tool runs %s before %s', (first, second, text) => {
   expect(conflictsAfter({ [first]: text }, { [second]: text })).toBe('');

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { foreignText } from '../../text/foreign-text.ts';
 import { journalPath } from './journal.ts';
 import { fileOf, type Migration } from './migration.ts';
+import { sortText } from './order.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { isRenamed } from './renamed.ts';
 import { nodePgMigrateName } from './sections.ts';
@@ -136,7 +137,7 @@ export function findOlder(added: readonly Migration[], earlier: readonly Migrati
 
 /** Whether the tool runs `now` later, although its position says otherwise. */
 function followsByName(now: Migration, ran: Migration): boolean {
-  if (now.sortsAsText) return now.name > ran.name;
+  if (now.sortsAsText) return sortText(now) > sortText(ran);
   const [time] = (!now.knownBy && nodePgMigrateName.exec(now.name)) || [];
   const isTie = time !== undefined && ran.name.startsWith(time);
   return isTie && now.name.localeCompare(ran.name, 'en', { numeric: true, ignorePunctuation: true }) > 0;

@@ -28,7 +28,7 @@ import {
 import { doubtParentChanges, type Histories, type ParentHistory } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { doubtSquashed } from './squashes.ts';
-import { allowsAnyOrder } from './tables.ts';
+import { allowsAnyOrder, findTwins } from './tables.ts';
 import { whyUnrunnable } from './unrunnable.ts';
 
 export interface Situation extends Histories {
@@ -105,10 +105,8 @@ function doubtFinding(
 function judgeVersions({ line, current, ran, parent }: Situation): Judgement {
   const inherited = parent?.atTip ?? [];
   const known = new Set([ran, inherited].flatMap((some) => [...pairMigrations(current, some).keys()]));
-  const twins = findSameVersion(
-    current.filter((one) => !known.has(one)),
-    [...known, ...inherited],
-  );
+  const added = current.filter((one) => !known.has(one));
+  const twins = findSameVersion(added, [...known, ...inherited]) ?? findTwins(added.filter(isDefinite))[0]?.slice(0, 2);
   if (!twins) return {};
   const message = `Line ${line} has two migrations with one version: ${twins.map(pathOf).join(' and ')}.`;
   const hint = 'The migration tool may skip the new one. Give it a later number or time.';
@@ -307,7 +305,7 @@ function adviceIfRun(situation: Situation, remedy: string, conflicts: readonly C
     ? ' But first restore a removed file that the tool’s table still lists, or the tool may run nothing.'
     : '';
   const forward = `keep the files as they are, and put any missing change in a new migration.${exception}`;
-  if (situation.isProtected) return `${remedy} If this run has already succeeded, ${forward}`;
+  if (situation.isProtected) return `${remedy} If this run has already started the command, ${forward}`;
   if (!isRequested(situation)) return remedy;
   const risk = situation.obstacle === undefined ? ' Restoring them can rebuild the database and delete its data.' : '';
   return `After this run, ${forward}${risk}`;

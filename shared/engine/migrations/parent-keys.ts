@@ -69,8 +69,8 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
 }
 
 /**
- * Knex fails on any row whose file the commit lacks. So does node-pg-migrate while it has files to run, because it compares
- * the two lists by index. It and goose also fail if an older file has yet to run.
+ * Knex and Supabase fail on any row whose file the commit lacks. So does node-pg-migrate while it has files to run, because
+ * it compares the two lists by index. It, goose and Supabase also fail if an older file has yet to run.
  */
 function orderQuery(
   { tree, current, ofParent, commands }: Sources,
@@ -83,8 +83,8 @@ function orderQuery(
   const definite = current.filter(isDefinite);
   const own = definite.filter((one) => !inherited.has(one) && !there.has(placeOf(one)));
   const checksOrder = own.length > 0 && !allowsAnyOrder(commands);
-  const ordered: MigrationTool[] = checksOrder ? ['goose', 'node-pg-migrate'] : [];
-  const strict: MigrationTool[] = checksOrder ? ['knex', 'node-pg-migrate'] : ['knex'];
+  const ordered: MigrationTool[] = checksOrder ? ['goose', 'node-pg-migrate', 'supabase'] : [];
+  const strict: MigrationTool[] = checksOrder ? ['knex', 'supabase', 'node-pg-migrate'] : ['knex', 'supabase'];
   const keysFor = (tools: readonly MigrationTool[], one: Migration): string[] =>
     keysIn(
       historyTables.filter(({ tool }) => tools.includes(tool)),

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { KnownBy } from '../../model/ledger/migration-record.ts';
-import type { MigrationTool } from '../../ports/migration-history.ts';
+import { type MigrationTool, numberedTools } from '../../ports/migration-history.ts';
 import { contentOf, fileOf, isDjangoMigration, type Migration } from './migration.ts';
 import type { RecordedMigration } from './record.ts';
 
@@ -96,6 +96,20 @@ const toolsByPath: readonly (readonly [RegExp, readonly MigrationTool[]])[] = [
 export function toolsFor({ folder, name = '', knownBy }: RecordedMigration): readonly MigrationTool[] {
   if (knownBy) return [markedTools[knownBy]];
   return toolsByPath.find(([form]) => form.test(posix.join(folder, name)))?.[1] ?? [];
+}
+
+/** Tools that record only the version refuse a second file with it. Other tools would run a stray copy twice. */
+export function findTwins(all: readonly Migration[]): Migration[][] {
+  const numbered = all.filter(
+    ({ name, position, knownBy }) => /^\d/.test(name) && position !== '' && knownBy !== 'time',
+  );
+  const groups = Map.groupBy(numbered, (one) => {
+    const [digits = ''] = /^\d+/.exec(one.name) ?? [];
+    const tools = toolsFor(one);
+    const hasOnlyVersion = tools.length > 0 && tools.every((tool) => numberedTools.includes(tool));
+    return `${one.folder} ${tools.includes('goose') ? BigInt(digits) : digits} ${hasOnlyVersion ? '' : one.digest}`;
+  });
+  return [...groups.values()].filter((some) => some.length > 1);
 }
 
 /** Whether the commands tell their tool to run an older migration after a newer one. */

@@ -5,6 +5,7 @@ import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { folderSettings } from './alternatives.ts';
 import { describeConflicts, findOlder, hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './migration.ts';
+import { sortText } from './order.ts';
 import type { Histories } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { allowsAnyOrder } from './tables.ts';
@@ -16,7 +17,7 @@ export function whyUnpadded(own: readonly Migration[], commands: string): string
   const last = new Map<string, Migration>();
   for (const one of own.filter((one) => one.sortsAsText && one.position !== '')) {
     const before = last.get(one.folder);
-    if (before && one.name < before.name)
+    if (before && sortText(one) < sortText(before))
       return `the tool sorts names as text, and runs ${pathOf(one)} before ${pathOf(before)}`;
     last.set(one.folder, one);
   }

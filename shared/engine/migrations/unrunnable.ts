@@ -1,6 +1,5 @@
 /** Finds mistakes that would leave a new database wrong too, so that a rebuild would delete the data for nothing. */
 
-import { numberedTools } from '../../ports/migration-history.ts';
 import { alembicLinks, findLostRevision, hasComputedRevision } from './alembic.ts';
 import { type Conflict, hasLostJournal, pathOf, sharedWith } from './conflicts.ts';
 import { djangoLinks, findDependant } from './django.ts';
@@ -12,7 +11,7 @@ import { lacksPackage } from './misplaced.ts';
 import type { Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { whySquashHides } from './squashes.ts';
-import { toolsFor } from './tables.ts';
+import { findTwins } from './tables.ts';
 import { whyUnpadded } from './unclear-order.ts';
 
 /** Alembic accepts several heads with `heads` or a label. */
@@ -64,18 +63,4 @@ function whyUnlinked(
   return (
     heads && `neither of ${heads.slice(0, 2).map(pathOf).join(' and ')} follows the other, and no migration merges them`
   );
-}
-
-/** Tools that record only the version refuse a second file with it. Other tools would run a stray copy twice. */
-function findTwins(all: readonly Migration[]): Migration[][] {
-  const numbered = all.filter(
-    ({ name, position, knownBy }) => /^\d/.test(name) && position !== '' && knownBy !== 'time',
-  );
-  const groups = Map.groupBy(numbered, (one) => {
-    const [digits = ''] = /^\d+/.exec(one.name) ?? [];
-    const tools = toolsFor(one);
-    const hasOnlyVersion = tools.length > 0 && tools.every((tool) => numberedTools.includes(tool));
-    return `${one.folder} ${tools.includes('goose') ? BigInt(digits) : digits} ${hasOnlyVersion ? '' : one.digest}`;
-  });
-  return [...groups.values()].filter((some) => some.length > 1);
 }

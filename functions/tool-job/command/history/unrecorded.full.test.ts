@@ -189,6 +189,17 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(outcome).toMatchObject({ migrations: { notRun, unfinished, recorded } });
   });
 
+  test('a version’s row does not count for a second file with that version', async () => {
+    const url = sim.urlOf('main');
+    const files = { 'a/migrations/001_a.sql': '-- migrate:up', 'a/migrations/001_b.sql': '-- migrate:up' };
+    await query(url, "CREATE TABLE own_migrations (version text); CREATE TABLE plants AS VALUES ('CANARY')");
+    const outcome = await run(files, url, { SQL: `${first} SELECT 1 / 0` }, '', failAfterSql);
+    await query(url, 'DROP TABLE own_migrations, plants');
+    expect(outcome).toMatchObject({
+      migrations: { notRun: ['a/migrations/001_b.sql'], recorded: ['a/migrations/001_a.sql'] },
+    });
+  });
+
   test('a file that ran by hand is remembered, although the failed command committed nothing', async () => {
     const url = sim.urlOf('main');
     await query(url, "CREATE TABLE own_migrations (version) AS VALUES ('001')");

@@ -7,6 +7,7 @@ import {
   recordsFailure,
   setsSequence,
 } from '../../../../shared/engine/migrations/rollback.ts';
+import { findTwins } from '../../../../shared/engine/migrations/tables.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { FailedMigrations, ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
@@ -60,7 +61,10 @@ function sortFailed(
   commits: Commits,
   { unrecorded, recorded, recordedEarlier = [] }: Comparison,
 ): FailedMigrations {
-  const [missing, listed, earlier] = [new Set(unrecorded), new Set(recorded), new Set(recordedEarlier)];
+  // A version's row belongs to the first file that has it. The tool fails when it records the second.
+  const repeats = findTwins(all).flatMap((twins) => twins.slice(1).map(fileOf));
+  const listed = new Set(recorded?.filter((path) => !repeats.includes(path)));
+  const [missing, earlier] = [new Set([...(unrecorded ?? []), ...repeats]), new Set(recordedEarlier)];
   // As with an app's first migration, or a tool whose table is unknown.
   const hasNoRows = unrecorded === undefined && recorded?.length === 0;
   // Another step of the command, or the app, can change the schema too.
