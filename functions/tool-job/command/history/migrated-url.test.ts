@@ -10,6 +10,8 @@ test.each([
   ['go run github.com/pressly/goose/v3/cmd/goose up', { DRIVER: 'postgres' }, url],
   ['npx knex migrate:latest', {}, url],
   ['make up', {}, url],
+  ['alembic upgrade head', { URL: 'postgresql+psycopg2://app@localhost/shop' }, url],
+  ['alembic upgrade head', { ASYNC_URL: 'postgresql+asyncpg://app@localhost/shop' }, url],
   ['bin/rails db:migrate', {}, url],
   ['npx prisma@6 migrate deploy', { DIRECT_URL: url }, url],
   ['npx prisma migrate deploy', { SHADOW_URL: `${url}_shadow` }, undefined],

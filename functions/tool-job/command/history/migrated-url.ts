@@ -18,9 +18,12 @@ export const migratedUrl = (work: CommandWork, tree: SourceTree): string | undef
 
 export const needsFirstRead = (work: CommandWork, tree: SourceTree): boolean => runs(work, tree, [untimedTool]);
 
+/** SQLAlchemy names its driver in the scheme, as in `postgresql+psycopg2:`. */
+const withoutDriver = (value: string): string => value.replace(/^postgres(?:ql)?\+\w+:/, 'postgresql:');
+
 function soleUrl({ connectsTo, command }: CommandWork): string | undefined {
   const isUrl = (value: string): boolean => /^postgres(ql)?:/.test(value);
-  const named = connectsTo?.map((name) => command.environment[name]);
-  const [url = '', ...others] = new Set(named ?? Object.values(command.environment).filter(isUrl));
+  const named = connectsTo?.map((name) => withoutDriver(command.environment[name] ?? ''));
+  const [url = '', ...others] = new Set(named ?? Object.values(command.environment).map(withoutDriver).filter(isUrl));
   return others.length === 0 && isUrl(url) ? url : undefined;
 }
