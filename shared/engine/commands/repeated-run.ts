@@ -43,7 +43,7 @@ export function repeatedRun(
   return {
     ...(ran.length === current.length &&
       !evaluation.finding && {
-        notes: { history: 'no file in `migrations` is new, and the tool skips those that it has run' },
+        notes: { history: 'no migration in `migrations` is new, and the tool skips those that it has run' },
       }),
     ...((variables.length > 0 || hasNewArgument) && { warnings: [problem] }),
   };

@@ -93,23 +93,29 @@ export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?:
   const named = [...Map.groupBy(candidates, (path) => posix.dirname(path))].flatMap(([folder, files]) =>
     inToolOrder(withoutCompanions(tree, listFolder(tree, folder, files)), (one) => isKnexScript(tree, one)),
   );
-  const placed = doubtReadFiles(tree, doubtOutlying(named, new Set(line && namedFolders(tree, line))));
+  const placed = doubtReadFiles(tree, doubtOutlying(tree, named, new Set(line && namedFolders(tree, line))));
   const known = new Map(placed.map((one) => [fileOf(one), one]));
   const unclear = all
     .filter((path) => !known.has(path) && mayHaveRun(tree, path))
     .map((path): Migration => ({ ...unplaced(tree, path), doubt: 'unclear' }));
   const listed = [...known.values(), ...unclear];
   const imported = line
-    ? listImported(tree, targetOf(tree, line.path), placed.filter(isDefinite), listed.map(fileOf))
+    ? listImported(
+        tree,
+        targetOf(tree, line.path),
+        placed.filter(isDefinite),
+        listed.map(fileOf),
+        [line.run ?? []].flat().join(' '),
+      )
     : [];
   return [...listed, ...imported].sort((a, b) => (`${a.position} ${a.name}` < `${b.position} ${b.name}` ? -1 : 1));
 }
 
 /**
  * Most tools ignore a folder below their migrations, such as `archive`, or beside them, such as `seeds`.
- * Flyway does not, and a journal or a declaration leaves no doubt.
+ * Flyway does not, Rails reads those below, and a journal or a declaration leaves no doubt.
  */
-function doubtOutlying(named: readonly Migration[], declared: ReadonlySet<string>): Migration[] {
+function doubtOutlying(tree: SourceTree, named: readonly Migration[], declared: ReadonlySet<string>): Migration[] {
   const folders = new Set(named.map(({ folder }) => folder));
   const isUsual = (folder: string): boolean => /migrat|^(?:committed|versions|up)$/i.test(posix.basename(folder));
   const parents = new Set([...folders].filter(isUsual).map((folder) => posix.dirname(folder)));
@@ -118,7 +124,8 @@ function doubtOutlying(named: readonly Migration[], declared: ReadonlySet<string
     const isBeside = !isUsual(one.folder) && parents.has(posix.dirname(one.folder));
     const isNested = foldersUp(one.folder).some((above) => above !== one.folder && folders.has(above));
     const runsAnywhere = one.ifLate === 'skipped' || /^V[\d._]+__/.test(one.name);
-    return (isNested || isBeside) && !runsAnywhere ? { ...one, position: '', ifLate: 'runs', doubt: 'unclear' } : one;
+    const isOutlying = isNested ? !/< *ActiveRecord::Migration\b/.test(contentOf(tree, fileOf(one))) : isBeside;
+    return isOutlying && !runsAnywhere ? { ...one, position: '', ifLate: 'runs', doubt: 'unclear' } : one;
   });
 }
 

@@ -90,6 +90,8 @@ test.each<[string, Files, string]>([
   ['bin/up', { 'bin/up': 'DIR="$ROOT/db/views"\nfor f in "$DIR"/*.sql; do psql -f "$f"; done' }, 'db/views/a.sql'],
   ['bin/up', { 'bin/up': 'cat "$(dirname "$0")"/../db/views/* | psql' }, 'db/views/a.sql'],
   ['make up', { Makefile: 'ALL := $(wildcard db/views/*.sql)\nup:\n\tcat $(ALL) | psql' }, 'db/views/a.sql'],
+  ['supabase db push --include-seed', {}, 'supabase/seed.sql'],
+  ['supabase db push --include-roles', {}, 'supabase/roles.sql'],
   ['knex migrate:latest && knex seed:run', {}, 'db/seeds/a.js'],
   ['./manage.py migrate && ./manage.py loaddata roles', {}, 'shop/fixtures/roles.json'],
   [
@@ -122,6 +124,8 @@ test.each([
   ['drizzle-kit migrate --config own.ts', 'drizzle.config.ts', []],
   ['knex --knexfile=own.ts migrate:latest', 'knexfile.js', []],
   ['alembic -c own.ini upgrade head', 'alembic.ini', []],
+  ['rails db:migrate:primary', 'config/database.yml', []],
+  ['rails db:migrate:with_data', 'config/database.yml', ['db/more']],
   ['alembic -c alembic.ini upgrade head', 'alembic.ini', ['db/more']],
   ['drizzle-kit migrate && drizzle-kit migrate --config own.ts', 'drizzle.config.ts', ['db/more']],
 ])('`%s` reports the folder in %s only if it loads that file', (run, settings, undeclared) => {
@@ -185,4 +189,37 @@ test.each<[string, Files]>([
   expect(findConflicts(list('b'), list('a'))).toEqual([]);
   const olderRecord = list('a').filter(isDefinite);
   expect(findDoubts(list('a'), olderRecord)).toEqual([]);
+});
+
+test('an initializer is followed only if it changes Rails’s migration paths', () => {
+  const initializer = { 'config/initializers/a.rb': "paths['db/migrate'] << root.join('db', 'post_migrate')" };
+  const files = { ...initializer, 'config/initializers/mail.rb': '', 'db/post_migrate/2_b.rb': '' };
+  expect(load('rails db:migrate', files)).toMatchObject({
+    files: ['config/initializers/a.rb', 'db/post_migrate/2_b.rb'],
+    undeclared: ['db/post_migrate'],
+  });
+});
+
+test.each([
+  ['--include-seed', 'supabase/data/1.sql was edited'],
+  ['', ''],
+])('editing a seed of `supabase db push %s` warns with %j', (flag, expected) => {
+  const pushing = { path: '.', migrations: ['supabase/migrations'], run: 'npm run up' };
+  const list = (text: string) => {
+    const tree = treeOf({
+      'package.json': JSON.stringify({ scripts: { up: `supabase db push ${flag}` } }),
+      'supabase/config.toml': '[db.seed]\nsql_paths = [\n  "./data/*.sql",\n]',
+      'supabase/migrations/1_a.sql': '',
+      'supabase/data/1.sql': text,
+    });
+    return listMigrations(tree, declaredFiles(tree, pushing), pushing);
+  };
+  expect(describeConflicts(findDoubts(list('b'), list('a')))).toBe(expected);
+});
+
+test('Rails runs the migrations in a subfolder', () => {
+  const rails = 'class A < ActiveRecord::Migration[7.1]';
+  const tree = treeOf({ 'db/m/1_a.rb': rails, 'db/m/2026/2_b.rb': rails, 'db/m/lib/3_c.rb': '' });
+  const all = listMigrations(tree, declaredFiles(tree, line), line);
+  expect(all.filter(isDefinite).map(({ name }) => name)).toEqual(['1_a.rb', '2_b.rb']);
 });

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { findUp, packageFiles } from '../../iac/checkout/file-sets.ts';
 import { foldersUp, matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
-import { captured, filesAt } from './imports.ts';
+import { captured, filesAt, sourceOf } from './imports.ts';
 
 const usual = [
   ...['knexfile.*', 'drizzle.config.*', 'prisma.config.*', '.sequelizerc'],
@@ -37,6 +37,8 @@ const settingsOptions: readonly (readonly [call: RegExp, option: RegExp, replace
   [/\bdrizzle-kit [^\n;&|]*/g, / --config\b/, 'drizzle.config.'],
   [/\bknex [^\n;&|]*/g, / --knexfile\b/, 'knexfile.'],
   [/\balembic [^\n;&|]*/g, / (?:-c|--config)\b/, 'alembic.ini'],
+  // The file also has the folders of the databases that such a task leaves out.
+  [/\bdb:(?:migrate|prepare)\S*/g, /^db:migrate:(?!with_data\b)\w+$/, 'database.yml'],
 ];
 
 /** Name prefixes of the default config files that go unused, because every call of their tool passes another one. */
@@ -49,10 +51,19 @@ export const replacedSettings = (commands: string): string[] =>
 export const managementCommands = (command: string): string[] =>
   captured(command, /(?:manage\.py|django-admin|-m django) (\w+)/g).map((name) => `**/management/commands/${name}.py`);
 
+/** Ruby that changes where Rails looks for migrations. */
+export const setsRailsPaths: RegExp = /\bmigrations_paths? *(?:<<|\+?=|\.\w)|\bpaths(?:\[|\.add[ (])["']db\/migrate\b/;
+
 export function toolSettings(tree: SourceTree, folder: string, command: string): string[] {
   const ofGo = captured(command, /\bgo run (?:-\S+ )*(\.[\w./-]*)/g).map((name) => `${name}/*.go`);
   const patterns = byTool.flatMap(([tool, names]) => (tool.test(command) ? names : []));
-  return matching(tree, folder, [...patterns, ...managementCommands(command), ...ofGo]);
+  const initializers = /\b(?:rails|rake)\b/.test(command)
+    ? matching(tree, folder, ['config/initializers/**/*.rb'])
+    : [];
+  return [
+    ...matching(tree, folder, [...patterns, ...managementCommands(command), ...ofGo]),
+    ...initializers.filter((path) => setsRailsPaths.test(sourceOf(tree, path))),
+  ];
 }
 
 /** Alembic's env.py, or a SQL tool's config.toml, is beside the folder of migrations, or further up. */

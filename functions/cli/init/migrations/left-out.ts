@@ -63,6 +63,11 @@ function accountsFor({ folder, tool }: FoundTool, path: string): boolean {
   return tool.migrations.some((own) => posix.join(own, '.') === inPackage || posix.matchesGlob(inPackage, own));
 }
 
+/** A path such as `prisma/views.sql` only names a folder. */
+const callsProgram = (step: string, program: string): boolean =>
+  step.includes(`node_modules/${program}/`) ||
+  step.split(/[ "']/).some((word) => word.replace(/^.*\bbin\/|(?<=.)@.*/g, '') === program);
+
 /** The scripts that seem to migrate with a command that no line runs. */
 function otherScripts(folder: ProjectFolder, chosen: readonly FoundTool[]): string[] {
   const scripts = scriptsOf(folder);
@@ -72,7 +77,7 @@ function otherScripts(folder: ProjectFolder, chosen: readonly FoundTool[]): stri
     if (run === undefined) return false;
     if (run.by === 'script') return stepsOf(scripts, run.program).includes(step);
     // A variable can select other migrations. Other flags get a note of their own.
-    if (step.split(/[ /@]/).includes(run.program)) return !/(^| )(?!NODE_|DEBUG)[A-Z_]+=/.test(step);
+    if (callsProgram(step, run.program)) return !/(^| )(?!NODE_|DEBUG)[A-Z_]+=/.test(step);
     const sources = step.match(/[\w./-]+\.[cm]?[jt]s\b/g) ?? [];
     return sources.some((path) => libraryCalls[run.program]?.test(folder.read(path) ?? ''));
   }

@@ -192,6 +192,17 @@ test.each<[string, Files, object, object]>([
     { migrations: 'db/migrate' },
   ],
   [
+    'Rails with a folder that an initializer adds',
+    {
+      ...rails('<<: *base'),
+      'config/initializers/later.rb': "config.paths['db/migrate'] << Rails.root.join('db', 'post_migrate')",
+      'db/post_migrate/2.rb': '',
+      'db/queue_migrate/3.rb': '',
+    },
+    { ...railsEnv, DATABASE_URL: url },
+    { migrations: ['db/migrate', 'db/post_migrate'] },
+  ],
+  [
     'Rails with several databases',
     rails('primary: *base\n  cache: *base'),
     { ...railsEnv, DATABASE_URL: url },
@@ -489,6 +500,11 @@ test.each<[string, Files]>([
   ['leaves out audit/knexfile.js.', { ...withKnex, 'audit/knexfile.js': 'module.exports = {}' }],
   ['leaves out sql/migrations.', { ...withKnex, 'sql/migrations/V1__views.sql': '' }],
   ['leaves out the script migrate ', { ...withKnex, ...node('knex pg', { migrate: 'knex migrate:latest && ./more' }) }],
+  [
+    'leaves out the script db:migrate ',
+    { ...withKnex, ...node('knex pg', { 'db:migrate': 'knex migrate:latest && psql -f knex/views.sql' }) },
+  ],
+  ['data_migrate’s migrations', { ...rails('<<: *base'), Gemfile: "gem 'pg'\ngem 'data_migrate'" }],
   [
     'leaves out the script migrate:b ',
     { ...withKnex, ...node('knex pg', { 'migrate:b': 'SET=b knex migrate:latest' }) },

@@ -1,14 +1,19 @@
+import { posix } from 'node:path';
 import { parse } from 'yaml';
 import type { MigrationTool } from '../../../../../shared/adapters/definition/starter.ts';
+import { setsRailsPaths } from '../../../../../shared/engine/migrations/settings-files.ts';
 import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
 import { isPlainMap } from '../../../../../shared/json/json-value.ts';
 import type { ProjectFolder } from '../../repository/project-folders.ts';
 import { allAs, connectionRefusal, dialectRefusal, text, url, variablesIn } from '../source/connection.ts';
+import { migrationFoldersIn } from '../source/migration-folders.ts';
 import { missingNotes } from '../source/required-variables.ts';
 
 const evidence = 'config/database.yml';
 const notFromVariable = '(stored)';
 const severalNote = 'Its line migrates only the primary database. The app keeps its own settings for the others.';
+const dataNote =
+  'Its line does not run data_migrate’s migrations. If previews need them, run `db:migrate:with_data`, and add their folder to `migrations`.';
 
 /** Rails merges DATABASE_URL over the primary database's settings, unless they have a `url`. */
 export function rails(folder: ProjectFolder): MigrationTool | undefined {
@@ -31,9 +36,10 @@ export function rails(folder: ProjectFolder): MigrationTool | undefined {
     variables,
     // Other environments also migrate a test database or dump the schema. The dummy key needs no credentials.
     ownVariables: { RAILS_ENV: text('production'), SECRET_KEY_BASE_DUMMY: text('1') },
-    migrations: [paths].flat().map(String),
+    migrations: [...new Set([...[paths].flat().map(String), ...addedFolders(folder)])],
     notes: [
       ...(names.length > 1 ? [severalNote] : []),
+      ...(/^\s*gem\W+data_migrate["']/m.test(folder.read('Gemfile') ?? '') ? [dataNote] : []),
       ...missingNotes(requiredAtBoot(folder).filter((name) => !(name in variables))),
     ],
     refusal:
@@ -43,17 +49,31 @@ export function rails(folder: ProjectFolder): MigrationTool | undefined {
   };
 }
 
-/** `ENV.fetch` raises an error unless it has a second argument or a block. */
-function requiredAtBoot(folder: ProjectFolder): string[] {
-  const code = folder
+/** The files that Rails loads before any task, without their comments. */
+const bootCode = (folder: ProjectFolder): string[] =>
+  folder
     .files()
     .filter((path) =>
       /^config\/(database\.yml|(application|environments\/production|initializers\/.*)\.rb)$/.test(path),
     )
-    .map(folder.read)
-    .join('\n')
-    .replace(/^[ \t]*#.*/gm, '');
-  return [...new Set(code.match(/(?<=\bENV\.fetch\(["'])\w+(?=["']\)(?! *(?:\{|do\b)))/g))];
+    .map((path) => (folder.read(path) ?? '').replace(/^[ \t]*#.*/gm, ''));
+
+/** `ENV.fetch` raises an error unless it has a second argument or a block. */
+const requiredAtBoot = (folder: ProjectFolder): string[] => [
+  ...new Set(
+    bootCode(folder)
+      .join('\n')
+      .match(/(?<=\bENV\.fetch\(["'])\w+(?=["']\)(?! *(?:\{|do\b)))/g),
+  ),
+];
+
+/** The folders that the app adds to its migration paths, such as `db/post_migrate`. */
+function addedFolders(folder: ProjectFolder): string[] {
+  const code = bootCode(folder).filter((one) => setsRailsPaths.test(one));
+  const names = new Set(code.join('\n').match(/[\w-]+(?=\/?["'])/g));
+  return migrationFoldersIn(folder.files()).filter(
+    (path) => /^db\/[^/]+_[^/]+$/.test(path) && names.has(posix.basename(path)),
+  );
 }
 
 /** Each ERB expression becomes `env.NAME` for the variables that it reads. A file that is no YAML then has an unknown `url`. */
