@@ -44,7 +44,7 @@ export function withWarned<A extends CommandAttempt>(
 /** @param own the warning that this run has found itself. */
 export const unseenWarnings = (unseen: readonly string[], own?: Problem): Problem[] =>
   unseen
-    .filter((message) => !own?.message.includes(message.replace(/…$/, '')))
+    .filter((message) => message !== (own && cut(own.message)))
     .map(
       (message) =>
         migrationsChanged(

@@ -41,6 +41,12 @@ steps:
   - { push: true, expect: { lines: { migrate: waiting }, warnings: *repeated } }
   - { comment: /lockkeeper confirm migrate, expect: { status: complete, warnings: *repeated } }
   - { push: true, expect: { status: complete, warnings: [] } }
+  # The next push arrives during the run.
+  - push: true
+    files: { views/a.sql: early }
+    meanwhile: { at: GET /projects/*/connection_uri, do: [{ push: true }, { minutes: 1 }] }
+    expect: { status: complete, warnings: [MIGRATIONS_CHANGED] }
+  - { push: true, expect: { status: complete, warnings: [] } }
   # A new database has run the edited file.
   - jobs: [apply-failed]
   - { push: true, files: { views/a.sql: last }, expect: { status: failed } }
