@@ -1,6 +1,5 @@
 /** Lists the files that migrations read or import, and the settings that decide what they do. */
 
-import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { computedImportsOf } from './computed-imports.ts';
 import { importsOf } from './imports.ts';
@@ -16,11 +15,11 @@ import {
   targetOf,
   unplaced,
 } from './migration.ts';
+import { recordedSeedsOf } from './pushed-files.ts';
 import { dataFile, dataFilesIn, filesNamedTogether, filesReadBy, withoutAppLabels } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './record.ts';
 import { commandsIn, filesStartedBy, followAll, isCode } from './references.ts';
 import { knexfilesIn } from './settings-files.ts';
-import { supabaseSeeds } from './task-files.ts';
 
 /** Treats a numbered SQL file as a helper if a script in another folder reads it, unless it has a marker such as `-- +goose Up`. */
 export function doubtReadFiles(tree: SourceTree, all: readonly Migration[]): Migration[] {
@@ -120,11 +119,13 @@ export function listImported(
   run = '',
 ): Migration[] {
   const own = new Set(declared.map((path) => targetOf(tree, path)));
+  const commands = (): string =>
+    commandsIn(followAll(tree, [{ is: 'command', folder: root, text: run }], { is: 'scripts' }) ?? []);
   const reached = new Set([
     ...filesLoadedBy(tree, root, migrations, own).all,
     ...routersOf(tree, root, migrations),
     ...folderOrdersOf(tree, root),
-    ...recordedSeedsOf(tree, root, migrations, run),
+    ...recordedSeedsOf(tree, migrations, commands),
   ]);
   const outside = [...reached].filter((path) => !own.has(path));
   return outside.map((path) => {
@@ -177,11 +178,3 @@ function djangoFilesWith(form: RegExp, tree: SourceTree, root: string, migration
 /** With `sortDirsSeparately`, Knex runs the folders in the order of its settings. */
 const folderOrdersOf = (tree: SourceTree, root: string): string[] =>
   knexfilesIn(tree, root).filter((path) => contentOf(tree, path).includes('sortDirsSeparately'));
-
-/** `supabase db push --include-seed` runs each seed once. After an edit, it only updates the file's hash. */
-function recordedSeedsOf(tree: SourceTree, root: string, migrations: readonly Migration[], run: string): string[] {
-  const folder = migrations.find((one) => one.folder.endsWith('supabase/migrations'))?.folder;
-  if (folder === undefined) return [];
-  const commands = commandsIn(followAll(tree, [{ is: 'command', folder: root, text: run }], { is: 'scripts' }) ?? []);
-  return commands.includes('--include-seed') ? supabaseSeeds(tree, posix.join(folder, '../..')) : [];
-}

@@ -29,7 +29,8 @@ type Place = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate' | 'preced
 
 const script = /\.[cm]?[jt]s$/;
 /** Some tools skip these, and others run them. */
-const oftenIgnored = /(?:^|\.)(?:test|spec|draft|wip|skip|ignored?|disabled|bak)\.\w+$/;
+export const oftenIgnored: RegExp = /(?:^|\.)(?:test|spec|draft|wip|skip|ignored?|disabled|bak)\.\w+$/;
+export const railsClass: RegExp = /< *ActiveRecord::Migration\b/;
 /** Notes, tools' own records, and Flyway's repeatable and undo files. */
 const harmless: readonly RegExp[] = [
   /^(?:\.|readme|__init__\.py$)|\.(?:md|rst|pyc|mako|map|sum|lock)$/i,
@@ -124,7 +125,7 @@ function doubtOutlying(tree: SourceTree, named: readonly Migration[], declared: 
     const isBeside = !isUsual(one.folder) && parents.has(posix.dirname(one.folder));
     const isNested = foldersUp(one.folder).some((above) => above !== one.folder && folders.has(above));
     const runsAnywhere = one.ifLate === 'skipped' || /^V[\d._]+__/.test(one.name);
-    const isOutlying = isNested ? !/< *ActiveRecord::Migration\b/.test(contentOf(tree, fileOf(one))) : isBeside;
+    const isOutlying = isNested ? !railsClass.test(contentOf(tree, fileOf(one))) : isBeside;
     return isOutlying && !runsAnywhere ? { ...one, position: '', ifLate: 'runs', doubt: 'unclear' } : one;
   });
 }

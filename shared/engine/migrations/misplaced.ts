@@ -2,8 +2,9 @@
 
 import { posix } from 'node:path';
 import { matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
-import { listMigrations } from './list.ts';
-import { contentOf, fileOf, isDjangoMigration, type Migration } from './migration.ts';
+import { listMigrations, oftenIgnored, railsClass } from './list.ts';
+import { contentOf, fileOf, isDjangoMigration, isSql, type Migration } from './migration.ts';
+import { schemaDump } from './read-files.ts';
 import { isDefinite } from './record.ts';
 import { downMarker, hasStatement, upMarker } from './sections.ts';
 
@@ -19,7 +20,8 @@ export function findUnwatchedSibling(tree: SourceTree, files: readonly string[])
     .findLast((path) => !declared.has(path));
 }
 
-const setAside = /\/[_.]*(?:seed|fixture|test|archive|old|backup|draft|manual|down|rollback|undo)[sd]?_*(?:\/|$)/i;
+export const setAside: RegExp =
+  /\/[_.]*(?:seed|fixture|test|archive|old|backup|draft|manual|down|rollback|undo)[sd]?_*(?:\/|$)/i;
 const versionOf = ({ name }: Migration): string => /^\d+/.exec(name)?.[0] ?? '';
 const formOf = (one: Migration): string => `${versionOf(one).length}${posix.extname(one.name)}`;
 
@@ -67,6 +69,20 @@ export function findMisnamed(tree: SourceTree, current: readonly Migration[]): M
       const beside = definite.filter(({ folder }) => folder === one.folder);
       return beside.length > 0 && !beside.map(versionOf).includes(versionOf(one));
     });
+}
+
+/** Those of `files` beside migrations that would change the database, but that their tool does not take for one. */
+export function findUnnumbered(
+  tree: SourceTree,
+  current: readonly Migration[],
+  files: readonly Migration[],
+): Migration[] {
+  const folders = new Set(current.filter(isDefinite).map(({ folder }) => folder));
+  return files.filter((one) => {
+    if (isDefinite(one) || !folders.has(one.folder) || oftenIgnored.test(one.name)) return false;
+    const text = contentOf(tree, fileOf(one));
+    return isSql(one.name) ? hasStatement(text) && !schemaDump.test(one.name) : railsClass.test(text);
+  });
 }
 
 /** All of its statements are below the down marker, where a generated template ends. */

@@ -7,6 +7,8 @@ import { type RecordedMigration, withDoubt } from './record.ts';
 /** The git branch whose migrations a preview's database starts with. */
 export interface ParentHistory {
   readonly branch: string;
+  /** Its latest commit. */
+  readonly tip?: string;
   readonly atTip: readonly Migration[];
   /** At the commit where the preview's branch left it. */
   readonly atFork: readonly Migration[];

@@ -7,7 +7,15 @@ import { revisionsFrom, revisionsOf } from './alembic.ts';
 import { type Conflict, findOlder, pairMigrations, pathOf } from './conflicts.ts';
 import { fileOf, type Migration } from './migration.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
-import { allowsAnyOrder, drizzleHash, drizzleTime, historyTables, toolsFor, versionsIn } from './tables.ts';
+import {
+  allowsAnyOrder,
+  drizzleHash,
+  drizzleTime,
+  historyTables,
+  refusingTools,
+  toolsFor,
+  versionsIn,
+} from './tables.ts';
 
 export const maxFiles = 100;
 
@@ -68,10 +76,6 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
   };
 }
 
-/**
- * Knex and Supabase fail on any row whose file the commit lacks. So does node-pg-migrate while it has files to run, because
- * it compares the two lists by index. It, goose and Supabase also fail if an older file has yet to run.
- */
 function orderQuery(
   { tree, current, ofParent, commands }: Sources,
   inherited: ReadonlyMap<Migration, Migration>,
@@ -83,8 +87,7 @@ function orderQuery(
   const definite = current.filter(isDefinite);
   const own = definite.filter((one) => !inherited.has(one) && !there.has(placeOf(one)));
   const checksOrder = own.length > 0 && !allowsAnyOrder(commands);
-  const ordered: MigrationTool[] = checksOrder ? ['goose', 'node-pg-migrate', 'supabase'] : [];
-  const strict: MigrationTool[] = checksOrder ? ['knex', 'supabase', 'node-pg-migrate'] : ['knex', 'supabase'];
+  const { ordered, strict } = refusingTools(checksOrder);
   const keysFor = (tools: readonly MigrationTool[], one: Migration): string[] =>
     keysIn(
       historyTables.filter(({ tool }) => tools.includes(tool)),

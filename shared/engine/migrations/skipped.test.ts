@@ -11,6 +11,7 @@ import {
   resetWarning,
   straySqlWarning,
   unlistedWarning,
+  unnumberedWarning,
   warnOfEmptyUp,
 } from './skipped.ts';
 
@@ -67,6 +68,23 @@ test.each([
   const all = listMigrations(tree, tree.files.keys());
   const warning = misnamedWarning('migrate', tree, all) ?? warnOfEmptyUp('migrate', all, tree)?.problem;
   expect(warning?.message).toEqual(subject && expect.stringContaining(subject));
+});
+
+test.each<[Record<string, string>, string, string | undefined]>([
+  [{ 'm/1_a.sql': '', 'm/add_rls.sql': 'SELECT 1;' }, 'up', 'm/add_rls.sql'],
+  [{ 'm/1_a/migration.sql': '', 'm/fix.sql': 'SELECT 1;' }, 'up', 'm/fix.sql'],
+  [{ 'm/1_a.js': 'exports.up = run', 'm/2_b.sql': 'SELECT 1;' }, 'up', 'm/2_b.sql'],
+  [{ 'm/1_a.rb': '', 'm/add_b.rb': 'class AddB < ActiveRecord::Migration[7.1]' }, 'up', 'm/add_b.rb'],
+  [{ 'm/1_a.js': 'exports.up = read("./b.sql")', 'm/b.sql': 'SELECT 1;' }, 'up', undefined],
+  [{ 'm/1_a.sql': '', 'm/views.sql': 'SELECT 1;' }, 'up && psql -f m/views.sql', undefined],
+  [{ 'm/1_a.sql': '', 'm/notes.sql': '-- later', 'm/2_b.draft.sql': 'SELECT 1;', 'm/h.rb': 'x' }, 'up', undefined],
+])('among %j, `%s` is warned that it may skip %s', (texts, run, path) => {
+  const files = Object.entries(texts).map(([path, text]) => ({ path, body: Buffer.from(text) }));
+  const tree = sourceTree({ files, gaps: [] });
+  const current = listMigrations(tree, tree.files.keys());
+  const command = { path: '.', run, migrations: ['m'], repeatable: false };
+  const warning = unnumberedWarning('migrate', { tree, command, current }, current);
+  expect(warning?.message).toEqual(path && expect.stringContaining(`may skip ${path},`));
 });
 
 test('a command that empties the database gets a warning', () => {

@@ -8,11 +8,21 @@ import { foreignText } from '../../text/foreign-text.ts';
 import { withoutUnusedBranches } from './case-branches.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
+import { filesLoadedBy } from './helper-files.ts';
 import { journalFaults } from './journal.ts';
 import { findUnlisted } from './list.ts';
-import { contentOf, fileOf, type Migration } from './migration.ts';
-import { findMisnamed, findNested, findUnwatchedSibling, hasOnlyDownSection, lacksPackage } from './misplaced.ts';
+import { findLoaded } from './loaded-files.ts';
+import { contentOf, fileOf, type Migration, targetOf } from './migration.ts';
+import {
+  findMisnamed,
+  findNested,
+  findUnnumbered,
+  findUnwatchedSibling,
+  hasOnlyDownSection,
+  lacksPackage,
+} from './misplaced.ts';
 import { newestPaths } from './path-list.ts';
+import { isDefinite } from './record.ts';
 import { hasStraySql } from './sections.ts';
 
 type Times = MigrationRecord['latestTimes'];
@@ -80,6 +90,29 @@ export function misnamedWarning(line: string, tree: SourceTree, current: readonl
   if (!misnamed) return undefined;
   const message = `Line ${line} may skip ${pathOf(misnamed)}, because its extension is missing or mistyped.`;
   const hint = 'Give it the extension of the other migrations, or move it out of the folder.';
+  return migrationsChanged('warn', message, hint).problem;
+}
+
+interface Line {
+  readonly tree: SourceTree;
+  readonly command: CommandLine;
+  readonly current: readonly Migration[];
+}
+
+/** @param own the files that are not released. */
+export function unnumberedWarning(
+  line: string,
+  { tree, command, current }: Line,
+  own: readonly Migration[],
+): Problem | undefined {
+  const found = findUnnumbered(tree, current, own).map(fileOf);
+  if (found.length === 0) return undefined;
+  const read = filesLoadedBy(tree, targetOf(tree, command.path), current.filter(isDefinite), new Set()).all;
+  const named = findLoaded(tree, command, [])?.files ?? [];
+  const paths = found.filter((path) => !read.has(path) && !named.includes(path));
+  if (paths.length === 0) return undefined;
+  const message = `Line ${line} may skip ${newestPaths(paths, 3)}, because the migrations beside it are named otherwise, and none of them reads it.`;
+  const hint = 'Create the file with your migration tool, or move it out of the folder.';
   return migrationsChanged('warn', message, hint).problem;
 }
 

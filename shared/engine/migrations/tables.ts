@@ -112,6 +112,16 @@ export function findTwins(all: readonly Migration[]): Migration[][] {
   return [...groups.values()].filter((some) => some.length > 1);
 }
 
+/**
+ * `strict` tools fail on a row whose file the commit lacks, and `ordered` ones if an older file has yet to run.
+ * node-pg-migrate does both while it has files to run, because it compares the two lists by index.
+ * @param checksOrder a file has yet to run, and the command does not allow any order.
+ */
+export const refusingTools = (checksOrder: boolean): Record<'strict' | 'ordered', readonly MigrationTool[]> =>
+  checksOrder
+    ? { strict: ['knex', 'supabase', 'node-pg-migrate'], ordered: ['goose', 'supabase', 'node-pg-migrate'] }
+    : { strict: ['knex', 'supabase'], ordered: [] };
+
 /** Whether the commands tell their tool to run an older migration after a newer one. */
 export const allowsAnyOrder = (commands: string): boolean =>
   /-allow-missing(?!=false)|--no-check-order|--check-order[ =]false|--include-all(?!=false)/.test(

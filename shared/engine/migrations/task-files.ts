@@ -5,6 +5,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { fixturesNamedIn } from './fixtures.ts';
 import { captured, filesAt, foldersAt, importsOf, sourceOf } from './imports.ts';
 import { quotedPaths } from './listed-folders.ts';
+import { pushedFiles } from './pushed-files.ts';
 import { knexfilesIn, matching } from './settings-files.ts';
 
 const seedPath = /(?:^|\/)(?:seed(?:s|ers)?|fixtures)[/.]/;
@@ -84,19 +85,12 @@ const prismaSeeds = (tree: SourceTree, root: string): string[] =>
     .flatMap((path) => captured(sourceOf(tree, path), /(?:"prisma"|\bmigrations): *\{[^{}]*?\bseed"?:(.*)/g))
     .flatMap((command) => filesAt(tree, [root], command.match(/[\w./-]+/g) ?? []));
 
-export function supabaseSeeds(tree: SourceTree, root: string): string[] {
-  const folder = posix.join(root, 'supabase');
-  const [list] = captured(sourceOf(tree, posix.join(folder, 'config.toml')), /^ *sql_paths *= *\[([^\]]*)/gm);
-  return matching(tree, folder, list === undefined ? ['seed.sql'] : captured(list, /["']([^"'\n]+)["']/g));
-}
-
 /** Settings can move a tool's seeds. */
 const configuredSeeds: readonly (readonly [RegExp, typeof knexSeeds])[] = [
   [/\bseed:run\b/, knexSeeds],
   [/\bdb:seed:all\b/, sequelizeSeeds],
   [/\bprisma\S* db seed\b/, prismaSeeds],
-  [/--include-seed\b|\bsupabase\S* db reset\b/, supabaseSeeds],
-  [/--include-roles\b/, (tree, root) => matching(tree, root, ['supabase/roles.sql'])],
+  ...pushedFiles,
 ];
 
 /** @param options the code of Knex's seed options, after the opening brace. */

@@ -124,8 +124,8 @@ export async function readParentHistory(line: MigratingLine, parent: unknown): P
   if (!atTip) return undefined;
   const differs = findConflicts(current, atTip).length > 0 || findDoubts(current, atTip).length > 0;
   const fork = differs ? await ports.codeHost.mergeBase(run.repository, run.commit, tip) : tip;
-  if (fork === tip) return { branch, atTip, atFork: atTip };
-  return { branch, atTip, atFork: (fork !== undefined && (await migrationsAt(line, fork))) || [] };
+  if (fork === tip) return { branch, tip, atTip, atFork: atTip };
+  return { branch, tip, atTip, atFork: (fork !== undefined && (await migrationsAt(line, fork))) || [] };
 }
 
 /** A database with a `parent` of its own follows the git branch of that name, or else the pull request's base. */
@@ -161,7 +161,7 @@ function migrationsIn({ tree, command, current }: MigratingLine, other: SourceTr
   return [...deletedImports(tree, current, all), ...withoutFormerImports(current, all)];
 }
 
-async function readCommit(line: MigratingLine, commit: string): Promise<SourceTree | undefined> {
+export async function readCommit(line: MigratingLine, commit: string): Promise<SourceTree | undefined> {
   if (!line.commits.has(commit)) line.commits.set(commit, await downloadCommit(line, commit));
   return line.commits.get(commit);
 }

@@ -38,6 +38,8 @@ export interface Context {
 interface JudgedLine extends Judgement {
   readonly database: string | undefined;
   readonly parent: ParentHistory | undefined;
+  /** The parent, even if its files say nothing new about the present database. */
+  readonly copySource: ParentHistory | undefined;
   /** Shown even if the line is unchanged. */
   readonly warning: Problem | undefined;
 }
@@ -96,7 +98,7 @@ export async function judgeLine(
     isEdited || run.request.options.recreate
       ? undefined
       : overtakenWarning(spec.id, line.commands, { current, ran, parent: copySource });
-  return { ...judgement, ...definedFields({ onNewDatabase }), warning, parent, database: database?.id };
+  return { ...judgement, ...definedFields({ onNewDatabase }), warning, parent, copySource, database: database?.id };
 }
 
 export function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {

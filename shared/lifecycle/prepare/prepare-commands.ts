@@ -81,10 +81,22 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   return command.migrations ? watchLoaded(tracked, spec, command) : watchFiles(tracked, spec, command, []);
 }
 
-const literalVariables = (spec: LineSpec): string[] =>
+const literalVariables = (spec: Pick<LineSpec, 'params'>): string[] =>
   ['env', 'setup_env']
     .flatMap((key) => Object.entries(spec.params[key] ?? {}))
     .flatMap(([name, value]) => (typeof value === 'string' ? `${name}=${value}` : []));
+
+/** For each of the line's patterns, the files and folders that it matches. */
+const matchesOf = (tree: SourceTree, { path, watches = [] }: CommandLine): string[][] =>
+  watches.map((pattern) =>
+    matchAcrossFolders(tree, resolvePath(tree, '.', path) ?? path, pattern).flatMap((one) => expand(tree, one)),
+  );
+
+/** The paths that a command line names or seems to load. */
+export const filesWatchedBy = (tree: SourceTree, line: Pick<LineSpec, 'params'>, command: CommandLine): string[] => [
+  ...matchesOf(tree, command).flat(),
+  ...(findLoaded(tree, command, literalVariables(line))?.files ?? []),
+];
 
 type TrackedTree = Required<SourceTree>;
 
@@ -97,14 +109,9 @@ function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine): L
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
-function watchFiles(
-  tree: TrackedTree,
-  spec: LineSpec,
-  { path, watches = [] }: CommandLine,
-  loaded: readonly string[],
-): LineSpec {
-  const root = resolvePath(tree, '.', path) ?? path;
-  const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
+function watchFiles(tree: TrackedTree, spec: LineSpec, command: CommandLine, loaded: readonly string[]): LineSpec {
+  const { path, watches = [] } = command;
+  const matches = matchesOf(tree, command);
   const paths = [...new Set([...matches.flat(), ...loaded])].filter((one) => !tree.folders.has(one));
   const unmatched = watches.find((_pattern, at) => matches[at]?.length === 0);
   const gap = paths.find((one) => tree.gaps.has(one));

@@ -29,6 +29,7 @@ import {
   resetWarning,
   straySqlWarning,
   unlistedWarning,
+  unnumberedWarning,
   warnOfEmptyUp,
   warnOfMissingPackage,
   warnOfStaleTime,
@@ -74,6 +75,7 @@ import {
 } from './earlier-migrations.ts';
 import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
 import type { LoadedPlan } from './load-plan.ts';
+import { checkOutside } from './outside-changes.ts';
 
 interface Checked {
   readonly history?: HistoryCheck;
@@ -143,15 +145,26 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const attempt = findAttempt(context, spec, line);
   const ran = attempt ? await migrationsOf(line, attempt) : [];
   const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
-  const { rebuild: causes, database, parent, warning, ...judged } = await judgeLine(context, spec, line, earlier);
+  const {
+    rebuild: causes,
+    database,
+    parent,
+    copySource,
+    warning,
+    ...judged
+  } = await judgeLine(context, spec, line, earlier);
   const times = attempt?.migrations?.latestTimes;
-  const findings = withSkipped(judged, spec, line, { ...earlier, parent }, times);
+  const { outside, ...ofOutside } = await checkOutside(context, spec.id, line, {
+    record: attempt?.migrations,
+    parent: copySource,
+  });
+  const findings = withFindings(withSkipped(judged, spec, line, { ...earlier, parent }, times), ofOutside);
   const packed = recordOf(context, { ...earlier, current: line.current, parent });
   if (!packed) return { gap: `${line.current.length} are too many to record. Squash the oldest` };
   const isNewCopy = !attempt || causes !== undefined || run.request.options.recreate?.some((id) => id === database);
   const record = {
     ...withCopied(packed, line, isNewCopy ? parent?.atTip.map(({ id }) => id) : earlier.copied),
-    ...definedFields({ latestTimes: latestTimesOf(line.current, isNewCopy ? undefined : times) }),
+    ...definedFields({ outside, latestTimes: latestTimesOf(line.current, isNewCopy ? undefined : times) }),
   };
   const ranOn = attempt && { resources: attempt.resources, ...definedFields({ addresses: attempt.addresses }) };
   const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: attempt?.migrations?.tableKeys };
@@ -172,7 +185,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       warning,
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
-      misnamedWarning(spec.id, tree, line.current),
+      misnamedWarning(spec.id, tree, line.current) ?? unnumberedWarning(spec.id, line, own),
       orderWarning(spec.id, { ...line, own, ran: isNewCopy ? [] : earlier.ran }),
       straySqlWarning(spec.id, tree, own),
       journalOrderWarning(spec.id, tree, own),
@@ -208,12 +221,19 @@ function withSkipped(
   );
   const onCopy = parent && warnOfStaleReader(id, { tree, command, current, ran: parent.atFork });
   const anywhere = warnOfMissingPackage(id, added, tree) ?? warnOfEmptyUp(id, added, tree);
-  return definedFields({
-    onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(here, anywhere)),
-    onNewDatabase: joinFindings(judged.onNewDatabase, joinFindings(onCopy, anywhere)),
-    ifUnapplied: judged.ifUnapplied && joinFindings(judged.ifUnapplied, joinFindings(here, anywhere)),
-  });
+  return withFindings(
+    judged,
+    definedFields({ onSameDatabase: joinFindings(here, anywhere), onNewDatabase: joinFindings(onCopy, anywhere) }),
+  );
 }
+
+const withFindings = (judged: Judgement, more: HistoryCheck): HistoryCheck =>
+  definedFields({
+    ...more,
+    onSameDatabase: joinFindings(judged.onSameDatabase, more.onSameDatabase),
+    onNewDatabase: joinFindings(judged.onNewDatabase, more.onNewDatabase),
+    ifUnapplied: judged.ifUnapplied && joinFindings(judged.ifUnapplied, more.onSameDatabase),
+  });
 
 /** Receipts outlive their runs. A pull request continues the scope of its branch. */
 async function ownRunsOf({ ports, run, ledger, plan }: Context, database: string | undefined): Promise<string[]> {

@@ -19,6 +19,8 @@ export interface MigrationRecord {
   readonly latestTimes?: Readonly<Record<string, number>>;
   /** For a preview's newest own migrations: the {@link historyKey}s under which a tool's table would list each. */
   readonly tableKeys?: Readonly<Record<string, readonly string[]>>;
+  /** The migrations and SQL files near the line's own, which it does not declare. */
+  readonly outside?: MigrationRecord;
 }
 
 /** Stands for a row of a migration tool's table. */
@@ -107,6 +109,8 @@ export interface HistoryCheck {
   /** What the attempt records. If absent, it keeps the earlier record. */
   readonly record?: MigrationRecord;
   readonly ranOn?: DatabaseMarks;
+  /** Why the command runs, even if no watched file has changed. */
+  readonly dueBecause?: string;
   readonly onSameDatabase?: HistoryFinding;
   readonly onNewDatabase?: HistoryFinding;
   /** Replaces `onSameDatabase` if the database stays because its table lacks the changed files. */

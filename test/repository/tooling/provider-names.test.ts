@@ -40,7 +40,7 @@ const exceptions: readonly (readonly [reason: string, paths: RegExp, providers: 
   ['as the host of the state, Supabase may lack IPv4', /postgres\/address/, 'supabase'],
   [
     'Supabase’s CLI migrates any PostgreSQL database',
-    /migration-history|(history-|migrations\/)table|migrations\/order|migrated-url/,
+    /migration-history|(history-|migrations\/)table|migrations\/(order|pushed-files)|migrated-url/,
     'supabase',
   ],
   ['an application connects with the function `neon` of that driver', /source\/script-connection/, 'neon'],

@@ -1,0 +1,41 @@
+name: A migration or SQL file that no line accounts for runs the line again, and warns if it was edited
+policy:
+  version: 1
+  events: { push: [] }
+  environments:
+    preview: { commands: {} }
+plan:
+  - &db { id: db, adapter: neon, op: branch }
+  - &migrate
+    id: migrate
+    adapter: command
+    op: run
+    run: ./migrate
+    env: { DATABASE_URL: { from: db.direct_connection_string } }
+    migrations: db/schema
+  - &audit { id: audit, adapter: command, op: run, run: ./audit, when_changed: [db/audit] }
+steps:
+  - main: true
+    files: { db/schema/1_a.sql: a, db/data/1_a.sql: a, db/audit/1_a.sql: a, db/view.sql: CREATE VIEW a }
+  - { open: feat, expect: { status: complete, warnings: [] } }
+  - push: true
+    files: { db/data/2_b.sql: b }
+    expect: { lines: { migrate: applied }, writes: 0, warnings: [], comment: db/data/2_b.sql changed outside }
+  - { push: true, expect: { lines: { migrate: unchanged }, warnings: [] } }
+  - push: true
+    files: { db/data/2_b.sql: edited }
+    expect: { status: complete, writes: 0, warnings: [{ code: MIGRATIONS_CHANGED, says: db/data/2_b.sql }] }
+  - push: true
+    files: { db/data/2_b.sql: null }
+    expect: { status: complete, writes: 0, warnings: [{ code: MIGRATIONS_CHANGED, says: db/data/2_b.sql }] }
+  - { push: true, files: { db/audit/1_a.sql: b }, expect: { ran: [./audit], warnings: [] } }
+  - { push: true, files: { db/view.sql: CREATE VIEW b }, expect: { warnings: [MIGRATIONS_CHANGED] } }
+  # The advice ends the warning.
+  - push: true
+    plan: [*db, { <<: *migrate, when_changed: [db/view.sql] }, *audit]
+    files: { db/view.sql: CREATE VIEW c }
+    expect: { lines: { migrate: applied }, warnings: [] }
+  # A new copy is compared with the commit that the branch started from.
+  - open: other
+    files: { db/data/1_a.sql: edited }
+    expect: { status: complete, warnings: [{ code: MIGRATIONS_CHANGED, says: db/data/1_a.sql }] }
