@@ -73,6 +73,11 @@ test('generated histories that edit a rolled-back migration break no rule', asyn
   expect(Object.keys(seen)).toContain('apply failed');
 });
 
+test('generated histories that edit SQL outside `migrations` break no rule', async () => {
+  const seen = await searchHistories('outsideSql', [57, ...seedsFrom(1, searchSize({ short: 0, long: 25 }))]);
+  expect(Object.keys(seen)).toContain('apply complete');
+});
+
 test('generated histories that replace a pull request after a lost close break no rule', async () => {
   const seen = await searchHistories('replacements', seedsFrom(3, searchSize({ short: 2, long: 60 })));
   expect(Object.keys(seen)).toContain('made way');

@@ -65,7 +65,7 @@ interface Scope {
   readonly holds: Map<string, Hold>;
   /** The ids of the lines that ever declared each key. */
   readonly declarers: Map<string, Set<string>>;
-  /** Each content that its migration has had, and whether a run has warned that an edit may be skipped. */
+  /** Each content that its migration has had, and whether a finished run has warned that an edit may be skipped. */
   readonly migration: { readonly versions: Set<string | undefined>; isWarned: boolean };
 }
 
@@ -114,10 +114,17 @@ const mayRebuild = (scope: Scope, { key }: Declared): boolean =>
 
 /** @throws Violation if a migration is applied without a warning, and the database has another version of it. */
 function checkMigration({ report, actor }: Result, lines: readonly Line[], scope: Scope): void {
-  scope.migration.isWarned ||= report.warnings.some(({ code }) => code === 'MIGRATIONS_CHANGED');
+  const warns = report.warnings.some(({ code }) => code === 'MIGRATIONS_CHANGED');
+  scope.migration.isWarned ||= warns && ['complete', 'partial'].includes(report.status);
   const line = lines.find(({ kind }) => kind === 'migration');
-  const schema = report.lines.find(({ id, status }) => id === line?.id && status === 'applied')?.outputs?.['schema'];
-  if (schema !== undefined && schema !== line?.value && !scope.migration.isWarned)
+  // No warning excuses stale SQL that every run would apply.
+  const isRepeated = line?.skipped === 'outside';
+  const checked = isRepeated ? ['applied', 'unchanged'] : ['applied'];
+  const schema = report.lines.find(({ id, status }) => id === line?.id && checked.includes(status))?.outputs?.[
+    'schema'
+  ];
+  const isExcused = !isRepeated && (warns || scope.migration.isWarned);
+  if (schema !== undefined && schema !== line?.value && !isExcused)
     throw new Violation(
       'migration-skipped',
       `${describe(actor, scope)} applied ${line?.value}, but the database has ${schema}`,

@@ -1,6 +1,8 @@
 /** The hosts that histories run on, each with the histories that suit it. */
+
 import type { OpenHost } from './hosts/host.ts';
 import type { Profile } from './model/generate.ts';
+import type { Line } from './model/lines.ts';
 
 export interface Variant {
   readonly profile: Profile;
@@ -18,6 +20,7 @@ export type VariantName =
   | 'services'
   | 'migrations'
   | 'gatedMigrations'
+  | 'outsideSql'
   | 'skipped'
   | 'rolledBack'
   | 'aws'
@@ -51,7 +54,7 @@ const openOnCluster: OpenHost = async (repositories, watcher) => {
   return (await import('./hosts/cli.ts')).openCli(repositories, watcher, { target });
 };
 
-const migrationProfile = (more: { readonly skipped?: 'silently' | 'failing' }): Variant['profile'] => ({
+const migrationProfile = (more: Pick<Line, 'skipped'>): Variant['profile'] => ({
   kinds: [['database', 'migration']],
   firstLines: [
     { kind: 'database', id: 'orders', name: 'orders' },
@@ -163,6 +166,11 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   /** Once edited, that migration fails and leaves nothing behind. */
   rolledBack: {
     profile: migrationProfile({ skipped: 'failing' }),
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** The edited SQL is in a folder that the line does not name. */
+  outsideSql: {
+    profile: migrationProfile({ skipped: 'outside' }),
     open: (...given) => variants.installation.open(...given),
   },
   /** An installation that signs requests for parameters and CORS rules. */

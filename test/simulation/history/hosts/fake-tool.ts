@@ -9,7 +9,7 @@ import type { Harness } from '../../../support/harness/harness.ts';
 import { fakeClusters } from '../../../support/ports/fake-clusters.ts';
 import { type FakeState, fakeStacks, toolFailed } from '../../../support/ports/fake-stacks.ts';
 import { checkLine } from '../model/gates.ts';
-import { skippedMigration } from '../model/lines.ts';
+import { outsideSql, skippedMigration } from '../model/lines.ts';
 import { repositoryNames } from '../model/repository.ts';
 import type { Resource } from './host.ts';
 
@@ -46,6 +46,8 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
 
   /** Like a real tool, it skips a migration that the database has run. Returns what the database then has. */
   function migrate(database: string, files: readonly TarFile[]): string {
+    const view = files.find(({ path }) => path === outsideSql);
+    if (view) return Buffer.from(view.body).toString().replace('CREATE VIEW ', '');
     const file = files.find(({ path }) => path === 'sql/1_schema.sql');
     const schema = schemas.get(database) ?? Buffer.from(file?.body ?? []).toString();
     schemas.set(database, schema);

@@ -26,11 +26,12 @@ export interface Line {
   readonly tool?: keyof typeof clusterOps;
   /** Roots that exist already: a Terragrunt unit that its `exclude` block switches off. Never generated. */
   readonly excluded?: boolean;
-  /** Migrations: the value is in a second file, which the tool skips or rolls back. Never generated. */
-  readonly skipped?: 'silently' | 'failing';
+  /** Migrations: the value is in a second file, which the tool skips, rolls back, or applies on every run from an undeclared folder. Never generated. */
+  readonly skipped?: 'silently' | 'failing' | 'outside';
 }
 
 export const skippedMigration = 'sql/2_skipped.sql';
+export const outsideSql = 'views/totals.sql';
 
 export type LineKindName =
   | 'database'
@@ -355,7 +356,9 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       },
     }),
     files: ({ value = '', skipped }, { folder }) => ({
-      ...(skipped ? { 'sql/1_schema.sql': 'base', [skippedMigration]: value } : { 'sql/1_schema.sql': value }),
+      'sql/1_schema.sql': skipped ? 'base' : value,
+      ...(skipped &&
+        (skipped === 'outside' ? { [outsideSql]: `CREATE VIEW ${value}` } : { [skippedMigration]: value })),
       'schema.txt': `${folder.split('/').at(-1)}`,
     }),
     declares: () => [],
