@@ -31,10 +31,10 @@ export function repeatedRun(
   if (command.migrations && hasPurpose(job.run, 'rollback')) return { warnings: [rollbackWarning(job.line.spec.id)] };
   if (!inputs.migrations || !last?.migrations || last.outcome !== 'succeeded' || isNewDatabase(evaluation, last))
     return {};
-  const current = unpackMigrations(inputs.migrations).filter(isDefinite);
+  const current = unpackMigrations(inputs.migrations);
   const known = pairMigrations(current, unpackMigrations(last.migrations));
   const ran = current.filter((one) => hasRun(known.get(one)));
-  if (ran.length === 0) return {};
+  if (!ran.some(isDefinite)) return {};
   const hasNewArgument = inputs.definition !== last.definition && alembicArgument.test([command.run].flat().join(' '));
   const variables = editedVariables(job, evaluation, last);
   const what = variables.length > 0 ? listed(variables, 'and') : 'its command';

@@ -412,6 +412,15 @@ test.each([
   expect(conflictsAfter({ [second]: text }, { [first]: text })).toBe(`${first} is older than ${second}`);
 });
 
+test.each([
+  ['1_plants.sql', 0],
+  ['2_plants.sql', 1],
+  ['1-plants.sql', 1],
+])('renaming Supabase’s 1_plnats.sql to %s gives %d conflicts', (name, count) => {
+  const [now, ran] = [name, '1_plnats.sql'].map((one) => list({ [`supabase/migrations/${one}`]: 'SELECT 1;' }));
+  expect(findConflicts(now ?? [], ran ?? [])).toHaveLength(count);
+});
+
 test.each<[string, string, string | undefined, string?]>([
   ['9_a.js', '10_b.js', 'as text'],
   ['9_a.js', '10_b.js', undefined, 'node-pg-migrate up'],
@@ -420,6 +429,8 @@ test.each<[string, string, string | undefined, string?]>([
   ['10_a.js', '9_b.js', 'as text'],
   ['b.js', 'a.js', 'which has run'],
   ['09_a.js', '10_b.js', undefined],
+  ['v9_a.js', 'v10_b.js', 'as text'],
+  ['V2__a.js', '20260301_b.js', undefined],
   ['a/2_a.js', 'b/1_b.js', 'which has run'],
   ['a/1_a.js', 'b/2_b.js', undefined],
   ['v2/1_a.js', 'v1/2_b.js', 'which has run', 'v1 v2 sortDirsSeparately'],

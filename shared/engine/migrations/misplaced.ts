@@ -77,7 +77,8 @@ export function findUnnumbered(
   current: readonly Migration[],
   files: readonly Migration[],
 ): Migration[] {
-  const folders = new Set(current.filter(isDefinite).map(({ folder }) => folder));
+  // Each of Prisma's migrations has a folder of its own.
+  const folders = new Set(current.filter(isDefinite).flatMap((one) => [one.folder, posix.dirname(fileOf(one))]));
   return files.filter((one) => {
     if (isDefinite(one) || !folders.has(one.folder) || oftenIgnored.test(one.name)) return false;
     const text = contentOf(tree, fileOf(one));

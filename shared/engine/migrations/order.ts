@@ -15,17 +15,18 @@ export const sortable = (version: string): string =>
 
 const datePrefix = /^((?:19|20)\d{6})(\d*\D)(.*)/;
 
-const isSupabase = ({ folder, knownBy }: RecordedMigration): boolean =>
+/** Supabase's files have no marker, so only their folder shows that it knows them by their version. */
+export const hasOnlyVersion = ({ folder, knownBy }: RecordedMigration): boolean =>
   !knownBy && folder.endsWith('supabase/migrations');
 
 /** Supabase compares only the versions, so `20260301_a` precedes `20260301120000_b`: https://github.com/supabase/cli/pull/6038 */
-export const sortText = (one: Placed): string => (isSupabase(one) ? one.name.replace(/^(\d+)_/, '$1!') : one.name);
+export const sortText = (one: Placed): string => (hasOnlyVersion(one) ? one.name.replace(/^(\d+)_/, '$1!') : one.name);
 
 /** dbmate, Prisma, Supabase and Knex sort as text, so `20260301_b` follows `20260201120000_a`. */
 export function inToolOrder<M extends Placed>(own: M[], isKnexScript: (one: M) => boolean): M[] {
   const sortsAsText = (one: M): boolean =>
     one.knownBy === 'digits' ||
-    isSupabase(one) ||
+    hasOnlyVersion(one) ||
     (!one.knownBy && (one.name.endsWith('/migration.sql') || isKnexScript(one)));
   if (!own.some(sortsAsText)) return withEpochTimes(own);
   const hasOnlyDates = own.every(({ name }) => datePrefix.test(name) || !/^\d{9}/.test(name));

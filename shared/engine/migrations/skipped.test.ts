@@ -73,6 +73,8 @@ test.each([
 test.each<[Record<string, string>, string, string | undefined]>([
   [{ 'm/1_a.sql': '', 'm/add_rls.sql': 'SELECT 1;' }, 'up', 'm/add_rls.sql'],
   [{ 'm/1_a/migration.sql': '', 'm/fix.sql': 'SELECT 1;' }, 'up', 'm/fix.sql'],
+  [{ 'm/1_a/migration.sql': '', 'm/1_a/backfill.sql': 'SELECT 1;' }, 'up', 'm/1_a/backfill.sql'],
+  [{ 'm/1_a/migration.sql': '', 'm/1_a/down.sql': 'SELECT 1;' }, 'up', undefined],
   [{ 'm/1_a.js': 'exports.up = run', 'm/2_b.sql': 'SELECT 1;' }, 'up', 'm/2_b.sql'],
   [{ 'm/1_a.rb': '', 'm/add_b.rb': 'class AddB < ActiveRecord::Migration[7.1]' }, 'up', 'm/add_b.rb'],
   [{ 'm/1_a.js': 'exports.up = read("./b.sql")', 'm/b.sql': 'SELECT 1;' }, 'up', undefined],

@@ -64,9 +64,9 @@ export function unlistedWarning(line: string, tree: SourceTree, files: readonly 
 
 export function undeclaredFolderWarnings(line: string, folders: readonly string[]): Problem[] {
   if (folders.length === 0) return [];
-  const message = `Line ${line} does not detect edited migrations in ${newestPaths(folders, 3)}, which its command or settings name.`;
+  const message = `Line ${line} may skip the migrations in ${newestPaths(folders, 3)}, or miss an edit there. Its command or settings name that folder, but \`migrations\` does not.`;
   const hint =
-    'Add each folder to `migrations`, unless another line runs it. If every run applies all of its files, add it to `when_changed` instead.';
+    'If the tool does not run migrations from there, move them to the others. Otherwise add each folder to `migrations`, unless another line runs it. If every run applies all of its files, add it to `when_changed` instead.';
   return [migrationsChanged('warn', message, hint).problem];
 }
 

@@ -16,10 +16,12 @@ export function whyUnpadded(own: readonly Migration[], commands: string): string
   if (commands.includes('node-pg-migrate')) return undefined;
   const last = new Map<string, Migration>();
   for (const one of own.filter((one) => one.sortsAsText && one.position !== '')) {
-    const before = last.get(one.folder);
+    // A name in another form, such as `V2__b.sql` among dates, is probably not for this tool.
+    const series = `${one.folder} ${one.name.replace(/\d.*/, '')}`;
+    const before = last.get(series);
     if (before && sortText(one) < sortText(before))
       return `the tool sorts names as text, and runs ${pathOf(one)} before ${pathOf(before)}`;
-    last.set(one.folder, one);
+    last.set(series, one);
   }
   return undefined;
 }

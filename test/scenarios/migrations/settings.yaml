@@ -35,5 +35,5 @@ steps:
         ran: ["~migrate"],
         writes: 0,
         warnings: [MIGRATIONS_CHANGED],
-        check: { says: [does not detect edited migrations in more] },
+        check: { says: [may skip the migrations in more] },
       }

@@ -47,7 +47,7 @@ export function leftOutNotes({ folders }: Project, chosen: readonly FoundTool[],
   if (names.length === 0) return [];
   const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
   return [
-    `The plan leaves out ${names.slice(0, maxNamed).join(', ')}${more}. Add a command line for any migrations there that previews need.`,
+    `The plan leaves out ${names.slice(0, maxNamed).join(', ')}${more}. If previews need migrations from there, add a command line, or name their folder in the \`migrations\` of a line that already runs them.`,
   ];
 }
 
