@@ -94,7 +94,9 @@ async function recordKnownState(job: CommandApplyContext, evaluation: CommandEva
   if (!found && !last) return job;
   // An unchanged command follows its dependencies' new resources from now on.
   const { resources, addresses, migrations } = inputs;
-  const learned = definedFields({ addresses, migrations: last?.migrations ?? migrations });
+  // Other lines have dealt with any change to the files outside its folders.
+  const kept = last?.migrations && { ...last.migrations, ...definedFields({ outside: migrations?.outside }) };
+  const learned = definedFields({ addresses, migrations: kept ?? migrations });
   // A database that the seed may have missed must not count as seeded.
   const isUnseeded = last && evaluation.command.once && unseededWarning(job, evaluation, last);
   const current = last && reasons.length === 0 && !isUnseeded ? { ...last, resources, ...learned } : last;

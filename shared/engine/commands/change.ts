@@ -1,5 +1,6 @@
 /** A due command as one change. Reports and approvals list the same fields. */
 
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
@@ -42,6 +43,7 @@ export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): 
     notes: {
       because: reasons.join('; '),
       ...repeated.notes,
+      ...definedFields({ outside: job.line.spec.command?.history?.outsideNote }),
       ...(more > 0 && { files: `${more} more changed` }),
       ...(inputs.watched !== undefined && !inputs.files && { files: 'too many are watched to list the changed ones' }),
     },

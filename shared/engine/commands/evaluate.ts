@@ -3,7 +3,6 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import {
-  type CommandAttempt,
   type CommandEntry,
   type CommandInputs,
   type DestroyCommand,
@@ -106,19 +105,14 @@ const checkSeed = async (
   refusal: once ? await reusedIdProblem(job, current, last) : undefined,
 });
 
-function whyDue(
-  { run, line }: CommandContext,
-  { once }: CommandLine,
-  current: CurrentInputs,
-  last: CommandAttempt,
-): string[] {
+function whyDue({ run }: CommandContext, { once }: CommandLine, current: CurrentInputs, last: CommandInputs): string[] {
   if (once) return isNewDatabase(current, last) ? ['its database is new'] : [];
   // `exec` reads what the command last returned, which an edited file does not outdate.
   const { commit, tree, watched, links } = current.inputs;
-  if (hasPurpose(run, 'exec'))
-    return changedInputs(current, { ...last, commit, ...definedFields({ tree, watched, links }) });
-  const outside = last.run === run.id ? undefined : line.spec.command?.history?.dueBecause;
-  return [...changedInputs(current, last), ...(outside === undefined ? [] : [outside])];
+  return changedInputs(
+    current,
+    hasPurpose(run, 'exec') ? { ...last, commit, ...definedFields({ tree, watched, links }) } : last,
+  );
 }
 
 /** A command with outputs or a `destroy` makes something of its own, which a new database does not take away. */

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
-import { findOutsideChanges, listOutside, warnOfOutside } from './outside-files.ts';
+import { declaredFiles, listMigrations } from './list.ts';
+import { compareOutside } from './outside-changes.ts';
+import { listOutside } from './outside-files.ts';
 import { packMigrations, unpackMigrations } from './record.ts';
 
 type Files = Record<string, string>;
@@ -16,8 +18,11 @@ const pathsIn = (files: Files, path = '.') =>
 
 test.each([
   ['db/data/2_b.rb', rails],
+  ['packs/orders/db/migrate/2_b.rb', rails],
   ['db/views/totals/v2.sql', view],
   ['sql/grants.sql', '-- Roles\n  grant select on t to app;'],
+  ['db/jobs.pgsql', 'DO $$ BEGIN PERFORM 1; END $$;'],
+  ['db/prices.sql', "BEGIN; UPDATE plans SET note = 'why?'; COMMIT;"],
   ['db/countries.sql', "INSERT INTO countries VALUES ('fr');"],
 ])('%s is recorded', (path, text) => {
   expect(pathsIn({ ...own, [path]: text })).toEqual([path]);
@@ -36,7 +41,6 @@ test('queries, dumps, seeds, tests and other packages are not', () => {
     'docs/example.sql': view,
     'billing/package.json': '{}',
     'billing/views.sql': view,
-    'audit/migrations/1_a.sql': view,
   };
   expect(pathsIn({ ...own, ...others })).toEqual([]);
 });
@@ -46,19 +50,55 @@ test('only the line’s own folder counts, whatever its name', () => {
   expect(pathsIn(files, 'demo')).toEqual(['demo/views.sql']);
 });
 
-test.each<[string, Files, Files, string[], boolean[]]>([
-  ['a new migration', {}, { 'db/data/2_b.rb': rails }, ['added'], [false, false]],
-  ['an edited one', { 'db/data/2_b.rb': rails }, { 'db/data/2_b.rb': `${rails}\n1` }, ['edited'], [true, true]],
-  ['a removed one', { 'db/data/2_b.rb': rails }, {}, ['removed'], [true, true]],
-  ['a moved one', { 'db/data/2_b.rb': rails }, { 'db/later/2_b.rb': rails }, ['added'], [false, false]],
-  ['edited SQL', { 'db/v.sql': view }, { 'db/v.sql': `${view} --` }, ['edited'], [true, false]],
-  ['other line endings', { 'db/v.sql': `${view}\n--` }, { 'db/v.sql': `${view}\r\n--` }, [], [false, false]],
-  ['removed SQL', { 'db/v.sql': view }, {}, [], [false, false]],
-])('%s, without and with a new migration of the line', (_, before, after, expected, warns) => {
-  const record = packMigrations(listOutside(treeOf({ ...own, ...before }), lineIn('.')));
-  const tree = treeOf({ ...own, ...after });
-  const now = listOutside(tree, lineIn('.'));
-  const changes = findOutsideChanges(tree, { now, own: [] }, record ? unpackMigrations(record) : []);
-  expect(changes.map(({ is }) => is)).toEqual(expected);
-  expect([false, true].map((adds) => warnOfOutside('migrate', changes, adds) !== undefined)).toEqual(warns);
+test('a Rails app watches its engines, but not another app', () => {
+  const app = { Gemfile: '', 'config/application.rb': '', ...own };
+  const engine = { 'blog/Gemfile': '', 'blog/db/migrate/2_b.rb': rails };
+  expect(pathsIn({ ...app, ...engine })).toEqual(['blog/db/migrate/2_b.rb']);
+  expect(pathsIn({ ...app, ...engine, 'blog/config/application.rb': '' })).toEqual([]);
+});
+
+test('a large folder does not push out a small one', () => {
+  const many = Object.fromEntries(Array.from({ length: 600 }, (_, at) => [`db/old2/${1000 + at}_a.rb`, rails]));
+  const paths = pathsIn({ ...own, ...many, 'db/a.sql': view });
+  expect(paths).toHaveLength(500);
+  expect(paths).toEqual(expect.arrayContaining(['db/a.sql', 'db/old2/1599_a.rb']));
+});
+
+const [data, edited] = [{ 'db/data/2_b.rb': rails }, { 'db/v.sql': view.replace('1', '2') }];
+const [forView, forTable] = ['v', 'plants'].map((name) => ({ 'db/migrate/2_b.rb': `${rails}\nchange :${name}` }));
+
+test.each<[string, Files[], string[]]>([
+  ['a new migration', [{}, data], ['added']],
+  ['an edited one', [data, { 'db/data/2_b.rb': `${rails}\n1` }], ['edited']],
+  ['a removed one', [data, {}], ['removed']],
+  ['a moved one', [data, { 'db/later/2_b.rb': rails }], ['added']],
+  ['edited SQL', [{ 'db/v.sql': view }, edited], ['edited']],
+  ['edited SQL with its migration', [{ 'db/v.sql': view }, { ...edited, ...forView }], ['mirrored']],
+  ['the same commit again', [{ 'db/v.sql': view }, { ...edited, ...forView }, { ...edited, ...forView }], []],
+  ['edited SQL that lost its migration', [{ 'db/v.sql': view }, { ...edited, ...forView }, edited], ['edited']],
+  ['edited SQL with another migration', [{ 'db/v.sql': view }, { ...edited, ...forTable }], ['edited']],
+  ['other line endings', [{ 'db/v.sql': `${view}\n--` }, { 'db/v.sql': `${view}\r\n--` }], []],
+  ['removed SQL', [{ 'db/v.sql': view }, {}], []],
+])('the last change after %s', (_, commits, expected) => {
+  let [earlier, last] = [{ ran: [], outside: [] } as Parameters<typeof compareOutside>[1], ['']];
+  for (const files of commits) {
+    const [tree, line] = [treeOf({ ...own, ...files }), lineIn('.')];
+    const current = listMigrations(tree, declaredFiles(tree, line));
+    const { changes, recorded } = compareOutside({ tree, current, outside: listOutside(tree, line) }, earlier);
+    earlier = { ran: current, outside: unpackMigrations(packMigrations(recorded) ?? { folders: {}, names: [] }) };
+    last = changes.map(({ is }) => is);
+  }
+  expect(last).toEqual(expected);
+});
+
+test.each([
+  ['create or replace materialized view "app"."totals" as', 'mirrored'],
+  ['CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS totals ON t', 'mirrored'],
+  ['CREATE FUNCTION touch() RETURNS trigger AS', 'edited'],
+])('`%s` is %s by a migration about totals', (sql, expected) => {
+  const [before, tree] = [treeOf({ 'db/v.sql': view }), treeOf({ 'db/v.sql': sql, 'db/migrate/1.sql': 'totals AS' })];
+  const current = listMigrations(tree, ['db/migrate/1.sql']);
+  const earlier = { ran: [], outside: listOutside(before, lineIn('.')) };
+  const { changes } = compareOutside({ tree, current, outside: listOutside(tree, lineIn('.')) }, earlier);
+  expect(changes).toMatchObject([{ is: expected }]);
 });

@@ -67,8 +67,18 @@ export async function readableCheckouts(
 /** The list of files shares the ledger item with that of the previous run. */
 const maxListBytes = 48 * 1024;
 
-/** Adds the file digests that decide whether a command runs again. @param whole the digest of the whole commit. */
-export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec, command: CommandLine): LineSpec {
+/**
+ * Adds the file digests that decide whether a command runs again.
+ * @param whole the digest of the whole commit.
+ * @param outside further files for a line with `migrations` to watch.
+ */
+export function withCommandFiles(
+  tree: SourceTree,
+  whole: string,
+  line: LineSpec,
+  command: CommandLine,
+  outside: readonly string[] = [],
+): LineSpec {
   const { path, destroy } = command;
   const scripts = destroy === undefined ? [] : [...scriptsIn(tree, { path, text: destroy })];
   const named = scripts.length > 0 && { destroyFiles: sha256(JSON.stringify(scripts)).slice(0, 16) };
@@ -78,7 +88,7 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named, ...seed } };
   if (!command.watches) return spec;
   const tracked = { ...tree, followed: new Set<string>() };
-  return command.migrations ? watchLoaded(tracked, spec, command) : watchFiles(tracked, spec, command, []);
+  return command.migrations ? watchLoaded(tracked, spec, command, outside) : watchFiles(tracked, spec, command, []);
 }
 
 const literalVariables = (spec: Pick<LineSpec, 'params'>): string[] =>
@@ -92,20 +102,33 @@ const matchesOf = (tree: SourceTree, { path, watches = [] }: CommandLine): strin
     matchAcrossFolders(tree, resolvePath(tree, '.', path) ?? path, pattern).flatMap((one) => expand(tree, one)),
   );
 
-/** The paths that a command line names or seems to load. */
-export const filesWatchedBy = (tree: SourceTree, line: Pick<LineSpec, 'params'>, command: CommandLine): string[] => [
-  ...matchesOf(tree, command).flat(),
-  ...(findLoaded(tree, command, literalVariables(line))?.files ?? []),
-];
+export type PlannedLine = Pick<LineSpec, 'adapter' | 'op' | 'params'>;
+
+/** The paths that the command lines among `lines` name or seem to load. */
+export function filesClaimedBy(
+  { registry }: Pick<Ports, 'registry'>,
+  tree: SourceTree,
+  lines: Iterable<PlannedLine>,
+): Set<string> {
+  const paths = [...lines].flatMap((line) => {
+    const command = registry.find(line.adapter, line.op)?.command?.of(line.params);
+    if (!command) return [];
+    return [...matchesOf(tree, command).flat(), ...(findLoaded(tree, command, literalVariables(line))?.files ?? [])];
+  });
+  return new Set(paths);
+}
 
 type TrackedTree = Required<SourceTree>;
 
 /** A line with `migrations` also watches what its command loads. */
-function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine): LineSpec {
+function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine, outside: readonly string[]): LineSpec {
   const loaded = findLoaded(tree, command, literalVariables(spec));
   if (!loaded) return unwatched(spec, 'the command loads too many files');
   const warnings = [...(spec.warnings ?? []), ...undeclaredFolderWarnings(spec.id, loaded.undeclared)];
-  return watchFiles(tree, { ...spec, ...(warnings.length > 0 && { warnings }) }, command, loaded.files);
+  return watchFiles(tree, { ...spec, ...(warnings.length > 0 && { warnings }) }, command, [
+    ...loaded.files,
+    ...outside,
+  ]);
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */

@@ -136,6 +136,7 @@ export async function prepareLines(
     ports,
     run,
     withCommands(ports, run, configured, loaded.policy),
+    [...loaded.lines, ...(loaded.leftOut ?? [])],
     lease ? 'apply' : 'plan',
     update.settings,
   );

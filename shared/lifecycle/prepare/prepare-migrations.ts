@@ -64,6 +64,7 @@ import { receiptKey } from '../../store/receipts/chain.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { scopePath } from '../../table/keys.ts';
 import { foreignText } from '../../text/foreign-text.ts';
+import { checkOutside } from './check-outside.ts';
 import { withDatabases } from './command-databases.ts';
 import { branchScopeOf } from './default-names.ts';
 import {
@@ -75,7 +76,6 @@ import {
 } from './earlier-migrations.ts';
 import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
 import type { LoadedPlan } from './load-plan.ts';
-import { checkOutside } from './outside-changes.ts';
 
 interface Checked {
   readonly history?: HistoryCheck;
@@ -156,6 +156,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const times = attempt?.migrations?.latestTimes;
   const { outside, ...ofOutside } = await checkOutside(context, spec.id, line, {
     record: attempt?.migrations,
+    ran: earlier.ran,
     parent: copySource,
   });
   const findings = withFindings(withSkipped(judged, spec, line, { ...earlier, parent }, times), ofOutside);

@@ -29,6 +29,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { clusterLimits } from './cluster-limits.ts';
+import type { PlannedLine } from './prepare-commands.ts';
 import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
 import { releasesOfRemoval } from './scope-releases.ts';
@@ -163,6 +164,7 @@ export async function withRunSource(
   ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
+  plan: readonly PlannedLine[],
   work: 'plan' | 'apply',
   settings: RunSettings = {},
 ): Promise<Pick<RunSettings, 'sources'> & SourcedLines> {
@@ -170,7 +172,7 @@ export async function withRunSource(
   let archive: Uint8Array | undefined;
   const prepared = new Map<string, PhaseLine>();
   for (const [commit, own] of Map.groupBy(lines, ({ spec }) => spec.commit ?? run.commit)) {
-    const stored = await withSource(ports, { ...run, commit }, own, work, settings);
+    const stored = await withSource(ports, { ...run, commit }, own, plan, work, settings);
     if (stored.source) sources = { ...run.settings.sources, ...sources, [commit]: stored.source };
     if (commit === run.commit) archive = stored.archive;
     for (const line of stored.lines) prepared.set(line.spec.id, line);
@@ -182,6 +184,7 @@ async function withSource(
   ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
+  plan: readonly PlannedLine[],
   work: 'plan' | 'apply',
   { ruled, protects = run.settings.protects ?? [] }: RunSettings,
 ): Promise<SourcedLines & { readonly source?: CommitSource }> {
@@ -192,7 +195,7 @@ async function withSource(
   const { source, archive } = await storeSource(ports, run, run.commit, isKept ? teardownPrefix : sourcesPrefix, only);
   const archivesOf = (spec: LineSpec): Uint8Array[] => (archive && usesToolJob(spec) ? [archive] : []);
   const checked = protects.length > 0 ? await withUncommittedFiles(ports, run, lines, archivesOf) : lines;
-  const watched = archive ? withWatchedFiles(ports, checked, archive) : checked;
+  const watched = archive ? withWatchedFiles(ports, checked, archive, plan) : checked;
   const codeOf = archive && ruled && codeFilesIn(ports, run, archive).digestOf;
   return {
     archive,

@@ -1,3 +1,5 @@
+import { fileOf } from '../../engine/migrations/migration.ts';
+import { listOutside } from '../../engine/migrations/outside-files.ts';
 import { watchStack } from '../../engine/stacks/stack-files.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
@@ -6,16 +8,21 @@ import { TarError } from '../../iac/checkout/tar-file.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import { withCommandFiles } from './prepare-commands.ts';
+import { filesClaimedBy, type PlannedLine, withCommandFiles } from './prepare-commands.ts';
 
-/** Adds the digest of its files to each command, and each stack with `when_changed`. Opens the archive at most once. */
+/**
+ * Adds the digest of its files to each command, and each stack with `when_changed`. Opens the archive at most once.
+ * @param plan all of the plan's lines, because `--only` must not change what a line watches.
+ */
 export function withWatchedFiles(
   { registry }: Pick<Ports, 'registry'>,
   lines: readonly PhaseLine[],
   archive: Uint8Array,
+  plan: readonly PlannedLine[],
 ): PhaseLine[] {
   let tree: SourceTree | undefined;
   let whole: string | undefined;
+  let claimed: ReadonlySet<string> | undefined;
   return lines.map((line) => {
     const { spec } = line;
     const setting = spec.params['when_changed'];
@@ -25,7 +32,11 @@ export function withWatchedFiles(
       tree ??= sourceTree(openCheckout(archive));
       if (command) {
         whole ??= digestFiles(tree, tree.files.keys());
-        return { ...line, spec: withCommandFiles(tree, whole, spec, command.of(spec.params)) };
+        const own = command.of(spec.params);
+        const near = own.migrations ? listOutside(tree, own).map(fileOf) : [];
+        if (near.length > 0) claimed ??= filesClaimedBy({ registry }, tree, plan);
+        const outside = near.filter((path) => !claimed?.has(path));
+        return { ...line, spec: withCommandFiles(tree, whole, spec, own, outside) };
       }
       if (!op || !spec.stack) return line;
       const watched = watchStack(tree, op, spec);

@@ -109,8 +109,8 @@ export interface HistoryCheck {
   /** What the attempt records. If absent, it keeps the earlier record. */
   readonly record?: MigrationRecord;
   readonly ranOn?: DatabaseMarks;
-  /** Why the command runs, even if no watched file has changed. */
-  readonly dueBecause?: string;
+  /** Names the changed files that the line watches only in case its command reads them. */
+  readonly outsideNote?: string;
   readonly onSameDatabase?: HistoryFinding;
   readonly onNewDatabase?: HistoryFinding;
   /** Replaces `onSameDatabase` if the database stays because its table lacks the changed files. */

@@ -20,7 +20,7 @@ steps:
   - { open: feat, expect: { status: complete, warnings: [] } }
   - push: true
     files: { db/data/2_b.sql: b }
-    expect: { lines: { migrate: applied }, writes: 0, warnings: [], comment: db/data/2_b.sql changed outside }
+    expect: { lines: { migrate: applied }, writes: 0, warnings: [], comment: may not apply db/data/2_b.sql }
   - { push: true, expect: { lines: { migrate: unchanged }, warnings: [] } }
   - push: true
     files: { db/data/2_b.sql: edited }
@@ -35,6 +35,10 @@ steps:
     plan: [*db, { <<: *migrate, when_changed: [db/view.sql] }, *audit]
     files: { db/view.sql: CREATE VIEW c }
     expect: { lines: { migrate: applied }, warnings: [] }
+  # Another line has applied those edits.
+  - push: true
+    plan: [*db, { <<: *migrate, when_changed: [db/view.sql] }]
+    expect: { status: complete, warnings: [] }
   # A new copy is compared with the commit that the branch started from.
   - open: other
     files: { db/data/1_a.sql: edited }
