@@ -19,15 +19,20 @@ const seenIn: readonly (RunStatus | undefined)[] = ['complete', 'partial'];
 const cut = (message: string): string => (message.length > maxLength ? `${message.slice(0, maxLength - 1)}…` : message);
 
 export async function readUnseen(
-  { ports, run }: CommandContext,
+  { ports, run, line }: CommandContext,
   current: CurrentInputs,
   last: CommandEntry['last'],
 ): Promise<readonly string[]> {
-  if (!last?.warned || isNewDatabase(current, last)) return [];
+  const history = line.spec.command?.history;
+  const ranOn = last ?? history?.ranOn;
+  const { warned, hasSucceeded } = last
+    ? { ...last, hasSucceeded: last.outcome === 'succeeded' }
+    : (history?.earlier ?? {});
+  if (!warned || !ranOn || isNewDatabase(current, ranOn)) return [];
   // A run that was already waiting replaces the report at once.
-  if (last.outcome !== 'succeeded' || run.request.startedAt < last.warned.at) return last.warned.messages;
-  const earlier = await readIntactRun(ports.table, last.warned.run);
-  return earlier && !seenIn.includes(earlier.outcome) ? last.warned.messages : [];
+  if (!hasSucceeded || run.request.startedAt < warned.at) return warned.messages;
+  const earlier = await readIntactRun(ports.table, warned.run);
+  return earlier && !seenIn.includes(earlier.outcome) ? warned.messages : [];
 }
 
 /** Records that the job's run shows `messages`, after those that it shows already. */

@@ -168,6 +168,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     ...definedFields({ outside, latestTimes: latestTimesOf(line.current, isNewCopy ? undefined : times) }),
   };
   const ranOn = attempt && { resources: attempt.resources, ...definedFields({ addresses: attempt.addresses }) };
+  const warned = attempt?.warned && { warned: attempt.warned, hasSucceeded: attempt.outcome === 'succeeded' };
   const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: attempt?.migrations?.tableKeys };
   const request = causes &&
     ranOn && {
@@ -180,7 +181,11 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
   return {
     // A mistyped folder must not erase the record.
-    history: { ...findings, ...definedFields({ ranOn }), record: (hasNone && attempt?.migrations) || record },
+    history: {
+      ...findings,
+      ...definedFields({ ranOn, earlier: warned }),
+      record: (hasNone && attempt?.migrations) || record,
+    },
     database,
     warnings: [
       warning,

@@ -4,7 +4,7 @@ import type { CommandText, CommandWork } from '../iac/command-work.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts';
 import type { ToolFailureCause } from '../iac/tool-work.ts';
-import type { DatabaseMarks, MigrationRecord } from './migration-record.ts';
+import type { DatabaseMarks, MigrationRecord, ShownWarnings } from './migration-record.ts';
 import type { Teardown, UsedResources } from './teardown.ts';
 
 /** What a command ran with. A later run compares it with its own inputs. */
@@ -69,8 +69,7 @@ export interface CommandAttempt extends CommandInputs {
   readonly outputs?: CommandWork['outputs'];
   /** The outputs, and the variables that `destroy` needs, encrypted with the long-lived key. */
   readonly sealed?: string;
-  /** Warnings about its migrations, the latest run that showed them, and when (ISO 8601). */
-  readonly warned?: { readonly run: string; readonly at: string; readonly messages: readonly string[] };
+  readonly warned?: ShownWarnings;
 }
 
 /** `unknown`: the command was interrupted, or its job gave no result. */

@@ -104,6 +104,13 @@ export function joinFindings(
   return { ...first, problem: { ...first.problem, message: `${first.problem.message} ${second.problem.message}` } };
 }
 
+/** Warnings about a line's migrations, the latest run that showed them, and when (ISO 8601). */
+export interface ShownWarnings {
+  readonly run: string;
+  readonly at: string;
+  readonly messages: readonly string[];
+}
+
 /** A line's migrations, compared when its run was prepared. Only its job knows whether the database is new. */
 export interface HistoryCheck {
   /** What the attempt records. If absent, it keeps the earlier record. */
@@ -111,6 +118,8 @@ export interface HistoryCheck {
   readonly ranOn?: DatabaseMarks;
   /** Names the changed files that the line watches only in case its command reads them. */
   readonly outsideNote?: string;
+  /** From the attempt in `ranOn`, which may be a renamed line's. */
+  readonly earlier?: { readonly warned: ShownWarnings; readonly hasSucceeded: boolean };
   readonly onSameDatabase?: HistoryFinding;
   readonly onNewDatabase?: HistoryFinding;
   /** Replaces `onSameDatabase` if the database stays because its table lacks the changed files. */

@@ -5,8 +5,9 @@ policy:
   environments:
     preview: { commands: {} }
 plan:
-  - { id: db, adapter: neon, op: branch }
-  - id: migrate
+  - &db { id: db, adapter: neon, op: branch }
+  - &migrate
+    id: migrate
     adapter: command
     op: run
     run: ./migrate
@@ -51,3 +52,9 @@ steps:
   - jobs: [apply-failed]
   - { push: true, files: { views/a.sql: last }, expect: { status: failed } }
   - { comment: /lockkeeper recreate db, expect: { status: complete, warnings: [] } }
+  # The correction also renames the line.
+  - jobs: [apply-failed]
+  - { push: true, files: { views/a.sql: renamed }, expect: { status: failed } }
+  - push: true
+    plan: [*db, { <<: *migrate, id: schema, run: ./migrate up }]
+    expect: { status: complete, comment: "attempt warned: Line migrate" }
