@@ -42,7 +42,9 @@ export function repeatedRun(
   const { problem } = migrationsChanged('warn', message, 'If one of them uses it, put the change in a new migration.');
   return {
     ...(ran.length === current.length &&
-      !evaluation.finding && {
+      !evaluation.finding &&
+      // A person repeats the line when the database lacks a file.
+      !job.run.request.options.recreate?.includes(job.line.spec.id) && {
         notes: { history: 'no migration in `migrations` is new, and the tool skips those that it has run' },
       }),
     ...((variables.length > 0 || hasNewArgument) && { warnings: [problem] }),

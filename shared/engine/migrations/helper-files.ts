@@ -157,9 +157,12 @@ export function deletedImports<M extends RecordedMigration>(
 const routersOf = (tree: SourceTree, root: string, migrations: readonly Migration[]): string[] =>
   djangoFilesWith(/def allow_migrate\(/, tree, root, migrations);
 
+/** A receiver, or a model's views or triggers that a package's receiver applies. */
+const runsWithMigrate = /\b(?:pre|post)_migrate\b|^(?:from|import) (?:django_pgviews|pgtrigger)\b/m;
+
 /** What Django runs with every `migrate`. Further imports would lead to the whole app. */
 export function migrateHooksOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
-  const hooks = djangoFilesWith(/\b(?:pre|post)_migrate\b/, tree, root, migrations);
+  const hooks = djangoFilesWith(runsWithMigrate, tree, root, migrations);
   const imported = hooks.flatMap((path) => [path, ...importsOf(tree, root, path)]);
   return [...new Set(imported)].flatMap((path) => [
     path,

@@ -103,6 +103,14 @@ test.each<[string, Files, string]>([
     },
     'shop/v.sql',
   ],
+  [
+    'django-admin migrate',
+    {
+      'db/m/1_a.py': 'from django.db import migrations',
+      'shop/totals.py': 'from django_pgviews import view\nsql = read("v.sql")',
+    },
+    'shop/v.sql',
+  ],
 ])('`%s` with %j watches %s, but not the app’s queries', (run, files, read) => {
   const watched = load(run, { ...files, [read]: '', 'queries/a.sql': '', 'db/schema.sql': '' })?.files;
   expect(new Set(watched)).toEqual(new Set([...Object.keys(files).filter((path) => !path.startsWith('db/m/')), read]));

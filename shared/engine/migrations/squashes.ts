@@ -6,7 +6,7 @@ import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { type Conflict, hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { replacedBy } from './django.ts';
 import { fileOf, type Migration } from './migration.ts';
-import { type RecordedMigration, withDoubt } from './record.ts';
+import { type RecordedMigration, slotsOf, withDoubt } from './record.ts';
 
 /** The squashes that Django marks as applied without running them, because `ran` has a file that they replace. */
 export function recordedSquashes(
@@ -24,7 +24,7 @@ interface Change {
   readonly ran: readonly RecordedMigration[];
 }
 
-/** Returns `ran`, with a doubt on removed files whose squash the database already has. Removing them completes a squash. */
+/** Returns `ran`, with a doubt on removed files whose squash the database has, or only records. Removing them completes a squash. */
 export function doubtSquashed({ tree, current, ran }: Change): readonly RecordedMigration[] {
   const pairs = pairMigrations(current, ran);
   const kept = new Set(pairs.values());
@@ -43,6 +43,14 @@ export function doubtSquashed({ tree, current, ran }: Change): readonly Recorded
       );
     }),
   );
+  const applied = new Set(ran.filter((one) => hasRun(one) && !one.isUncertain).map(({ id, folder }) => id + folder));
+  // Django only records a new squash if the database has all of its files.
+  const replacedNow = current
+    .filter((one) => !pairs.has(one))
+    .map((one) => replacedBy(tree, one))
+    .filter((paths) => paths.every((path) => slotsOf(path).some((slot) => applied.has(slot))))
+    .flat();
+  for (const one of removed) if (replacedNow.includes(posix.join(one.folder, one.name ?? ''))) squashed.add(one);
   return withDoubt(ran, squashed);
 }
 

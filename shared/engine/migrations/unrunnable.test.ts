@@ -109,6 +109,14 @@ test.each([
   expect(findConflicts(all, doubtSquashed({ tree, current: all, ran }))).toHaveLength(conflicts);
 });
 
+test.each([
+  ['all', django, 0],
+  ['a part', { '1_a.py': '' }, 1],
+])('a new squash that takes the place of its files, when %s of them ran', (_, files, conflicts) => {
+  const { tree, all } = commit({ '1_squashed_2.py': squash });
+  expect(findConflicts(all, doubtSquashed({ tree, current: all, ran: commit(files).all }))).toHaveLength(conflicts);
+});
+
 test('a squash cannot stand in for a removed file if the parent has a part of it', () => {
   const [{ tree, all }, ran] = [commit({ ...squashed, '2_b.py': null }), commit(django).all];
   const why = (files: Files) =>
