@@ -21,6 +21,7 @@ test.each([
   ['packs/orders/db/migrate/2_b.rb', rails],
   ['db/views/totals/v2.sql', view],
   ['sql/grants.sql', '-- Roles\n  grant select on t to app;'],
+  ['db/views/demographics.sql', `/* Billing */ ${view}`],
   ['db/jobs.pgsql', 'DO $$ BEGIN PERFORM 1; END $$;'],
   ['db/prices.sql', "BEGIN; UPDATE plans SET note = 'why?'; COMMIT;"],
   ['db/countries.sql', "INSERT INTO countries VALUES ('fr');"],
@@ -31,6 +32,7 @@ test.each([
 test('queries, dumps, seeds, tests and other packages are not', () => {
   const others = {
     'queries/orders.sql': 'CREATE TABLE orders ();\n-- name: All :many\nSELECT 1;',
+    'queries/lock.sql': "-- Create a lock\nSELECT 'drop it' FROM t FOR UPDATE;",
     'queries/add.sql': 'INSERT INTO orders (a) VALUES ($1);',
     'queries/report.sql': 'CREATE TEMP TABLE t AS SELECT 1;\nSELECT * FROM t;',
     'pages/404.js': 'export default Page',
@@ -64,41 +66,25 @@ test('a large folder does not push out a small one', () => {
   expect(paths).toEqual(expect.arrayContaining(['db/a.sql', 'db/old2/1599_a.rb']));
 });
 
-const [data, edited] = [{ 'db/data/2_b.rb': rails }, { 'db/v.sql': view.replace('1', '2') }];
-const [forView, forTable] = ['v', 'plants'].map((name) => ({ 'db/migrate/2_b.rb': `${rails}\nchange :${name}` }));
+const [data, sql] = [{ 'db/data/2_b.rb': rails }, { 'db/v.sql': view }];
+const edited = view.replace('1', '2');
 
-test.each<[string, Files[], string[]]>([
-  ['a new migration', [{}, data], ['added']],
-  ['an edited one', [data, { 'db/data/2_b.rb': `${rails}\n1` }], ['edited']],
-  ['a removed one', [data, {}], ['removed']],
-  ['a moved one', [data, { 'db/later/2_b.rb': rails }], ['added']],
-  ['edited SQL', [{ 'db/v.sql': view }, edited], ['edited']],
-  ['edited SQL with its migration', [{ 'db/v.sql': view }, { ...edited, ...forView }], ['mirrored']],
-  ['the same commit again', [{ 'db/v.sql': view }, { ...edited, ...forView }, { ...edited, ...forView }], []],
-  ['edited SQL that lost its migration', [{ 'db/v.sql': view }, { ...edited, ...forView }, edited], ['edited']],
-  ['edited SQL with another migration', [{ 'db/v.sql': view }, { ...edited, ...forTable }], ['edited']],
-  ['other line endings', [{ 'db/v.sql': `${view}\n--` }, { 'db/v.sql': `${view}\r\n--` }], []],
-  ['removed SQL', [{ 'db/v.sql': view }, {}], []],
-])('the last change after %s', (_, commits, expected) => {
-  let [earlier, last] = [{ ran: [], outside: [] } as Parameters<typeof compareOutside>[1], ['']];
-  for (const files of commits) {
-    const [tree, line] = [treeOf({ ...own, ...files }), lineIn('.')];
-    const current = listMigrations(tree, declaredFiles(tree, line));
-    const { changes, recorded } = compareOutside({ tree, current, outside: listOutside(tree, line) }, earlier);
-    earlier = { ran: current, outside: unpackMigrations(packMigrations(recorded) ?? { folders: {}, names: [] }) };
-    last = changes.map(({ is }) => is);
-  }
-  expect(last).toEqual(expected);
-});
-
-test.each([
-  ['create or replace materialized view "app"."totals" as', 'mirrored'],
-  ['CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS totals ON t', 'mirrored'],
-  ['CREATE FUNCTION touch() RETURNS trigger AS', 'edited'],
-])('`%s` is %s by a migration about totals', (sql, expected) => {
-  const [before, tree] = [treeOf({ 'db/v.sql': view }), treeOf({ 'db/v.sql': sql, 'db/migrate/1.sql': 'totals AS' })];
-  const current = listMigrations(tree, ['db/migrate/1.sql']);
-  const earlier = { ran: [], outside: listOutside(before, lineIn('.')) };
-  const { changes } = compareOutside({ tree, current, outside: listOutside(tree, lineIn('.')) }, earlier);
-  expect(changes).toMatchObject([{ is: expected }]);
+test.each<[string, Files, Files, string[]]>([
+  ['a new migration', {}, data, ['added']],
+  ['an edited one', data, { 'db/data/2_b.rb': `${rails}\n1` }, ['edited']],
+  ['a removed one', data, {}, ['removed']],
+  ['a moved one', data, { 'db/later/2_b.rb': rails }, ['added']],
+  ['a renumbered one', data, { 'db/data/3_b.rb': rails }, ['added', 'removed']],
+  ['one that joins `migrations`', data, { 'db/migrate/2_b.rb': rails }, []],
+  ['edited SQL', sql, { 'db/v.sql': edited }, ['edited']],
+  ['edited SQL beside a new migration', sql, { 'db/v.sql': edited, 'db/migrate/2_v.rb': rails }, ['edited']],
+  ['renamed SQL', sql, { 'db/views/w.sql': view }, ['added']],
+  ['renamed and edited SQL', sql, { 'db/views/w.sql': edited }, ['edited']],
+  ['other line endings', { 'db/v.sql': `${view}\n--` }, { 'db/v.sql': `${view}\r\n--` }, []],
+  ['removed SQL', sql, {}, []],
+])('%s', (_, before, after, expected) => {
+  const [tree, line] = [treeOf({ ...own, ...after }), lineIn('.')];
+  const record = packMigrations(listOutside(treeOf({ ...own, ...before }), line));
+  const now = { tree, current: listMigrations(tree, declaredFiles(tree, line)), outside: listOutside(tree, line) };
+  expect(compareOutside(now, record ? unpackMigrations(record) : []).map(({ is }) => is)).toEqual(expected);
 });

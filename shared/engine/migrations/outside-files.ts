@@ -6,10 +6,9 @@
 import { posix } from 'node:path';
 import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { sourceOf } from './imports.ts';
 import { declaredFiles } from './list.ts';
 import { unrelatedFolder } from './listed-folders.ts';
-import { code, mayBeApplied, targetOf, unplaced } from './migration.ts';
+import { code, contentOf, mayBeApplied, targetOf, unplaced } from './migration.ts';
 import { migrationFilesIn, setAside } from './misplaced.ts';
 import { schemaDump } from './read-files.ts';
 import type { RecordedMigration } from './record.ts';
@@ -19,17 +18,22 @@ const [maxFiles, maxFolders] = [500, 100];
 const manifests = ['package.json', 'pyproject.toml', 'go.mod', 'Gemfile'];
 const railsApp = 'config/application.rb';
 const otherPurpose =
-  /(?:^|\/)(?:docs?|examples?|vendor|node_modules|dist|build)\/|(?:^|[/._-])(?:seed|fixture|demo|sample)/i;
+  /(?:^|\/)(?:docs?|examples?|vendor|node_modules|dist|build)\/|(?:^|[/._-])(?:seed|fixture)s?(?![a-z])/i;
 const mayBeMigration = /(?:migrat[^/]*|versions)\/|(?:^|\/)v?\d[^/]*$/i;
 const sqlFile = /\.(?:(?:p|pg|plpg)?sql|ddl)$/i;
-const definition = /(?:^|;)[ \t]*(?:(?:create|alter|drop|grant|revoke|comment on)\s(?!\s*temp)|do\s+\$)/im;
-const write = /(?:^|;)[ \t]*(?:(?:insert|merge)\s+into|delete\s+from|update|truncate|copy)\s/im;
+const definition = /\b(?:(?:create|alter|drop|grant|revoke|comment on)\s(?!\s*temp)|do\s+\$)/i;
+const write = /\b(?:(?:insert|merge)\s+into|delete\s+from|update\s[^;]{1,200}?\sset|truncate|copy)\s/i;
 const parameter = /\$\d|[=(,]\s*\?|%[s(]|[\s(,=][:@][a-z]/i;
 /** sqlc and its like name an app's queries, and may keep a table's definition beside them. */
-const namedQuery = /^-- ?:?name[: ]+\w+(?: +:\w+|[!*<#^$]? *$)/m;
+const namedQuery = /^-- ?:?name[: ]+\w+ +:\w+/m;
 
-const changesDatabase = (sql: string): boolean =>
-  !namedQuery.test(sql) && (definition.test(sql) || (write.test(sql) && !parameter.test(sql)));
+function changesDatabase(sql: string): boolean {
+  const statements = sql.replace(/'[^'\n]*'|--.*|\/\*[\s\S]*?(?:\*\/|$)/g, ' ');
+  return (
+    !namedQuery.test(sql) && (definition.test(statements) || (write.test(statements) && !parameter.test(statements)))
+  );
+}
+
 const isWithin = (folder: string, folders: ReadonlySet<string>): boolean =>
   foldersUp(folder).some((one) => folders.has(one));
 
@@ -71,7 +75,7 @@ function outsideIn(tree: SourceTree, folder: string, paths: readonly string[]): 
   const migrations = new Set(migrationFilesIn(tree, folder));
   return paths.flatMap((path): OutsideFile | [] => {
     if (migrations.has(path)) return unplaced(tree, path);
-    return sqlFile.test(path) && changesDatabase(sourceOf(tree, path))
+    return sqlFile.test(path) && changesDatabase(contentOf(tree, path))
       ? { ...unplaced(tree, path), doubt: 'unclear' }
       : [];
   });

@@ -9,7 +9,7 @@ import {
 } from '../../engine/migrations/outside-changes.ts';
 import { listOutside, type OutsideFile } from '../../engine/migrations/outside-files.ts';
 import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
-import { packMigrations, type RecordedMigration, unpackMigrations } from '../../engine/migrations/record.ts';
+import { packMigrations, unpackMigrations } from '../../engine/migrations/record.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { HistoryCheck, MigrationRecord } from '../../model/ledger/migration-record.ts';
 import { type MigratingLine, readCommit } from './earlier-migrations.ts';
@@ -19,7 +19,6 @@ import { filesClaimedBy } from './prepare-commands.ts';
 interface Earlier {
   /** The record of the line's last attempt. */
   readonly record: MigrationRecord | undefined;
-  readonly ran: readonly RecordedMigration[];
   readonly parent: ParentHistory | undefined;
 }
 
@@ -31,36 +30,33 @@ export async function checkOutside(
   context: Context,
   id: string,
   line: MigratingLine,
-  { record, ran, parent }: Earlier,
+  { record, parent }: Earlier,
 ): Promise<OutsideCheck> {
   const now = { ...line, outside: listOutside(line.tree, line.command) };
-  const sinceRun =
-    record && compareOutside(now, { ran, outside: record.outside ? unpackMigrations(record.outside) : [] });
-  const sinceFork = parent && compareOutside(now, { ran: parent.atFork, outside: await outsideAtFork(now, parent) });
-  const changed = [sinceRun?.changes ?? [], sinceFork?.changes.filter(({ is }) => is !== 'added') ?? []];
-  const [here = [], onCopy = []] = withoutClaimed(context, changed);
-  const recorded = (sinceRun ?? sinceFork)?.recorded ?? now.outside;
+  const sinceRun = record ? compareOutside(now, record.outside ? unpackMigrations(record.outside) : []) : [];
+  const sinceFork = parent?.tip ? await rewrittenSinceFork(now, parent.tip) : [];
+  const [here = [], onCopy = []] = withoutClaimed(context, [sinceRun, sinceFork]);
   return definedFields({
-    outside: recorded.length > 0 ? packMigrations(recorded) : undefined,
+    outside: now.outside.length > 0 ? packMigrations(now.outside) : undefined,
     outsideNote: outsideNote(here),
     onSameDatabase: warnOfOutside(id, here),
-    onNewDatabase: warnOfOutside(id, onCopy),
+    // A rebuild may not apply an edit either.
+    onNewDatabase: warnOfOutside(id, [...onCopy, ...here.filter(({ is }) => is === 'edited')]),
   });
 }
 
 /** Asks for the fork only if the commit has rewritten a file of the parent's tip. */
-async function outsideAtFork(
+async function rewrittenSinceFork(
   now: MigratingLine & { readonly outside: readonly OutsideFile[] },
-  { tip, atTip }: ParentHistory,
-): Promise<OutsideFile[]> {
-  async function outsideAt(commit: string | undefined): Promise<OutsideFile[]> {
+  tip: string,
+): Promise<OutsideChange[]> {
+  async function rewrittenSince(commit: string | undefined): Promise<OutsideChange[]> {
     const other = commit === undefined ? undefined : await readCommit(now, commit);
-    return other ? listOutside(other, now.command) : [];
+    return other ? compareOutside(now, listOutside(other, now.command)).filter(({ is }) => is !== 'added') : [];
   }
   const { ports, run } = now;
-  const outside = await outsideAt(tip);
-  const differs = compareOutside(now, { ran: atTip, outside }).changes.some(({ is }) => is !== 'added');
-  return tip && differs ? outsideAt(await ports.codeHost.mergeBase(run.repository, run.commit, tip)) : outside;
+  if ((await rewrittenSince(tip)).length === 0) return [];
+  return rewrittenSince(await ports.codeHost.mergeBase(run.repository, run.commit, tip));
 }
 
 function withoutClaimed({ ports, plan, tree }: Context, lists: readonly OutsideChange[][]): OutsideChange[][] {

@@ -156,7 +156,6 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const times = attempt?.migrations?.latestTimes;
   const { outside, ...ofOutside } = await checkOutside(context, spec.id, line, {
     record: attempt?.migrations,
-    ran: earlier.ran,
     parent: copySource,
   });
   const findings = withFindings(withSkipped(judged, spec, line, { ...earlier, parent }, times), ofOutside);

@@ -18,12 +18,10 @@ steps:
     files: { db/view.sql: CREATE VIEW totals AS 2 }
     expect: { status: awaiting, check: { says: [db/view.sql, has a warning about its migrations] } }
   - { checkbox: rescan, as: robin, expect: { rows: { production: "pending, asking" } } }
-  # A migration for something else does not end the warning.
+  # A new migration does not end the warning.
   - { main: true, files: { db/schema/2_b.sql: b }, expect: { status: awaiting, check: { says: [db/view.sql] } } }
   - { command: approve $digest, as: robin, expect: { status: complete } }
-  - main: true
-    files: { db/view.sql: CREATE VIEW totals AS 3, db/schema/3_c.sql: ALTER VIEW totals }
-    expect: { status: complete, warnings: [] }
+  - { main: true, files: { db/schema/3_c.sql: c }, expect: { status: complete, warnings: [] } }
   - { main: true, files: { db/view.sql: CREATE VIEW totals AS 4 } }
   - { command: approve $digest, as: robin, expect: { status: complete } }
   - { command: rollback --env production --to $commit4 --include migrate, expect: { lines: { migrate: run } } }

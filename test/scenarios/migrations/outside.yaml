@@ -30,6 +30,11 @@ steps:
     expect: { status: complete, writes: 0, warnings: [{ code: MIGRATIONS_CHANGED, says: db/data/2_b.sql }] }
   - { push: true, files: { db/audit/1_a.sql: b }, expect: { ran: [./audit], warnings: [] } }
   - { push: true, files: { db/view.sql: CREATE VIEW b }, expect: { warnings: [MIGRATIONS_CHANGED] } }
+  # A rebuild does not hide an edit.
+  - { push: true, files: { db/schema/2_b.sql: b, db/new.sql: CREATE VIEW a }, expect: { warnings: [] } }
+  - push: true
+    files: { db/schema/2_b.sql: edited, db/new.sql: CREATE VIEW b }
+    expect: { lines: { db: applied }, warnings: [{ code: MIGRATIONS_CHANGED, says: db/new.sql }] }
   # The advice ends the warning.
   - push: true
     plan: [*db, { <<: *migrate, when_changed: [db/view.sql] }, *audit]
