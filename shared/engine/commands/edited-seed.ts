@@ -32,7 +32,7 @@ export function editedWarning(job: CommandContext, current: CurrentInputs, last:
   return {
     code: 'TOOL_WARNING',
     message: `Line ${id} runs once per database, so the change to ${edits.join(' and ')} was not applied.`,
-    hint: `Move the change to a new seed line, or ${reseedAdvice(id, job.run)}`,
+    hint: `Move the change to a new seed line, with its files outside this one’s folder. Or ${reseedAdvice(id, job.run)}`,
   };
 }
 

@@ -58,3 +58,9 @@ test('a seed may take its folder from `env`', () => {
 test('moving a seed does not change it', () => {
   expect(digestOf('knex seed:run', { 'db/seeds/a.js': '1' })).toBe(digestOf('knex seed:run', { 'seeds/a.js': '1' }));
 });
+
+test('a Knex seed ignores the folders that its settings do not name', () => {
+  const files = { 'knexfile.js': 'seeds: { directory: "seeds/live" }', 'seeds/live/a.js': '' };
+  const others = { 'knexfile.extra.js': 'seeds: { directory: "extra" }', 'extra/a.js': '', 'seeds/test/a.js': '' };
+  expect(digestOf('knex seed:run', { ...files, ...others })).toBe(digestOf('knex seed:run', files));
+});

@@ -322,6 +322,7 @@ test('accepted files get no advice to restore them, which would be another edit'
   expect(hint({})).toMatch(/as it is\. After this run, keep the files.* delete its data\.$/);
   expect(hint({ obstacle: 'it is shared' })).not.toMatch(/Restor/);
   expect(hint({ isProtected: true })).toContain('already started the command, keep the files');
+  expect(hint({ isProtected: true, current: list({ '2_a.sql': 'a' }) })).toContain('may run it again');
 });
 
 test('an edit keeps the database if the parent has the migration under another number', () => {

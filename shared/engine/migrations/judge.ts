@@ -287,7 +287,7 @@ function findingOf(
 ): HistoryFinding {
   const remedy = remedyFor(conflicts);
   if (action === 'warn' || isRequested(situation)) {
-    const hint = `The migration tool may skip the change and leave the schema as it is. ${adviceIfRun(situation, remedy, conflicts)}`;
+    const hint = `The migration tool may skip the change and leave the schema as it is.${repeatRisk(conflicts)} ${adviceIfRun(situation, remedy, conflicts)}`;
     return migrationsChanged('warn', message, hint);
   }
   const accept = recreateCommand([situation.line], situation.run);
@@ -297,6 +297,12 @@ function findingOf(
     : '';
   const hint = `${remedy}${afresh} Or, once you have made the database fit these files, run \`${accept}\`.${alternative}`;
   return migrationsChanged('refuse', message, hint);
+}
+
+function repeatRisk(conflicts: readonly Conflict[]): string {
+  if (conflicts.some(({ is }) => is === 'removed')) return ' If you renamed a file, the tool may run it again.';
+  const isTimed = conflicts.some(({ is, ran }) => is === 'edited' && ran.knownBy === 'time');
+  return isTimed ? ' A new `when` in the journal counts as an edit too, and a later one may run the file again.' : '';
 }
 
 /** Accepted files become the history, so `remedy` would then be another rewrite. */

@@ -28,7 +28,9 @@ export function seedFiles(tree: SourceTree, root: string, text: string): string[
     if (seedPath.test(`${dir}/`) && folders.has(dir)) return true;
     if (root !== '.' && !configured.has(path) && !path.startsWith(`${root}/`)) return false;
     if (words.has('--specific')) return words.has(base);
-    return configured.has(path) || usualFiles.some(([call, own]) => call.test(text) && own.test(path));
+    // Where settings name folders, the others below `seeds` are another environment's.
+    const isOther = configured.size > 0 && text.includes('seed:run') && /(?:^|\/)seeds\/.*\//.test(path);
+    return configured.has(path) || (!isOther && usualFiles.some(([call, own]) => call.test(text) && own.test(path)));
   };
   const all = [...tree.files.keys()];
   const seeds = all.filter(
@@ -39,16 +41,18 @@ export function seedFiles(tree: SourceTree, root: string, text: string): string[
 
 /** The files in each knexfile's `seeds.directory`. */
 const knexSeeds = (tree: SourceTree, root: string, command: string): string[] =>
-  [...knexfilesIn(tree, root), ...filesAt(tree, [root], captured(command, /--knexfile[ =]([\w./-]+)/g))].flatMap(
-    (path) =>
-      [path, ...importsOf(tree, root, path)].flatMap((one) =>
-        captured(
-          environmentIn(sourceOf(tree, one), command),
-          /\b\w{0,20}[sS]eed\w{0,20}["']? *[:=] *\{(?=(.{0,500}))/gs,
-        ).flatMap((options) =>
-          inDirectory(tree, [posix.dirname(path), posix.dirname(one)], withConstant(options, sourceOf(tree, one))),
-        ),
+  [
+    ...knexfilesIn(tree, root).filter((path) => /knexfile\.\w+$/.test(path)),
+    ...filesAt(tree, [root], captured(command, /--knexfile[ =]([\w./-]+)/g)),
+  ].flatMap((path) =>
+    [path, ...importsOf(tree, root, path)].flatMap((one) =>
+      captured(
+        environmentIn(sourceOf(tree, one), command),
+        /\b\w{0,20}[sS]eed\w{0,20}["']? *[:=] *\{(?=(.{0,500}))/gs,
+      ).flatMap((options) =>
+        inDirectory(tree, [posix.dirname(path), posix.dirname(one)], withConstant(options, sourceOf(tree, one))),
       ),
+    ),
   );
 
 /** The block of the one environment that `--env` selects, if that has its own folder of seeds. Otherwise all of `code`. */
