@@ -42,13 +42,9 @@ export function compareOutside(
     changed.some(({ id, digest }) => digest === one.digest && (id === one.id || !isDefinite(one)));
   // A file that has joined `migrations` is compared there.
   const gone = earlier.filter((one) => !isPresent(one) && !ownIds.has(one.id) && !hasMoved(one));
-  const texts = new Set(earlier.map(({ digest }) => digest));
-  // A new file may be one of those that are gone, under another name.
-  const isRewritten = (one: OutsideFile): boolean =>
-    before.has(slotOf(one)) || (gone.length > 0 && !texts.has(one.digest));
   return [
-    ...changed.map((one) => changeOf(isRewritten(one) ? 'edited' : 'added', one)),
-    ...gone.filter(isDefinite).map((one) => changeOf('removed', one)),
+    ...changed.map((one) => changeOf(before.has(slotOf(one)) ? 'edited' : 'added', one)),
+    ...gone.map((one) => changeOf('removed', one)),
   ];
 }
 

@@ -22,6 +22,8 @@ test.each([
   ['db/views/totals/v2.sql', view],
   ['sql/grants.sql', '-- Roles\n  grant select on t to app;'],
   ['db/views/demographics.sql', `/* Billing */ ${view}`],
+  ['db/billing/schema.sql', view],
+  ['db/cron.sql', "SELECT cron.schedule('0 3 * * *', 'VACUUM');"],
   ['db/jobs.pgsql', 'DO $$ BEGIN PERFORM 1; END $$;'],
   ['db/prices.sql', "BEGIN; UPDATE plans SET note = 'why?'; COMMIT;"],
   ['db/countries.sql', "INSERT INTO countries VALUES ('fr');"],
@@ -36,7 +38,9 @@ test('queries, dumps, seeds, tests and other packages are not', () => {
     'queries/add.sql': 'INSERT INTO orders (a) VALUES ($1);',
     'queries/report.sql': 'CREATE TEMP TABLE t AS SELECT 1;\nSELECT * FROM t;',
     'pages/404.js': 'export default Page',
-    'db/structure.sql': view,
+    'db/structure.sql': `SET statement_timeout = 0;\n${view}`,
+    'queries/edit.sql': 'UPDATE $<schema~>.orders SET a = 1',
+    'queries/drop.sql': 'DELETE FROM orders WHERE id = $(id)',
     'db/seed.sql': view,
     'db/data/2_b.down.sql': view,
     'test/setup.sql': view,
@@ -79,9 +83,9 @@ test.each<[string, Files, Files, string[]]>([
   ['edited SQL', sql, { 'db/v.sql': edited }, ['edited']],
   ['edited SQL beside a new migration', sql, { 'db/v.sql': edited, 'db/migrate/2_v.rb': rails }, ['edited']],
   ['renamed SQL', sql, { 'db/views/w.sql': view }, ['added']],
-  ['renamed and edited SQL', sql, { 'db/views/w.sql': edited }, ['edited']],
+  ['renamed and edited SQL', sql, { 'db/views/w.sql': edited }, ['added', 'removed']],
   ['other line endings', { 'db/v.sql': `${view}\n--` }, { 'db/v.sql': `${view}\r\n--` }, []],
-  ['removed SQL', sql, {}, []],
+  ['removed SQL', sql, {}, ['removed']],
 ])('%s', (_, before, after, expected) => {
   const [tree, line] = [treeOf({ ...own, ...after }), lineIn('.')];
   const record = packMigrations(listOutside(treeOf({ ...own, ...before }), line));

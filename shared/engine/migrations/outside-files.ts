@@ -21,9 +21,12 @@ const otherPurpose =
   /(?:^|\/)(?:docs?|examples?|vendor|node_modules|dist|build)\/|(?:^|[/._-])(?:seed|fixture)s?(?![a-z])/i;
 const mayBeMigration = /(?:migrat[^/]*|versions)\/|(?:^|\/)v?\d[^/]*$/i;
 const sqlFile = /\.(?:(?:p|pg|plpg)?sql|ddl)$/i;
-const definition = /\b(?:(?:create|alter|drop|grant|revoke|comment on)\s(?!\s*temp)|do\s+\$)/i;
+const definition =
+  /\b(?:(?:create|alter|drop|grant|revoke|comment on)\s(?!\s*temp)|do\s+\$|select\s+(?:cron\.|(?:\w+\.)?(?:create|add)_?\w*\())/i;
 const write = /\b(?:(?:insert|merge)\s+into|delete\s+from|update\s[^;]{1,200}?\sset|truncate|copy)\s/i;
-const parameter = /\$\d|[=(,]\s*\?|%[s(]|[\s(,=][:@][a-z]/i;
+const parameter = /\$(?:\d|[{(<[/]\w)|[=(,]\s*\?|%[s(]|[\s(,=][:@][a-z]/i;
+/** A tool rewrites its dump with each migration. */
+const dumpText = /^SET statement_timeout|database dump|schema_migrations/m;
 /** sqlc and its like name an app's queries, and may keep a table's definition beside them. */
 const namedQuery = /^-- ?:?name[: ]+\w+ +:\w+/m;
 
@@ -55,7 +58,7 @@ export function listOutside(tree: SourceTree, line: CommandLine): OutsideFile[] 
   // The line's own path may have any name.
   const isAside = (path: string): boolean => {
     const name = posix.relative(root, path).replace(/^(?:\.\.\/)+/, '');
-    return otherPurpose.test(name) || unrelatedFolder.test(name) || setAside.test(`/${name}`) || schemaDump.test(name);
+    return otherPurpose.test(name) || unrelatedFolder.test(name) || setAside.test(`/${name}`);
   };
   const candidates = [...tree.files.keys()]
     .filter((path) => sqlFile.test(path) || (code.test(path) && mayBeMigration.test(path)))
@@ -75,8 +78,8 @@ function outsideIn(tree: SourceTree, folder: string, paths: readonly string[]): 
   const migrations = new Set(migrationFilesIn(tree, folder));
   return paths.flatMap((path): OutsideFile | [] => {
     if (migrations.has(path)) return unplaced(tree, path);
-    return sqlFile.test(path) && changesDatabase(contentOf(tree, path))
-      ? { ...unplaced(tree, path), doubt: 'unclear' }
-      : [];
+    const sql = sqlFile.test(path) ? contentOf(tree, path) : '';
+    const isDump = schemaDump.test(path) && dumpText.test(sql);
+    return !isDump && changesDatabase(sql) ? { ...unplaced(tree, path), doubt: 'unclear' } : [];
   });
 }

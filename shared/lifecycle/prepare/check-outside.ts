@@ -1,6 +1,6 @@
 /** Warns about the migrations and SQL that no line accounts for, on the line's database and on a new copy of its parent. */
 
-import { posix } from 'node:path';
+import { fileOf } from '../../engine/migrations/migration.ts';
 import {
   compareOutside,
   type OutsideChange,
@@ -12,9 +12,9 @@ import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { packMigrations, unpackMigrations } from '../../engine/migrations/record.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { HistoryCheck, MigrationRecord } from '../../model/ledger/migration-record.ts';
+import { filesClaimedBy } from './claimed-files.ts';
 import { type MigratingLine, readCommit } from './earlier-migrations.ts';
 import type { Context } from './judge-line.ts';
-import { filesClaimedBy } from './prepare-commands.ts';
 
 interface Earlier {
   /** The record of the line's last attempt. */
@@ -35,13 +35,13 @@ export async function checkOutside(
   const now = { ...line, outside: listOutside(line.tree, line.command) };
   const sinceRun = record ? compareOutside(now, record.outside ? unpackMigrations(record.outside) : []) : [];
   const sinceFork = parent?.tip ? await rewrittenSinceFork(now, parent.tip) : [];
-  const [here = [], onCopy = []] = withoutClaimed(context, [sinceRun, sinceFork]);
+  const [here = [], onCopy = []] = withoutClaimed(context, now.outside, [sinceRun, sinceFork]);
   return definedFields({
     outside: now.outside.length > 0 ? packMigrations(now.outside) : undefined,
     outsideNote: outsideNote(here),
     onSameDatabase: warnOfOutside(id, here),
     // A rebuild may not apply an edit either.
-    onNewDatabase: warnOfOutside(id, [...onCopy, ...here.filter(({ is }) => is === 'edited')]),
+    onNewDatabase: warnOfOutside(id, [...onCopy, ...here]),
   });
 }
 
@@ -59,11 +59,15 @@ async function rewrittenSinceFork(
   return rewrittenSince(await ports.codeHost.mergeBase(run.repository, run.commit, tip));
 }
 
-function withoutClaimed({ ports, plan, tree }: Context, lists: readonly OutsideChange[][]): OutsideChange[][] {
+function withoutClaimed(
+  { ports, plan, tree }: Context,
+  outside: readonly OutsideFile[],
+  lists: readonly OutsideChange[][],
+): OutsideChange[][] {
   if (lists.flat().length === 0) return [];
   const files = filesClaimedBy(ports, tree, plan.values());
   // A removed file is no longer claimed, but those beside it are.
-  const folders = new Set([...files].map((path) => posix.dirname(path)));
+  const folders = new Set(outside.filter((one) => files.has(fileOf(one))).map(({ folder }) => folder));
   return lists.map((changes) =>
     changes.filter(({ is, path, folder }) => !(is === 'removed' ? folders.has(folder) : files.has(path))),
   );

@@ -91,32 +91,16 @@ export function withCommandFiles(
   return command.migrations ? watchLoaded(tracked, spec, command, outside) : watchFiles(tracked, spec, command, []);
 }
 
-const literalVariables = (spec: Pick<LineSpec, 'params'>): string[] =>
+export const literalVariables = (spec: Pick<LineSpec, 'params'>): string[] =>
   ['env', 'setup_env']
     .flatMap((key) => Object.entries(spec.params[key] ?? {}))
     .flatMap(([name, value]) => (typeof value === 'string' ? `${name}=${value}` : []));
 
 /** For each of the line's patterns, the files and folders that it matches. */
-const matchesOf = (tree: SourceTree, { path, watches = [] }: CommandLine): string[][] =>
+export const matchesOf = (tree: SourceTree, { path, watches = [] }: CommandLine): string[][] =>
   watches.map((pattern) =>
     matchAcrossFolders(tree, resolvePath(tree, '.', path) ?? path, pattern).flatMap((one) => expand(tree, one)),
   );
-
-export type PlannedLine = Pick<LineSpec, 'adapter' | 'op' | 'params'>;
-
-/** The paths that the command lines among `lines` name or seem to load. */
-export function filesClaimedBy(
-  { registry }: Pick<Ports, 'registry'>,
-  tree: SourceTree,
-  lines: Iterable<PlannedLine>,
-): Set<string> {
-  const paths = [...lines].flatMap((line) => {
-    const command = registry.find(line.adapter, line.op)?.command?.of(line.params);
-    if (!command) return [];
-    return [...matchesOf(tree, command).flat(), ...(findLoaded(tree, command, literalVariables(line))?.files ?? [])];
-  });
-  return new Set(paths);
-}
 
 type TrackedTree = Required<SourceTree>;
 

@@ -8,7 +8,8 @@ import { TarError } from '../../iac/checkout/tar-file.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import { filesClaimedBy, type PlannedLine, withCommandFiles } from './prepare-commands.ts';
+import { filesClaimedBy, type PlannedLine } from './claimed-files.ts';
+import { withCommandFiles } from './prepare-commands.ts';
 
 /**
  * Adds the digest of its files to each command, and each stack with `when_changed`. Opens the archive at most once.

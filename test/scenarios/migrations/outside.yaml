@@ -13,7 +13,13 @@ plan:
     run: ./migrate
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: db/schema
-  - &audit { id: audit, adapter: command, op: run, run: ./audit, when_changed: [db/audit] }
+  - &audit
+    id: audit
+    adapter: command
+    op: run
+    run: ./audit
+    env: { DATABASE_URL: { from: db.direct_connection_string } }
+    when_changed: [db/audit]
 steps:
   - main: true
     files: { db/schema/1_a.sql: a, db/data/1_a.sql: a, db/audit/1_a.sql: a, db/view.sql: CREATE VIEW a }
@@ -28,13 +34,20 @@ steps:
   - push: true
     files: { db/data/2_b.sql: null }
     expect: { status: complete, writes: 0, warnings: [{ code: MIGRATIONS_CHANGED, says: db/data/2_b.sql }] }
-  - { push: true, files: { db/audit/1_a.sql: b }, expect: { ran: [./audit], warnings: [] } }
+  - { push: true, files: { db/audit/1_a.sql: b }, expect: { ran: ["~audit"], warnings: [] } }
   - { push: true, files: { db/view.sql: CREATE VIEW b }, expect: { warnings: [MIGRATIONS_CHANGED] } }
   # A rebuild does not hide an edit.
   - { push: true, files: { db/schema/2_b.sql: b, db/new.sql: CREATE VIEW a }, expect: { warnings: [] } }
   - push: true
     files: { db/schema/2_b.sql: edited, db/new.sql: CREATE VIEW b }
     expect: { lines: { db: applied }, warnings: [{ code: MIGRATIONS_CHANGED, says: db/new.sql }] }
+  # Neither does a pattern for everything, or one for an app's code.
+  - push: true
+    plan: [*db, { <<: *migrate, when_changed: ["**"] }, { <<: *audit, when_changed: [db/audit, src] }]
+    files: { src/a.ts: a, src/b.ts: b, src/policy.sql: CREATE POLICY a }
+  - push: true
+    files: { src/policy.sql: CREATE POLICY b }
+    expect: { warnings: [{ code: MIGRATIONS_CHANGED, says: src/policy.sql }] }
   # The advice ends the warning.
   - push: true
     plan: [*db, { <<: *migrate, when_changed: [db/view.sql] }, *audit]
