@@ -14,6 +14,7 @@ describe.skipIf(lacksPostgres("init's migrations"))('the plan that init writes',
       expect(exit, printed).toBe(0);
       expect(tables).toEqual({ preview: expect.arrayContaining(['plants']), main: [] });
       expect(printed).not.toContain(password);
+      expect(printed).not.toContain('database not checked');
     },
   );
 

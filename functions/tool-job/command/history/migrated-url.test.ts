@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
+import { parseAddress } from '../../../../shared/platform/postgres/address.ts';
 import { migratedUrl } from './migrated-url.ts';
 
 const tree = sourceTree({ files: [{ path: 'Makefile', body: Buffer.from('up:\n\tdbmate up') }], gaps: [] });
@@ -24,4 +25,34 @@ test.each([
     command: { text, environment: { URL: url, ...more } },
   } as unknown as CommandWork;
   expect(migratedUrl(work, tree)).toBe(expected);
+});
+
+const login = { host: 'db.example.test', user: 'app@shop', password: 'a+b &c/#%40', database: 'shop' };
+
+/** `names` are the variables of the login's four parts. */
+function addressFrom(names: string, more = {}) {
+  const variables = names.split(' ').map((name, at) => [name, Object.values(login)[at]]);
+  const command = { text: './migrate', environment: { ...Object.fromEntries(variables), ...more } };
+  const work = { migrations: ['db'], root: { path: '.' }, connectsTo: names.split(' ', 1), command };
+  const found = migratedUrl(work as unknown as CommandWork, tree);
+  return found && parseAddress(found);
+}
+
+test.each([
+  ['DB_HOST DB_USER DB_PASSWORD DB_NAME', { DB: 'postgres', DB_TEST_NAME: 'test', REDIS_PORT: '1' }, {}],
+  ['PGHOST PGUSER PGPASSWORD PGDATABASE', { PGPORT: '6543' }, { port: 6543 }],
+  ['POSTGRES_SERVER POSTGRES_USER POSTGRES_PASS POSTGRES_DB', { PGSSLMODE: 'disable' }, { tls: 'off' }],
+  ['RDS_HOSTNAME RDS_USERNAME RDS_PASSWORD RDS_DB_NAME', { RDS_PORT: '1', PGPORT: '2' }, { port: 1 }],
+  ['SQL__HOST SQL__USER SQL__PWD SQL__DB', { SQL__SSL_MODE: 'require', PGSSLMODE: 'disable' }, {}],
+])('%s with %j name one database', (names, more, expected) => {
+  expect(addressFrom(names, more)).toMatchObject({ ...login, port: 5432, tls: 'verify-full', ...expected });
+});
+
+test.each([
+  ['no database name', { DB_NAME: '' }],
+  ['two database names', { DB_DATABASE: 'other' }],
+  ['only another service’s password', { DB_PASSWORD: '', SMTP_PASSWORD: 'other' }],
+  ['no port on this machine', { DB_HOST: 'localhost' }],
+])('parts with %s leave the database unknown', (_, more) => {
+  expect(addressFrom('DB_HOST DB_USER DB_PASSWORD DB_NAME', more)).toBeUndefined();
 });

@@ -1,6 +1,7 @@
 import { calledCommands } from '../../../../shared/engine/migrations/loaded-files.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
+import { urlFromParts } from './url-from-parts.ts';
 
 const timedTool = /\b(?:knex|drizzle-kit|node-pg-migrate|manage\.py|goose|prisma\S* migrate)\b/;
 
@@ -23,7 +24,10 @@ const withoutDriver = (value: string): string => value.replace(/^postgres(?:ql)?
 
 function soleUrl({ connectsTo, command }: CommandWork): string | undefined {
   const isUrl = (value: string): boolean => /^postgres(ql)?:/.test(value);
-  const named = connectsTo?.map((name) => withoutDriver(command.environment[name] ?? ''));
+  const named = connectsTo?.map((name) => {
+    const value = withoutDriver(command.environment[name] ?? '');
+    return isUrl(value) ? value : (urlFromParts(command.environment, name) ?? '');
+  });
   const [url = '', ...others] = new Set(named ?? Object.values(command.environment).map(withoutDriver).filter(isUrl));
   return others.length === 0 && isUrl(url) ? url : undefined;
 }
