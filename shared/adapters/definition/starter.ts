@@ -62,9 +62,12 @@ export interface StarterDatabase {
   tool?(project: ProjectFiles): MigrationTool | undefined;
 }
 
-/** What a program expects in a variable. A `driver-url` starts with SQLAlchemy's `postgresql+<driver>`. */
+/**
+ * What a program expects in a variable. A `driver-url` starts with SQLAlchemy's `postgresql+<driver>`, and a `postgres-url`
+ * with `postgres:` instead of `postgresql:`.
+ */
 export type Expected =
-  | { readonly is: 'url' | 'direct-url' }
+  | { readonly is: 'url' | 'direct-url' | 'postgres-url' }
   | { readonly is: 'driver-url'; readonly driver: string }
   | { readonly is: 'part'; readonly part: ConnectionPart }
   | { readonly is: 'text'; readonly text: string };

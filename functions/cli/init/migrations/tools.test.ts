@@ -225,6 +225,19 @@ test.each<[string, Files, object, object]>([
   expect(plan + text).not.toContain('canary');
 });
 
+const shortUrl = driverUrl('').replace('postgresql+', 'postgres');
+
+test.each([
+  ['URL.startswith("postgres://")', shortUrl],
+  ['urlparse(URL).scheme == "postgres"', shortUrl],
+  ['URL.startswith(("postgres://", "postgresql://"))', url],
+  ['URL.startswith("postgres")', url],
+  ['URL != "postgres://localhost/shop"', url],
+])('Django gets a scheme that passes `%s`', async (condition, expected) => {
+  const settings = `DATABASES = {"default": dj_database_url.config()}\nURL = os.environ["DATABASE_URL"]\nHAS_SEARCH = ${condition}`;
+  expect((await init(django(settings))).each('env')).toEqual({ migrate: { DATABASE_URL: expected } });
+});
+
 const fixed = 'postgresql://a:canary@db.example/a';
 
 test.each<[string, string, Files]>([

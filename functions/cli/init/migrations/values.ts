@@ -14,6 +14,8 @@ export function valueFor(expected: Expected, database: StarterDatabase): PlanVal
       return { from: `${database.line}.${database.url}` };
     case 'driver-url':
       return driverUrl(expected.driver, database);
+    case 'postgres-url':
+      return `postgres://${addressOf(database)}?sslmode=require`;
     case 'part': {
       const part = database.parts[expected.part];
       return typeof part === 'string' ? part : { from: `${database.line}.${part.output}` };
@@ -27,11 +29,13 @@ export const valuesFor = (variables: ExpectedVariables, database: StarterDatabas
   Object.fromEntries(Object.entries(variables).map(([name, expected]) => [name, valueFor(expected, database)]));
 
 /** SQLAlchemy passes the query to the driver as arguments, and two have no `sslmode`: asyncpg gets PGSSLMODE, and pg8000 tries TLS itself. */
-function driverUrl(driver: string, { line, parts }: StarterDatabase): string {
+const driverUrl = (driver: string, database: StarterDatabase): string =>
+  `postgresql+${driver}://${addressOf(database)}${['asyncpg', 'pg8000'].includes(driver) ? '' : '?sslmode=require'}`;
+
+function addressOf({ line, parts }: StarterDatabase): string {
   function at(name: ConnectionPart): string {
     const part = parts[name];
     return typeof part === 'string' ? part : `\${lines.${line}.${part.inUrl ?? part.output}}`;
   }
-  const address = `${at('user')}:${at('password')}@${at('host')}:${at('port')}/${at('database')}`;
-  return `postgresql+${driver}://${address}${['asyncpg', 'pg8000'].includes(driver) ? '' : '?sslmode=require'}`;
+  return `${at('user')}:${at('password')}@${at('host')}:${at('port')}/${at('database')}`;
 }

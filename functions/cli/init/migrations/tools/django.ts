@@ -51,7 +51,7 @@ function withSettings(folder: ProjectFolder, file: string | undefined): Migratio
     name: 'Django',
     evidence: 'manage.py',
     run: { by: 'python', program: 'python', extraPackages: hasDriver ? [] : ['psycopg[binary]'], ...call },
-    variables,
+    variables: { ...variables, ...(needsShortScheme(code) && allAs(urlNames(variables), { is: 'postgres-url' })) },
     ownVariables: { ...condition.switches, ...standIns },
     migrations: migrationFolders(folder),
     notes: [...(hasDriver ? [] : [driverNote]), ...severalUrlsNotes(variables), ...aliasNotes(code), ...notes],
@@ -59,8 +59,15 @@ function withSettings(folder: ProjectFolder, file: string | undefined): Migratio
   };
 }
 
+/** Settings that were written for Heroku may recognise PostgreSQL only by the scheme that Heroku uses. */
+const needsShortScheme = (code: string): boolean =>
+  /["']postgres:\/*["']|scheme\s*[=!]=\s*["']postgres["']/.test(code) && !/["']postgresql[:/]*["']/.test(code);
+
+const urlNames = (variables: ExpectedVariables): string[] =>
+  Object.keys(variables).filter((name) => variables[name]?.is === 'url');
+
 function severalUrlsNotes(variables: ExpectedVariables): string[] {
-  const names = Object.keys(variables).filter((name) => variables[name]?.is === 'url');
+  const names = urlNames(variables);
   const note = `The plan points each of ${names.join(', ')} at the preview's database. Change any that stands for another database.`;
   return names.length > 1 ? [note] : [];
 }
