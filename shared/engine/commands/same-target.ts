@@ -9,7 +9,7 @@ import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { plainVariables } from '../stacks/inputs.ts';
-import type { ScriptReader, Scripts } from './destroy-scripts.ts';
+import { type ScriptReader, type Scripts, textOf } from './destroy-scripts.ts';
 import { partsOf, type Target, targetOf, withoutCommit } from './target.ts';
 import { isSameValues } from './teardowns.ts';
 import { openValues, type SealedValues } from './values.ts';
@@ -137,10 +137,21 @@ export function namesResource(ports: WorkerPorts, ours: Opened, entry: Entry): b
   const { key, label, id } = entry;
   const target = targetOf(ours.teardown, ours.given, ours.scripts);
   const names = partsOf([...namesOf(target), ...target.literals]);
-  const endings = [key, label].flatMap((one) => partsOf([one]).slice(-1));
+  const endings = [key, withoutStage(label, ours)].flatMap((one) => partsOf([one]).slice(-1));
   const isNamed = [...endings, id].some((one) => one !== undefined && names.includes(one));
   const isGiven = ([name, value]: [string, Scalar]): boolean =>
     typeof value === 'string' && !place.test(name) && [...names, ...target.used].includes(value);
   if (isNamed || Object.entries(plainVariables(ports, entry)).some(isGiven)) return true;
   return names.length > 0 && isWithin(names, [key, label, id ?? '']);
+}
+
+/**
+ * A label such as `variable MODE (preview)` ends in a stage, which most commands get too. It points to that resource only if
+ * `destroy` also spells out the name.
+ */
+function withoutStage(label: string, { teardown, scripts }: Opened): string {
+  const rest = label.replace(/ \([\w-]+\)$/, '');
+  const isSpelledOut = (): boolean =>
+    isWithin(partsOf([rest]).slice(-1), [textOf(teardown.destroy), ...scripts.values()]);
+  return rest === label || isSpelledOut() ? label : rest;
 }
