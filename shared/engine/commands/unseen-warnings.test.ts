@@ -21,6 +21,18 @@ test.each([
   expect(await readUnseen(jobOf('second', startedAt), sameDatabase, last)).toEqual(expected);
 });
 
+test.each([
+  ['2026-03-01T12:14:00.000Z', 7, ['edited']],
+  ['2026-03-01T12:16:00.000Z', 7, []],
+  ['2026-03-01T12:14:00.000Z', undefined, []],
+])('a CI job that began at %s for pull request %s repeats %j', async (startedAt, pullRequest, expected) => {
+  const last = { ...withWarned(jobOf('first'), attempt, ['edited']), outcome: 'succeeded' as const };
+  const job = jobOf('second', startedAt);
+  Object.assign(job.ports, { stateDatabase: {} });
+  Object.assign(job.run, { pullRequest });
+  expect(await readUnseen(job, sameDatabase, last)).toEqual(expected);
+});
+
 test('the ledger keeps the last four warnings, shortened, and a run does not repeat its own', () => {
   const long = 'e'.repeat(700);
   const { messages = [] } = withWarned(jobOf('first'), attempt, ['a', 'b', 'c', 'd', 'd', long]).warned ?? {};

@@ -14,6 +14,8 @@ import { isNewDatabase } from './new-database.ts';
 
 /** They share a ledger item with two records of migrations. */
 const [maxMessages, maxLength] = [4, 600];
+/** A CI job that waited for the one before it starts its run only afterwards, and cannot tell that it waited. */
+const ciQueueMs = 15 * 60_000;
 const seenIn: readonly (RunStatus | undefined)[] = ['complete', 'partial'];
 
 const cut = (message: string): string => (message.length > maxLength ? `${message.slice(0, maxLength - 1)}…` : message);
@@ -29,8 +31,10 @@ export async function readUnseen(
     ? { ...last, hasSucceeded: last.outcome === 'succeeded' }
     : (history?.earlier ?? {});
   if (!warned || !ranOn || isNewDatabase(current, ranOn)) return [];
+  const mayHaveWaited = ports.stateDatabase && run.pullRequest !== undefined ? ciQueueMs : 0;
   // A run that was already waiting replaces the report at once.
-  if (!hasSucceeded || run.request.startedAt < warned.at) return warned.messages;
+  if (!hasSucceeded || Date.parse(run.request.startedAt) - mayHaveWaited < Date.parse(warned.at))
+    return warned.messages;
   const earlier = await readIntactRun(ports.table, warned.run);
   return earlier && !seenIn.includes(earlier.outcome) ? warned.messages : [];
 }
