@@ -17,7 +17,7 @@ import { opOf } from '../../runtime/line-call.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
-import { skippedIn } from '../migrations/unrecorded.ts';
+import { hasGainedMigrations, skippedIn } from '../migrations/unrecorded.ts';
 import { readProducer } from '../values/carried-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -160,6 +160,9 @@ function changedFiles({ commit, tree, watched, links, migrations }: CommandInput
   // Any file may be the one that made the tool skip a migration.
   const mayCatchUp = migrations && watched === last.watched && tree !== last.tree;
   if (mayCatchUp && skippedIn(last.migrations).length > 0) return ['its last run left out a migration'];
+  // They may have been watched already, but were never compared with the tool's table.
+  if (mayCatchUp && last.migrations && hasGainedMigrations(migrations, last.migrations))
+    return ['`migrations` has gained files'];
   if (watched !== undefined) return watched === last.watched || tree === last.tree ? [] : ['watched files changed'];
   if (commit !== last.commit) return ['the commit is new'];
   return tree === last.tree ? [] : ['the working tree changed'];

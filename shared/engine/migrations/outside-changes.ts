@@ -50,8 +50,9 @@ export function compareOutside(
 
 const maxShown = 3;
 
+/** A repeated path keeps its last place, so that this run's changes are the ones shown. */
 function pathsOf(changes: readonly OutsideChange[]): string {
-  return newestPaths([...new Set(changes.map(({ path }) => path))], maxShown);
+  return newestPaths([...new Set(changes.map(({ path }) => path).reverse())].reverse(), maxShown);
 }
 
 export const outsideNote = (changes: readonly OutsideChange[]): string | undefined =>

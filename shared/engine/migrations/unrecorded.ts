@@ -5,9 +5,9 @@ import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
-import { pathOf } from './conflicts.ts';
+import { pairMigrations, pathOf } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
-import { packMigrations, type RecordedMigration, slotsOf, unpackMigrations } from './record.ts';
+import { isDefinite, packMigrations, type RecordedMigration, slotsOf, unpackMigrations } from './record.ts';
 
 const maxShown = 3;
 const toolHints: Readonly<Record<string, string>> = {
@@ -28,6 +28,11 @@ export function unrecordedWarning(run: Run, line: string, paths: readonly string
 
 export const skippedIn = (record: MigrationRecord | undefined): RecordedMigration[] =>
   record ? unpackMigrations(record).filter(({ doubt }) => doubt === 'skipped') : [];
+
+export function hasGainedMigrations(now: MigrationRecord, before: MigrationRecord): boolean {
+  const definite = unpackMigrations(now).filter(isDefinite);
+  return pairMigrations(definite, unpackMigrations(before)).size < definite.length;
+}
 
 /** Repeats the warning of the last run, so that an unchanged line does not look complete. */
 export function standingWarning(run: Run, line: string, last: CommandEntry['last']): Problem | undefined {

@@ -34,29 +34,30 @@ export async function checkOutside(
 ): Promise<OutsideCheck> {
   const now = { ...line, outside: listOutside(line.tree, line.command) };
   const sinceRun = record ? compareOutside(now, record.outside ? unpackMigrations(record.outside) : []) : [];
-  const sinceFork = parent?.tip ? await rewrittenSinceFork(now, parent.tip) : [];
+  const sinceFork = parent?.tip ? await changedSinceFork(now, parent.tip) : [];
   const [here = [], onCopy = []] = withoutClaimed(context, now.outside, [sinceRun, sinceFork]);
   return definedFields({
     outside: now.outside.length > 0 ? packMigrations(now.outside) : undefined,
-    outsideNote: outsideNote(here),
+    // A first run has nothing else to compare with, and a failed run's note is soon replaced.
+    outsideNote: outsideNote([...onCopy, ...here]),
     onSameDatabase: warnOfOutside(id, here),
     // A rebuild may not apply an edit either.
     onNewDatabase: warnOfOutside(id, [...onCopy, ...here]),
   });
 }
 
-/** Asks for the fork only if the commit has rewritten a file of the parent's tip. */
-async function rewrittenSinceFork(
+/** Asks for the fork only if the commit has other such files than the parent's tip. */
+async function changedSinceFork(
   now: MigratingLine & { readonly outside: readonly OutsideFile[] },
   tip: string,
 ): Promise<OutsideChange[]> {
-  async function rewrittenSince(commit: string | undefined): Promise<OutsideChange[]> {
+  async function changedSince(commit: string | undefined): Promise<OutsideChange[]> {
     const other = commit === undefined ? undefined : await readCommit(now, commit);
-    return other ? compareOutside(now, listOutside(other, now.command)).filter(({ is }) => is !== 'added') : [];
+    return other ? compareOutside(now, listOutside(other, now.command)) : [];
   }
   const { ports, run } = now;
-  if ((await rewrittenSince(tip)).length === 0) return [];
-  return rewrittenSince(await ports.codeHost.mergeBase(run.repository, run.commit, tip));
+  if ((await changedSince(tip)).length === 0) return [];
+  return changedSince(await ports.codeHost.mergeBase(run.repository, run.commit, tip));
 }
 
 function withoutClaimed(

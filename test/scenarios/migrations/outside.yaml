@@ -61,3 +61,12 @@ steps:
   - open: other
     files: { db/data/1_a.sql: edited }
     expect: { status: complete, warnings: [{ code: MIGRATIONS_CHANGED, says: db/data/1_a.sql }] }
+  # A first push that adds such a file says so, and declaring its folder runs the line.
+  - open: third
+    files: { db/more/3_c.sql: c }
+    expect: { status: complete, comment: may not apply db/more/3_c.sql }
+  - { push: true, files: { db/schema/4_d.sql: d }, expect: { comment: may not apply db/more/3_c.sql } }
+  - push: true
+    plan: [*db, { <<: *migrate, migrations: [db/schema, db/more] }, *audit]
+    expect: { lines: { db: unchanged, migrate: applied } }
+  - { push: true, files: { README.md: a }, expect: { lines: { migrate: unchanged } } }
