@@ -122,7 +122,8 @@ const ignoresSslMode = ({ folder }: Migration): boolean =>
 /** A variable that names the database's server, unless the tool connects outside Node.js and Python. */
 function serverVariable({ tool: { run, variables }, provider, folder }: Migration): string | undefined {
   if (run.by === 'go' || run.by === 'ruby' || run.program === 'prisma' || provider !== undefined) return undefined;
-  const isUnchecked = (step: string): boolean => /^(psql|dbmate) /.test(step);
+  const isUnchecked = (step: string): boolean =>
+    /^(psql|dbmate|goose|atlas|flyway|liquibase|sqlx|migrate(?=.* --?database))\s/.test(step);
   if (run.by === 'script' && stepsOf(scriptsOf(folder), run.program).every(isUnchecked)) return undefined;
   const all = Object.entries(variables);
   const url = all.find(([, { is }]) => is !== 'part' && is !== 'text');

@@ -22,6 +22,15 @@ test.each([
   expect((await init(app(script, { orm: 'typeorm' }))).each('env')).toMatchObject(wired);
 });
 
+test.each(['migrate -path sql -database "$SHOP_URL" up', 'atlas migrate apply --url "$SHOP_URL"'])(
+  '`%s` gets no connection check, which could not see it',
+  async (script) => {
+    const { each } = await init(app(script));
+    expect(each('env')).toMatchObject(wired);
+    expect(each('connects_to')).toEqual({});
+  },
+);
+
 test('a script without evidence gets a line only if the user names its variable [SEC-905]', async () => {
   for (const script of ['tool up', 'node vault.js', 'node up.js && ./more', 'env-cmd node up.js', 'npm run migrate']) {
     const { each, text } = await init(app(script));

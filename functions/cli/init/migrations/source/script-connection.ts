@@ -12,7 +12,7 @@ type Reader = (folder: ProjectFolder, step: string) => Connection;
 const unknown: Connection = { variables: {}, refusal: 'unknown-connection' };
 /** What can precede a program. `env-cmd` and `dotenv -o` are missing, because they replace the line's variables. */
 const launcher = /^(?:(?:\w+=\S*|cross-env|npx|bunx|pnpm exec|pnpm|yarn|dotenv(?: -[ec] \S+)*(?: --)?) +)*/;
-const urlArgument = /(?:^psql| --[\w-]*(?:url|uri|database|dbname|connection)[\w-]*)[ =]"?\$\{?([A-Z]\w*)/;
+const urlArgument = /(?:^psql| -database| --[\w-]*(?:url|uri|database|dbname|connection)[\w-]*)[ =]"?\$\{?([A-Z]\w*)/;
 const opensConnection =
   /\b(?:Pool|Client|DataSource|Sequelize|createPool|createConnection|postgres|neon|drizzle|pgp)\)?\(/g;
 
