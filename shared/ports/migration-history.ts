@@ -1,11 +1,13 @@
-/** Whose table it is. Rails and dbmate have the same one. */
+/** Whose table it is. Rails and dbmate have the same one. `other` lists migrations by name, as Sequelize's and TypeORM's do. */
 export type MigrationTool =
   | 'alembic'
   | 'django'
   | 'drizzle'
   | 'goose'
   | 'knex'
+  | 'kysely'
   | 'node-pg-migrate'
+  | 'other'
   | 'prisma'
   | 'rails'
   | 'supabase';

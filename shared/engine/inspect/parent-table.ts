@@ -1,5 +1,6 @@
 /** Reads the parent's migration table before a rebuild, because its git branch is only a guess at what it has run. */
 
+import { historyRows, type RebuildRequest } from '../../model/ledger/migration-record.ts';
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { TableRows } from '../../ports/migration-history.ts';
@@ -39,12 +40,21 @@ export async function askParent(
   try {
     const parent = await ports.readHistory(url, ports.timing.httpTimeout / 2);
     // `askPreview` reports a failure.
-    const preview = await readPreview().catch(() => []);
-    const [why] = queries.flatMap((query) => whyUseless({ parent, preview }, query, recreate) ?? []);
-    return why === undefined ? { is: 'clear' } : { is: 'kept', why };
+    const preview = await readPreview().catch(() => undefined);
+    const [why] = queries.flatMap((query) => whyUseless({ parent, preview: preview ?? [] }, query, recreate) ?? []);
+    if (why !== undefined) return { is: 'kept', why };
+    const isKnown = !preview || line.spec.rebuilds?.every((one) => knowsTool([...parent, ...preview], one));
+    return isKnown ? { is: 'clear' } : { is: 'unread', why: 'no table of this migration tool was found' };
   } catch (error) {
     return afterFailedRead(job, 'its parent’s', error);
   }
+}
+
+/** Whether one of the tables can be the line's. Otherwise a missing row proves nothing. */
+function knowsTool(tables: readonly TableRows[], { parent, preview }: RebuildRequest): boolean {
+  const rows = historyRows(tables);
+  const keys = [...(parent?.files.flatMap((file) => file.keys) ?? []), ...(preview?.neighbours ?? [])];
+  return keys.some((key) => rows.has(key)) || tables.some(({ tool }) => preview?.tools?.includes(tool) ?? true);
 }
 
 const rebuildAnyway = ({ line, run }: InspectContext): string =>

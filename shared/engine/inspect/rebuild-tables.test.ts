@@ -72,9 +72,12 @@ const later: Files = Object.fromEntries(
 
 test.each<[string, Change, string, string, string]>([
   ['ran the edited file', edit('2_b.ts'), 'knex', '2_b', 'kept'],
+  ['ran it with another tool', edit('2_b.ts'), 'other', '2_b', 'kept'],
+  ['ran its class', [{ '2_b.ts': 'class B1700000000002 {}' }, {}], 'other', 'B1700000000002', 'kept'],
   ['ran the last of 100 removed files', [many(100), {}], 'knex', '99_a', 'kept'],
   ['ran none of 100 removed files', [many(100), {}], 'knex', 'other', 'clear'],
   ['may have run one of 101 removed files', [many(101), {}], 'knex', 'other', 'kept'],
+  ['is ahead, with Kysely', [{ '4_b.js': '' }, { '4_b.js': 'b' }, { '3_c.js': '' }], 'kysely', '3_c', 'kept'],
   ['is ahead, with Knex', [{ '4_b.js': '' }, { '4_b.js': 'b' }, { '3_c.js': '' }], 'knex', '3_c', 'kept'],
   [
     'is ahead, with node-pg-migrate',
@@ -168,6 +171,10 @@ test('a name that two tables list may be another app’s', async () => {
   expect(await ask(edit('1_a.js'), read)).toEqual({ is: 'kept', why: expect.stringContaining('another app’s') });
 });
 
+test('a parent counts as unread if neither database has a known table', async () => {
+  expect(await ask(edit('1_a.sql'), () => [])).toEqual({ is: 'unread', why: expect.stringContaining('no table') });
+});
+
 const failing = (code?: string) => () => Promise.reject(Object.assign(new Error('CANARY'), { code }));
 
 test.each([
@@ -177,6 +184,11 @@ test.each([
   ['28P01', 'unread'],
 ])('a parent that fails with %s gives away nothing [SEC-980]', async (code, is) => {
   expect(await ask(edit('1_a.sql'), failing(code))).toEqual({ is, why: expect.not.stringContaining('CANARY') });
+});
+
+test('a preview that does not answer is left to its own check, even if the parent has no table', async () => {
+  const read = (url: string) => (url.includes('preview') ? failing('53300')() : []);
+  expect(await ask(edit('1_a.sql'), read)).toEqual({ is: 'clear' });
 });
 
 test('the parent is left alone if a stand-in made up its address, or a person asks for the rebuild', async () => {

@@ -63,15 +63,29 @@ const django: HistoryTable = {
     folder.filter((one) => one.folder.endsWith('/migrations') && isDjangoMigration(tree, one)),
 };
 
+/** TypeORM lists a migration's `name`, or else its class. Either ends in a time. */
+const typeOrmNames = /(?<=\bclass |\bname(?:: string)? = ["'])[^\s"']{1,200}\d{13}\b/g;
+
+const other: HistoryTable = {
+  ...byName,
+  tool: 'other',
+  keysOf(tree, one) {
+    const names = /\.[cm]?[jt]s$/.test(one.name) ? contentOf(tree, fileOf(one)).match(typeOrmNames) : [];
+    return [...new Set([stemOf(one).replace(/\/.*/, ''), ...(names ?? []).slice(0, 2)])];
+  },
+};
+
 export const historyTables: readonly HistoryTable[] = [
   drizzle,
   django,
   { ...byName, tool: 'knex' },
+  { ...byName, tool: 'kysely', keysOf: (_, one) => [stemOf(one)] },
   { ...byName, tool: 'node-pg-migrate' },
   { ...byName, tool: 'prisma', keysOf: (_, { name }) => (name.includes('/') ? [posix.dirname(name)] : []) },
   { ...byVersion, tool: 'goose', expected: markedBy(/^-- *\+goose up\b|\bgoose\.Add\w*Migration/im) },
   { ...byVersion, tool: 'rails', expected: markedBy(/^-- *migrate:up\b|\bActiveRecord::Migration\b/m) },
   { ...byVersion, tool: 'supabase' },
+  other,
 ];
 
 const markedTools: Readonly<Record<KnownBy, MigrationTool>> = {
@@ -83,7 +97,7 @@ const markedTools: Readonly<Record<KnownBy, MigrationTool>> = {
 
 /** The first match counts. */
 const toolsByPath: readonly (readonly [RegExp, readonly MigrationTool[]])[] = [
-  [/\.[cm]?[jt]s$/, ['knex', 'node-pg-migrate']],
+  [/\.[cm]?[jt]s$/, ['knex', 'kysely', 'node-pg-migrate']],
   [/\.py$/, ['django', 'alembic']],
   [/\.rb$/, ['rails']],
   [/\.go$/, ['goose']],
@@ -119,8 +133,11 @@ export function findTwins(all: readonly Migration[]): Migration[][] {
  */
 export const refusingTools = (checksOrder: boolean): Record<'strict' | 'ordered', readonly MigrationTool[]> =>
   checksOrder
-    ? { strict: ['knex', 'supabase', 'node-pg-migrate'], ordered: ['goose', 'supabase', 'node-pg-migrate'] }
-    : { strict: ['knex', 'supabase'], ordered: [] };
+    ? {
+        strict: ['knex', 'kysely', 'supabase', 'node-pg-migrate'],
+        ordered: ['goose', 'kysely', 'supabase', 'node-pg-migrate'],
+      }
+    : { strict: ['knex', 'kysely', 'supabase'], ordered: [] };
 
 /** Whether the commands tell their tool to run an older migration after a newer one. */
 export const allowsAnyOrder = (commands: string): boolean =>

@@ -22,7 +22,7 @@ interface TableShape {
   readonly commitsEachFile?: true;
 }
 
-export const tableShapes: readonly TableShape[] = [
+const tableShapes: readonly TableShape[] = [
   { tool: 'alembic', columns: ['version_num'], keys: 'version_num', usualName: 'alembic_version' },
   {
     tool: 'django',
@@ -52,6 +52,7 @@ export const tableShapes: readonly TableShape[] = [
     keys: "regexp_replace(name, '[.][a-z]+$', '')",
     time: 'migration_time',
   },
+  { tool: 'kysely', columns: ['name', 'timestamp'], keys: 'name', time: '"timestamp"', nameLike: '%kysely%' },
   { tool: 'node-pg-migrate', columns: ['id', 'name', 'run_on'], keys: 'name', time: 'run_on' },
   {
     tool: 'prisma',
@@ -65,6 +66,24 @@ export const tableShapes: readonly TableShape[] = [
   { tool: 'supabase', columns: ['version', 'statements'], keys: 'version', usualName: 'schema_migrations' },
 ];
 
+/** Sequelize, TypeORM and MikroORM use `name`, Flyway `script` and yoyo `migration_id`. The rest are common in scripts. */
+const nameColumns = ['name', 'filename', 'file_name', 'file', 'migration', 'migration_name', 'migration_id', 'script'];
+
+/** A query calls its table `entry`. */
+const otherShape: TableShape = {
+  tool: 'other',
+  columns: nameColumns,
+  keys: `regexp_replace(unnest(array_remove(ARRAY[${nameColumns.map((name) => `to_jsonb(entry.*)->>'${name}'`).join()}], NULL)), '^.*/|([.]up)?([.](sql|[cm]?[jt]s|py|rb|go|php|sh))?$', '', 'g')`,
+  applied: () => "to_jsonb(entry.*)->>'success' IS DISTINCT FROM 'false'",
+};
+
+/** A large table of such a name is an application's. */
+const otherTables = `
+  SELECT DISTINCT attrelid::regclass::text AS name FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
+  WHERE relkind = 'r' AND attname = ANY($1) AND relname ~* '(migrations?|(migrations?|schema)_?history|sequelize_?meta)$'
+    AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(attrelid, 'SELECT')
+    AND reltuples < 10000`;
+
 const tablesWithColumns = `
   SELECT attrelid::regclass::text AS name FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
   WHERE relkind = 'r' AND relname LIKE $3 AND attnum > 0 AND NOT attisdropped
@@ -72,14 +91,17 @@ const tablesWithColumns = `
   GROUP BY attrelid, relname HAVING array_agg(attname::text ORDER BY attnum) = $1
     OR (relname = $2 AND array_agg(attname::text) @> $1)`;
 
-/** The readable tables of that shape, with their names quoted for SQL. */
-export async function findTables(
-  client: Client,
-  { columns, usualName, nameLike = '%' }: TableShape,
-): Promise<string[]> {
-  const { rows } = await client.query<{ name: string }>(tablesWithColumns, [columns, usualName, nameLike]);
-  const names = rows.map(({ name }) => name);
-  return names.filter((name) => !isBackup(name, names));
+/** The readable tables of each shape, with their names quoted for SQL. */
+export async function findTables(client: Client): Promise<Map<TableShape, string[]>> {
+  const select = async (sql: string, values: unknown[]): Promise<string[]> =>
+    (await client.query<{ name: string }>(sql, values)).rows.map(({ name }) => name);
+  const found = new Map<TableShape, string[]>();
+  for (const shape of tableShapes)
+    found.set(shape, await select(tablesWithColumns, [shape.columns, shape.usualName, shape.nameLike ?? '%']));
+  const known = new Set([...found.values()].flat());
+  const others = (await select(otherTables, [otherShape.columns])).filter((name) => !known.has(name));
+  found.set(otherShape, others);
+  return new Map([...found].map(([shape, names]) => [shape, names.filter((name) => !isBackup(name, names))]));
 }
 
 /** A copy that someone made before a repair, such as `schema_migrations_backup`. */

@@ -4,7 +4,7 @@
  */
 import type { Client } from 'pg';
 import type { PostgresAddress } from './address.ts';
-import { findTables, tableShapes } from './history-tables.ts';
+import { findTables } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
 
 /**
@@ -64,8 +64,8 @@ async function nextTransaction(client: Client): Promise<bigint> {
 /** @param ids the transactions that were not rolled back, oldest first. */
 async function classify(client: Client, ids: readonly string[]): Promise<Commits> {
   let lastRow = -1;
-  for (const shape of tableShapes)
-    for (const name of await findTables(client, shape)) {
+  for (const [shape, names] of await findTables(client))
+    for (const name of names) {
       const at = await lastWriter(client, name, ids);
       if (at === ids.length - 1 && shape.commitsEachFile) return { are: 'recorded' };
       lastRow = Math.max(lastRow, at);

@@ -1,6 +1,6 @@
 import type { MigrationTool, TableRows } from '../../ports/migration-history.ts';
 import type { PostgresAddress } from './address.ts';
-import { findTables, tableShapes } from './history-tables.ts';
+import { findTables } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
 
 /** For each tool: its distinct keys, and the rows of all its tables. */
@@ -32,8 +32,7 @@ export function readHistory(
 ): Promise<TableRows[]> {
   return readOnly(address, ending, async (client) => {
     const found: TableRows[] = [];
-    for (const table of tableShapes) {
-      const all = await findTables(client, table);
+    for (const [table, all] of await findTables(client)) {
       const names = command?.ownTables(table.tool, all) ?? all;
       if (names.length === 0) continue;
       const isEarly =
@@ -41,14 +40,16 @@ export function readHistory(
       const counts = command || !table.skipsRolledBack ? table.applied : undefined;
       const selects = names.map(
         (name, at) =>
-          `SELECT ${at} AS source, left(concat(${table.keys}), ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
+          `SELECT ${at} AS source, left(concat(${table.keys}), ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} entry WHERE ${counts?.(name) ?? 'true'}`,
       );
       // With a schema for each tenant, many tables have the same rows.
       const { rows } = await client.query<Row>(
         `SELECT key, bool_and(early) AS early, array_agg(source) AS sources FROM (${selects.join(' UNION ALL ')} LIMIT ${maxRows}) found GROUP BY key LIMIT ${maxKeys}`,
       );
-      if (rows.length === maxKeys || rows.reduce((sum, { sources }) => sum + sources.length, 0) === maxRows)
-        throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
+      const isCut = rows.length === maxKeys || rows.reduce((sum, { sources }) => sum + sources.length, 0) === maxRows;
+      // An application's table that has no statistics yet.
+      if (isCut && table.tool === 'other') continue;
+      if (isCut) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
       const tables = names.map((name) => ({ tool: table.tool, name, keys: new Map<string, boolean>() }));
       for (const { key, early, sources } of rows) for (const at of sources) tables[at]?.keys.set(key, early);
       found.push(...tables);

@@ -17,7 +17,11 @@ function runs({ root, command }: CommandWork, tree: SourceTree, tools: readonly 
 export const migratedUrl = (work: CommandWork, tree: SourceTree): string | undefined =>
   work.migrations && (work.connectsTo || runs(work, tree, [timedTool, untimedTool])) ? soleUrl(work) : undefined;
 
-export const needsFirstRead = (work: CommandWork, tree: SourceTree): boolean => runs(work, tree, [untimedTool]);
+/** Which tables to read before the command. One that names no known tool may use a table without times. */
+export function firstRead(work: CommandWork, tree: SourceTree): 'all' | 'other' | 'none' {
+  if (runs(work, tree, [untimedTool])) return 'all';
+  return runs(work, tree, [timedTool]) ? 'none' : 'other';
+}
 
 /** SQLAlchemy names its driver in the scheme, as in `postgresql+psycopg2:`. */
 const withoutDriver = (value: string): string => value.replace(/^postgres(?:ql)?\+\w+:/, 'postgresql:');

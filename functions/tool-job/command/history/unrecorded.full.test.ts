@@ -104,7 +104,9 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const table = "(id, name, run_on) AS VALUES (1, '1_a', now()), (2, '2_b', now())";
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
     expect(await run({ 'a/migrations/1_a.ts': '' }, sim.urlOf('main'))).toMatchObject({ unrecorded: [] });
-    expect(await run(scripts, sim.urlOf('main'))).not.toHaveProperty('unrecorded');
+    const outcome = await run(scripts, sim.urlOf('main'));
+    expect(outcome).not.toHaveProperty('unrecorded');
+    expect(JSON.stringify(outcome)).toContain('no migration table that lists b/migrations/1_other_tool.sql');
   });
 
   test('the job names what was already recorded when the command started', async () => {
@@ -132,6 +134,28 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const table = `(id, hash, created_at) AS VALUES (1, '${sha256('SELECT 3')}', 3), (2, 'CANARY', 4)`;
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
     expect(await run(drizzle, sim.urlOf('main'))).toMatchObject({ recordedEarlier: ['a/migrations/4.sql'] });
+  });
+
+  test.each([
+    ['"SequelizeMeta"', "(name) AS VALUES ('1_a.js'), ('CANARY')"],
+    ['migrations', "(id, timestamp, name) AS VALUES (1, 1, 'A1700000000001')"],
+    ['kysely_migration', "(name, timestamp) AS VALUES ('1_a', '2020-01-01T00:00:00.000Z')"],
+    ['flyway_schema_history', "(script, success) AS VALUES ('1_a.sql', true), ('2_b.sql', false)"],
+    ['_migrations', "(entry, filename) AS VALUES (1, 'a/migrations/1_a.up.sql'), (2, null)"],
+  ])('the job reads another tool’s table %s before and after the command', async (name, rows) => {
+    const url = sim.urlOf('main');
+    await query(url, `DROP TABLE IF EXISTS "Own name"; CREATE TABLE ${name} ${rows}`);
+    const outcome = await run({ 'a/migrations/1_a.ts': 'class A1700000000001 {}', 'a/migrations/2_b.ts': '' }, url);
+    await query(url, `DROP TABLE ${name}`);
+    expect(outcome).toMatchObject({ recordedEarlier: ['a/migrations/1_a.ts'], unrecorded: ['a/migrations/2_b.ts'] });
+  });
+
+  test('an application’s long table is left out, although it is named like a tool’s', async () => {
+    const url = sim.urlOf('main');
+    await query(url, 'CREATE TABLE bird_migrations (name) AS SELECT generate_series(1, 50000)');
+    const history = await readHistory(parseAddress(url), new AbortController().signal);
+    await query(url, 'DROP TABLE bird_migrations');
+    expect(history.map(({ name }) => name)).not.toContain('bird_migrations');
   });
 
   test('a table with only a version counts if it is named like Rails’s', async () => {
@@ -172,7 +196,8 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       second,
       '-- +goose NO TRANSACTION',
     ],
-    ['recorded nothing', 'ALTER TABLE plants ADD b int; COMMIT;', [], ['a/migrations/001_a.sql'], 'ALTER TABLE plants'],
+    ['recorded nothing', 'ALTER TABLE plants ADD b int; COMMIT;', [], ['a/migrations/001_a.sql'], alterPlants],
+    ['may have run either file', 'ALTER TABLE plants ADD b int; COMMIT;', [], Object.keys(plain), 'ALTER TABLE plants'],
     ['may have set a sequence', first, [], second, "SELECT setval('ids', 1)"],
   ])('the job names what a failed command did not run, if it %s', async (_, sql, notRun, unfinished, text = '') => {
     const url = sim.urlOf('main');

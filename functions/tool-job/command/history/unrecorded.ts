@@ -1,6 +1,7 @@
 import { appliedRevisions, skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
 import { declaredFiles, listMigrations } from '../../../../shared/engine/migrations/list.ts';
 import { fileOf, type Migration } from '../../../../shared/engine/migrations/migration.ts';
+import { newestPaths } from '../../../../shared/engine/migrations/path-list.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
 import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engine/migrations/tables.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
@@ -8,7 +9,7 @@ import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { byTool } from '../../../../shared/model/ledger/migration-record.ts';
 import type { History } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
-import { needsFirstRead } from './migrated-url.ts';
+import { firstRead } from './migrated-url.ts';
 import { ownTables } from './own-tables.ts';
 
 export interface Comparison {
@@ -27,10 +28,11 @@ interface Start {
 }
 
 export async function readStart(job: JobContext<CommandWork>, tree: SourceTree, url: string): Promise<Start> {
+  const wanted = firstRead(job.work, tree);
   // The command may create the database. The read after it reports any other failure.
-  const history = needsFirstRead(job.work, tree)
-    ? await readOrWarn({ ...job, warn: () => undefined }, tree, url, Date.now())
-    : undefined;
+  const read =
+    wanted !== 'none' ? await readOrWarn({ ...job, warn: () => undefined }, tree, url, Date.now()) : undefined;
+  const history = read && new Map([...read].filter(([tool]) => wanted === 'all' || tool === wanted));
   return { at: Date.now(), history };
 }
 
@@ -45,9 +47,9 @@ export async function compareWithTable(
   if (!history) return {};
   const all = migrationsOf(job.work, tree);
   const definite = all.filter(isDefinite);
-  const byFolder = [...Map.groupBy(definite, ({ folder }) => folder).values()].map((own) =>
-    missingFrom(history, tree, own),
-  );
+  const folders = [...Map.groupBy(definite, ({ folder }) => folder).values()];
+  const byFolder = folders.map((own) => missingFrom(history, tree, own));
+  if (byFolder.some(Boolean)) warnOfUnlisted(job, folders.filter((_, at) => !byFolder[at]).flat());
   const revisions = skippedRevisions(tree, all, history.get('alembic')?.keys() ?? []);
   if (!revisions && definite.some(({ knownBy }) => knownBy === 'revision'))
     job.warn({
@@ -66,6 +68,15 @@ export async function compareWithTable(
     ...((isKnown || missing.length > 0) && { unrecorded: missing }),
     ...(recordedEarlier.length > 0 && { recordedEarlier }),
   };
+}
+
+/** For folders that no table knows, although one knows the line's other folders. A second tool may have run them. */
+function warnOfUnlisted(job: JobContext<CommandWork>, files: readonly Migration[]): void {
+  // Alembic and Django do not list a file by its name alone.
+  const paths = files.filter(({ name }) => !name.endsWith('.py')).map(fileOf);
+  if (paths.length === 0) return;
+  const message = `The job found no migration table that lists ${newestPaths(paths)}. Check that the command runs that folder.`;
+  job.warn({ code: 'TOOL_WARNING', message });
 }
 
 export function migrationsOf({ root, command, migrations = [] }: CommandWork, tree: SourceTree): Migration[] {

@@ -76,9 +76,9 @@ function sortFailed(
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
     if (commits.are === 'none') return rolledBack;
     if (recordsFailure(tree, one)) return 'counted';
-    if (!missing.has(fileOf(one))) return hasNoRows ? bySchema(one) : 'counted';
     const mayCommit = leavesTransaction(tree, one);
-    if (commits.are === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
+    if (!missing.has(fileOf(one)) && !hasNoRows) return 'counted';
+    if (commits.are === 'recorded' && missing.has(fileOf(one))) return mayCommit ? 'unfinished' : rolledBack;
     return mayCommit ? bySchema(one) : 'unfinished';
   }
   const complete = all.filter((one) => listed.has(fileOf(one)) && !hasSeveralBlocks(tree, one));
