@@ -16,6 +16,9 @@ test.each([
   ['bin/rails db:migrate', {}, url],
   ['npx prisma@6 migrate deploy', { DIRECT_URL: url }, url],
   ['npx prisma migrate deploy', { SHADOW_URL: `${url}_shadow` }, undefined],
+  ['npx kysely migrate:latest', {}, url],
+  ['npx sequelize-cli db:migrate', {}, url],
+  ['npx typeorm-ts-node-esm migration:run', {}, url],
   ['npx prisma generate', {}, undefined],
   ['./migrate', {}, undefined],
 ])('the database of `%s` with %j, whose connection the job cannot see', (text, more, expected) => {

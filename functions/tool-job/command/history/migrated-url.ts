@@ -8,6 +8,9 @@ const timedTool = /\b(?:knex|drizzle-kit|node-pg-migrate|manage\.py|goose|prisma
 /** These tools do not record when a migration ran, so the job also reads their table before the command. */
 const untimedTool = /\b(?:alembic|flask\b.* db|dbmate|(?:rails|rake) db:|supabase\S* (?:db|migration))\b/;
 
+/** Their tables list migrations by name, and can have any name themselves. */
+const otherTool = /\b(?:kysely|sequelize|typeorm|mikro-orm|flyway|yoyo)\b/;
+
 function runs({ root, command }: CommandWork, tree: SourceTree, tools: readonly RegExp[]): boolean {
   const text = calledCommands(tree, root.path, command.text);
   return tools.some((tool) => tool.test(text));
@@ -15,7 +18,9 @@ function runs({ root, command }: CommandWork, tree: SourceTree, tools: readonly 
 
 /** The one PostgreSQL URL that a migration command is meant to use, or undefined if that is unknown. */
 export const migratedUrl = (work: CommandWork, tree: SourceTree): string | undefined =>
-  work.migrations && (work.connectsTo || runs(work, tree, [timedTool, untimedTool])) ? soleUrl(work) : undefined;
+  work.migrations && (work.connectsTo || runs(work, tree, [timedTool, untimedTool, otherTool]))
+    ? soleUrl(work)
+    : undefined;
 
 /** Which tables to read before the command. One that names no known tool may use a table without times. */
 export function firstRead(work: CommandWork, tree: SourceTree): 'all' | 'other' | 'none' {
