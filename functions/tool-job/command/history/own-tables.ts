@@ -36,13 +36,18 @@ export function ownTables(
   const names = calls.map((call) => plainName(/ --?(?:migrations-)?table[ =]+(\S+)/.exec(call)?.[1] ?? otherwise));
   if (names.length === 0 || names.some((name) => /[^\w.]/.test(name))) return tables;
   // If the command sets PostgreSQL's `search_path`, a table name without a schema can be in any schema.
-  const hasOwnPath = [text, ...Object.values(command.environment)].some((one) => one.includes('search_path'));
+  const paths = [text, ...Object.values(command.environment)].flatMap(searchPathsIn);
+  const schema = new Set(paths).size === 1 && calls.length === 1 ? paths[0] : '';
   const found = names.flatMap((name) => {
-    const exact = hasOwnPath ? undefined : tables.find((table) => plainName(table) === name);
+    const exact = tables.find((table) => plainName(table) === (paths.length === 0 ? name : `${schema}.${name}`));
     return exact ?? tables.filter((table) => isSameTable(plainName(table), name));
   });
   return [...new Set(found)];
 }
+
+/** The first schema of each `search_path`, or an empty string if a script computes it. */
+const searchPathsIn = (text: string): string[] =>
+  [...text.matchAll(/search_path(?:(?:=|%3D)(\w+)(?![\w$-]))?/gi)].map(([, schema = '']) => schema.toLowerCase());
 
 const plainName = (name: string): string => name.replace(/["']/g, '').toLowerCase();
 
