@@ -11,7 +11,7 @@ import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
 import { fileOf } from './migration.ts';
 import { doubtParentChanges } from './parent-changes.ts';
 import { isDefinite, packMigrations, shortDigest, unpackMigrations } from './record.ts';
-import { unlistedWarning } from './skipped.ts';
+import { unlistedWarning, warnOfReusedVersion } from './skipped.ts';
 import { warnOfStaleReader } from './stale-readers.ts';
 import { orderWarning } from './unclear-order.ts';
 import { standingWarning, withUnrecorded } from './unrecorded.ts';
@@ -526,4 +526,16 @@ test('a name in full does not stand for a new file with the same ending', () => 
       ran: listAll(before),
     }),
   ).toBeUndefined();
+});
+
+test.each([
+  ['0201_orders.sql', 'sql/201_nick.sql ran with that version'],
+  ['202_orders.sql', undefined],
+  ['201_orders.js', undefined],
+])('%s follows the revert of number 201', (name, expected) => {
+  const kept = Array.from({ length: 200 }, (_, at) => `sql/${at + 1}_a.sql`);
+  const gone = list({ 'sql/201_nick.sql': '' }).map((one) => ({ ...one, doubt: 'gone' as const }));
+  const ran = unpackMigrations(packMigrations([...gone, ...list(filled(kept, ''))]) ?? { folders: {}, names: [] });
+  const finding = warnOfReusedVersion('migrate', list({ [`sql/${name}`]: '' }), ran);
+  expect(finding?.problem.message).toEqual(expected && expect.stringContaining(expected));
 });

@@ -46,7 +46,7 @@ function markOf({ doubt, isUncertain, isPartial, isInherited }: RecordedMigratio
 export const shortDigest = (text: string): string => Buffer.from(sha256(text), 'hex').toString('base64url').slice(0, 6);
 
 /** A ledger item holds two attempts and the teardowns. */
-const [maxBytes, maxNames] = [96 * 1024, 100];
+const [maxBytes, maxNames, maxGoneNames] = [96 * 1024, 100, 20];
 
 /** Undefined if there are too many. @param migrations oldest first. */
 export function packMigrations(migrations: readonly RecordedMigration[]): MigrationRecord | undefined {
@@ -54,7 +54,9 @@ export function packMigrations(migrations: readonly RecordedMigration[]): Migrat
     folder,
     own.map((one) => `${one.id}${markOf(one)}${one.digest}`).join(''),
   ]);
-  const names = migrations.slice(-maxNames).flatMap(({ name }) => name ?? []);
+  // A removed file has no other source for its name and version.
+  const gone = migrations.slice(0, -maxNames).filter(({ doubt }) => doubt === 'gone');
+  const names = [...gone.slice(-maxGoneNames), ...migrations.slice(-maxNames)].flatMap(({ name }) => name ?? []);
   const known = migrations.flatMap(({ folder, knownBy }) => (knownBy ? [[folder, knownBy] as const] : []));
   const record = {
     folders: Object.fromEntries(folders),

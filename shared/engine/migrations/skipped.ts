@@ -22,8 +22,9 @@ import {
   lacksPackage,
 } from './misplaced.ts';
 import { newestPaths } from './path-list.ts';
-import { isDefinite } from './record.ts';
+import { isDefinite, type RecordedMigration } from './record.ts';
 import { hasStraySql } from './sections.ts';
+import { versionsIn } from './tables.ts';
 
 type Times = MigrationRecord['latestTimes'];
 
@@ -44,6 +45,23 @@ export function warnOfStaleTime(line: string, added: readonly Migration[], times
   const message = `Line ${line} may skip ${pathOf(hidden)}, because an earlier run’s journal had the time ${times?.[hidden.folder]}.`;
   const hint = 'If Drizzle’s table still has that `created_at`, correct it, or give the migration a later `when`.';
   return migrationsChanged('warn', message, hint);
+}
+
+/** After a revert, the next free number is one that a table of versions still lists. */
+export function warnOfReusedVersion(
+  line: string,
+  added: readonly Migration[],
+  ran: readonly RecordedMigration[],
+): HistoryFinding | undefined {
+  const versionOf = ({ folder, name = '' }: RecordedMigration): string => `${versionsIn(name).at(-1)} ${folder}`;
+  const gone = new Map(ran.filter(({ doubt }) => doubt === 'gone').map((one) => [versionOf(one), one]));
+  for (const one of added) {
+    const earlier = versionsIn(one.name).length > 0 ? gone.get(versionOf(one)) : undefined;
+    if (!earlier) continue;
+    const message = `Line ${line} may skip ${pathOf(one)}, because ${pathOf(earlier)} ran with that version before it was removed.`;
+    return migrationsChanged('warn', message, 'Give it a later number, unless you rolled the removed file back.');
+  }
+  return undefined;
 }
 
 export function warnOfMissingPackage(

@@ -32,6 +32,7 @@ import {
   unnumberedWarning,
   warnOfEmptyUp,
   warnOfMissingPackage,
+  warnOfReusedVersion,
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
 import { recordedSquashes, squashWarning } from '../../engine/migrations/squashes.ts';
@@ -221,7 +222,7 @@ function withSkipped(
   const known = pairMigrations(current, ran);
   const added = current.filter((one) => !known.has(one));
   const here = joinFindings(
-    warnOfStaleTime(id, added, times) ?? warnOfHalfApplied(id, known, tree),
+    warnOfStaleTime(id, added, times) ?? warnOfReusedVersion(id, added, ran) ?? warnOfHalfApplied(id, known, tree),
     warnOfStaleReader(id, { tree, command, current, ran }),
   );
   const onCopy = parent && warnOfStaleReader(id, { tree, command, current, ran: parent.atFork });

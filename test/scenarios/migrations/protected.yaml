@@ -42,3 +42,9 @@ steps:
     }
   - { command: approve $digest, as: robin, expect: { status: complete, writes: 0, ran: ["~migrate"] } }
   - { main: true, files: { sql/2_b.sql: again }, expect: { status: awaiting, card: was edited } }
+  - { command: approve $digest, as: robin }
+  - { main: true, files: { sql/3_c.sql: null }, expect: { status: awaiting, card: was removed } }
+  - { command: approve $digest, as: robin }
+  - { main: true, files: { sql/3_d.sql: d }, expect: { status: awaiting, card: sql/3_c.sql ran with that version } }
+  - { command: approve $digest, as: robin }
+  - { main: true, files: { sql/4_e.sql: e }, expect: { status: complete, warnings: [] } }
