@@ -24,7 +24,7 @@ import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selecti
 import { givenOutputs } from '../inspect/effects.ts';
 import { emptyRecord, failureNote, withRolledBack } from '../migrations/failed-run.ts';
 import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from '../migrations/ran-elsewhere.ts';
-import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
+import { laggingWarnings, unrecordedWarning, withLagging, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
 import { removalAhead } from './crossing.ts';
@@ -212,9 +212,10 @@ async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
   entry: Entry | undefined,
-  { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [], failed }: EndedCommand,
+  ended: EndedCommand,
 ): Promise<JobOutcome> {
-  const before = withUnrecorded(entry?.command ?? {}, unrecorded);
+  const { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [], failed } = ended;
+  const before = withLagging(withUnrecorded(entry?.command ?? {}, unrecorded), ended.lagging);
   const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
   const isNewCopy = !earlier && hasCreatedDatabase(job, evaluation);
   const marked = withRepeatedVersions(
@@ -251,6 +252,7 @@ async function finish(
     ...warnings,
     ...ranElsewhere,
     ...(unrecorded?.length ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded)] : []),
+    ...laggingWarnings(job.run, job.line.spec.id, before.begun?.migrations),
   ];
   const shown = {
     ...due,

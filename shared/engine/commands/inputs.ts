@@ -159,7 +159,8 @@ function changedFiles({ commit, tree, watched, links, migrations }: CommandInput
   if (links && last.links && links !== last.links && tree !== last.tree) return ['a watched link changed'];
   // Any file may be the one that made the tool skip a migration.
   const mayCatchUp = migrations && watched === last.watched && tree !== last.tree;
-  if (mayCatchUp && skippedIn(last.migrations).length > 0) return ['its last run left out a migration'];
+  const isBehind = skippedIn(last.migrations).length > 0 || last.migrations?.lagging !== undefined;
+  if (mayCatchUp && isBehind) return ['its last run left out a migration'];
   // They may have been watched already, but were never compared with the tool's table.
   if (mayCatchUp && last.migrations && hasGainedMigrations(migrations, last.migrations))
     return ['`migrations` has gained files'];

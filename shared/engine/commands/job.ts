@@ -47,6 +47,7 @@ export interface EndedCommand {
   readonly problem?: Problem;
   readonly warnings?: readonly Problem[] | undefined;
   readonly unrecorded?: readonly string[] | undefined;
+  readonly lagging?: readonly string[] | undefined;
   readonly recordedEarlier?: readonly string[] | undefined;
   readonly failed?: FailedMigrations | undefined;
   readonly stored: NonNullable<LineResult['command']>;
@@ -144,8 +145,8 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
     ? { toolOutput: await storeToolOutput(ports, { run: run.id, line: line.spec.id }, found.toolOutput) }
     : {};
   if (found?.did === 'applied') {
-    const { outputs, unrecorded, recordedEarlier } = found;
-    return { outcome: 'succeeded', record, outputs, stored, warnings, unrecorded, recordedEarlier };
+    const { outputs, unrecorded, lagging, recordedEarlier } = found;
+    return { outcome: 'succeeded', record, outputs, stored, warnings, unrecorded, lagging, recordedEarlier };
   }
   const failure = found?.did === 'failed' ? found : undefined;
   const cause = failure?.cause ?? ('lost' in ran ? ran.lost : 'gone');

@@ -26,6 +26,20 @@ export function unrecordedWarning(run: Run, line: string, paths: readonly string
   ).problem;
 }
 
+export function laggingWarnings(run: Run, line: string, record: MigrationRecord | undefined): Problem[] {
+  if (record?.lagging === undefined) return [];
+  const message = `Line ${line} did not apply ${record.lagging} in every schema that has the migration tool’s table.`;
+  const hint = `Check that \`run\` covers each schema and hides no failure, as a loop without \`set -e\` does. If the line then stays unchanged, run \`${recreateCommand([line], run)}\`. If a schema is no longer in use, rename its table.`;
+  return [migrationsChanged('warn', message, hint).problem];
+}
+
+/** Those files still count as run, because the other schemas would skip an edit. */
+export function withLagging(entry: CommandEntry, paths: readonly string[] = []): CommandEntry {
+  const { begun } = entry;
+  if (!begun?.migrations || paths.length === 0) return entry;
+  return { ...entry, begun: { ...begun, migrations: { ...begun.migrations, lagging: newestPaths(paths, maxShown) } } };
+}
+
 export const skippedIn = (record: MigrationRecord | undefined): RecordedMigration[] =>
   record ? unpackMigrations(record).filter(({ doubt }) => doubt === 'skipped') : [];
 
@@ -37,7 +51,8 @@ export function hasGainedMigrations(now: MigrationRecord, before: MigrationRecor
 /** Repeats the warning of the last run, so that an unchanged line does not look complete. */
 export function standingWarning(run: Run, line: string, last: CommandEntry['last']): Problem | undefined {
   const skipped = skippedIn(last?.migrations);
-  return skipped.length > 0 ? unrecordedWarning(run, line, skipped.map(pathOf)) : undefined;
+  if (skipped.length > 0) return unrecordedWarning(run, line, skipped.map(pathOf));
+  return laggingWarnings(run, line, last?.migrations)[0];
 }
 
 /** Marks those files in the running attempt, so that changing them deletes no database. */

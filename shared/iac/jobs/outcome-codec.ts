@@ -158,6 +158,7 @@ const applied = z.object({
   resources: z.array(text),
   kept,
   unrecorded: z.array(text).optional(),
+  lagging: z.array(text).optional(),
   recordedEarlier: z.array(text).optional(),
 });
 

@@ -347,6 +347,8 @@ export type StackResult =
       readonly kept?: readonly KeptObject[];
       /** For a command: the paths of the migrations that its tool's table lacks. Absent if that is unknown. */
       readonly unrecorded?: readonly string[];
+      /** The migrations that one schema's table has, and another's lacks. */
+      readonly lagging?: readonly string[];
       /** The migrations that the table had before the command started. */
       readonly recordedEarlier?: readonly string[];
     };

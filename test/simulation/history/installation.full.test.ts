@@ -68,6 +68,11 @@ test('generated histories that edit a skipped migration break no rule', async ()
   expect(Object.keys(seen)).toContain('migration skipped');
 });
 
+test('generated histories in which one schema lacks a migration break no rule', async () => {
+  const seen = await searchHistories('lagging', [57, ...seedsFrom(1, searchSize({ short: 0, long: 25 }))]);
+  expect(Object.keys(seen)).toContain('rebuilt');
+});
+
 test('generated histories that edit a rolled-back migration break no rule', async () => {
   const seen = await searchHistories('rolledBack', [57, ...seedsFrom(1, searchSize({ short: 0, long: 25 }))]);
   expect(Object.keys(seen)).toContain('apply failed');

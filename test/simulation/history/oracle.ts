@@ -7,7 +7,7 @@
 
 import type { Actor, Resource, Resources, Result } from './hosts/host.ts';
 import { checkLine } from './model/gates.ts';
-import { type Declared, declaredBy, type Line, skippedMigration, suffixOf } from './model/lines.ts';
+import { type Declared, declaredBy, type Line, laggingMigration, skippedMigration, suffixOf } from './model/lines.ts';
 import {
   type Branch,
   branchOf,
@@ -114,9 +114,13 @@ const mayRebuild = (scope: Scope, { key }: Declared): boolean =>
 
 /** @throws Violation if a migration is applied without a warning, and the database has another version of it. */
 function checkMigration({ report, actor }: Result, lines: readonly Line[], scope: Scope): void {
-  const warns = report.warnings.some(({ code }) => code === 'MIGRATIONS_CHANGED');
+  const ofLag = report.warnings.filter(({ message }) => message.includes(`${laggingMigration} in every schema`));
+  const warns = report.warnings.some((one) => one.code === 'MIGRATIONS_CHANGED' && !ofLag.includes(one));
   scope.migration.isWarned ||= warns && ['complete', 'partial'].includes(report.status);
   const line = lines.find(({ kind }) => kind === 'migration');
+  const isDone = report.lines.some(({ id, status }) => id === line?.id && ['applied', 'unchanged'].includes(status));
+  if (line?.lagging && isDone && ofLag.length === 0)
+    throw new Violation('migration-skipped', `${describe(actor, scope)} did not say that a schema lacks a migration`);
   // No warning excuses stale SQL that every run would apply.
   const isRepeated = line?.skipped === 'outside';
   const checked = isRepeated ? ['applied', 'unchanged'] : ['applied'];

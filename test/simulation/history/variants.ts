@@ -22,6 +22,7 @@ export type VariantName =
   | 'gatedMigrations'
   | 'outsideSql'
   | 'skipped'
+  | 'lagging'
   | 'rolledBack'
   | 'aws'
   | 'http'
@@ -54,7 +55,7 @@ const openOnCluster: OpenHost = async (repositories, watcher) => {
   return (await import('./hosts/cli.ts')).openCli(repositories, watcher, { target });
 };
 
-const migrationProfile = (more: Pick<Line, 'skipped'>): Variant['profile'] => ({
+const migrationProfile = (more: Pick<Line, 'skipped' | 'lagging'>): Variant['profile'] => ({
   kinds: [['database', 'migration']],
   firstLines: [
     { kind: 'database', id: 'orders', name: 'orders' },
@@ -166,6 +167,11 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   /** Once edited, that migration fails and leaves nothing behind. */
   rolledBack: {
     profile: migrationProfile({ skipped: 'failing' }),
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** One of the database's schemas lacks a migration. */
+  lagging: {
+    profile: migrationProfile({ lagging: true }),
     open: (...given) => variants.installation.open(...given),
   },
   /** The edited SQL is in a folder that the line does not name. */

@@ -150,6 +150,23 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(outcome).toMatchObject({ recordedEarlier: ['a/migrations/1_a.ts'], unrecorded: ['a/migrations/2_b.ts'] });
   });
 
+  test.each([
+    ['pgmigrations', scripts, '(id, name, run_on)', "(1, '1_a', now())", "(2, '2_b', now())", 'a/migrations/2_b.ts'],
+    ['schema_migrations', plain, '(version)', "('001')", "('002')", 'a/migrations/002_b.sql'],
+    ['alembic_version', alembic, '(version_num)', "('a')", "('b')", 'a/migrations/b.py'],
+  ])('the job names what one tenant’s %s lacks, but not the tenant', async (name, files, columns, one, two, path) => {
+    const url = sim.urlOf('main');
+    const create = (schema: string, rows: string) =>
+      `CREATE SCHEMA ${schema}; CREATE TABLE ${schema}.${name} ${columns} AS VALUES ${rows};`;
+    await query(url, `${create('ahead', `${one}, ${two}`)} ${create('"CANARY.Inc"', one)}`);
+    const outcome = await run(files, url);
+    await query(url, `INSERT INTO "CANARY.Inc".${name} VALUES ${two}`);
+    const caughtUp = await run(files, url);
+    await query(url, 'DROP SCHEMA ahead, "CANARY.Inc" CASCADE');
+    expect(outcome).toMatchObject({ lagging: [path] });
+    expect(caughtUp).not.toHaveProperty('lagging');
+  });
+
   test('an application’s long table is left out, although it is named like a tool’s', async () => {
     const url = sim.urlOf('main');
     await query(url, 'CREATE TABLE bird_migrations (name) AS SELECT generate_series(1, 50000)');

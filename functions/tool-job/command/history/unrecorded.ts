@@ -7,14 +7,17 @@ import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engi
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { byTool } from '../../../../shared/model/ledger/migration-record.ts';
-import type { History } from '../../../../shared/ports/migration-history.ts';
+import type { History, TableRows } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
+import { findLagging } from './lagging-schemas.ts';
 import { firstRead } from './migrated-url.ts';
 import { ownTables } from './own-tables.ts';
 
 export interface Comparison {
   /** The paths of the migrations that the table lacks. */
   readonly unrecorded?: string[];
+  /** The paths of those that only some schemas have. No schema is named, because that may be a customer's name. */
+  readonly lagging?: string[];
   /** The paths of those that it has. */
   readonly recorded?: string[];
   /** The paths of those that it had before the command started. */
@@ -32,7 +35,7 @@ export async function readStart(job: JobContext<CommandWork>, tree: SourceTree, 
   // The command may create the database. The read after it reports any other failure.
   const read =
     wanted !== 'none' ? await readOrWarn({ ...job, warn: () => undefined }, tree, url, Date.now()) : undefined;
-  const history = read && new Map([...read].filter(([tool]) => wanted === 'all' || tool === wanted));
+  const history = read && byTool(read.filter(({ tool }) => wanted === 'all' || tool === wanted));
   return { at: Date.now(), history };
 }
 
@@ -43,8 +46,9 @@ export async function compareWithTable(
   url: string,
   start: Start,
 ): Promise<Comparison> {
-  const history = await readOrWarn(job, tree, url, start.at);
-  if (!history) return {};
+  const tables = await readOrWarn(job, tree, url, start.at);
+  if (!tables) return {};
+  const history = byTool(tables);
   const all = migrationsOf(job.work, tree);
   const definite = all.filter(isDefinite);
   const folders = [...Map.groupBy(definite, ({ folder }) => folder).values()];
@@ -63,7 +67,9 @@ export async function compareWithTable(
   const recordedEarlier = definite
     .filter((one) => atStart.has(one) || wasRecordedEarlier(history, tree, one))
     .map(fileOf);
+  const lagging = findLagging(tables, definite, (table) => listedIn(byTool([table]), tree, definite)).map(fileOf);
   return {
+    ...(lagging.length > 0 && { lagging }),
     recorded: listedIn(history, tree, definite).map(fileOf),
     ...((isKnown || missing.length > 0) && { unrecorded: missing }),
     ...(recordedEarlier.length > 0 && { recordedEarlier }),
@@ -107,18 +113,17 @@ async function readOrWarn(
   tree: SourceTree,
   url: string,
   startedAt: number,
-): Promise<History | undefined> {
+): Promise<TableRows[] | undefined> {
   // Most jobs need neither the driver nor TLS.
   const [{ readHistory }, { addressFor }] = await Promise.all([
     import('../../../../shared/platform/postgres/read-history.ts'),
     import('./address.ts'),
   ]);
   try {
-    const found = await readHistory(addressFor(job, url), job.ending, {
+    return await readHistory(addressFor(job, url), job.ending, {
       startedAt,
       ownTables: (tool, tables) => ownTables(job.work, tree, tool, tables),
     });
-    return byTool(found);
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     const advice = /CERT|SIGNATURE/.test(code)

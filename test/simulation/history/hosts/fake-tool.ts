@@ -9,7 +9,7 @@ import type { Harness } from '../../../support/harness/harness.ts';
 import { fakeClusters } from '../../../support/ports/fake-clusters.ts';
 import { type FakeState, fakeStacks, toolFailed } from '../../../support/ports/fake-stacks.ts';
 import { checkLine } from '../model/gates.ts';
-import { outsideSql, skippedMigration } from '../model/lines.ts';
+import { laggingMigration, outsideSql, skippedMigration } from '../model/lines.ts';
 import { repositoryNames } from '../model/repository.ts';
 import type { Resource } from './host.ts';
 
@@ -73,7 +73,8 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     if (verb === 'migrate') {
       const schema = migrate(`${key} ${environment['BRANCH']} ${environment['RESET']}`, files);
       const skipped = files.some(({ path }) => path === skippedMigration) && { unrecorded: [skippedMigration] };
-      return { ...done, ...skipped, outputs: { schema: { value: schema, sensitive: false } } };
+      const lagging = files.some(({ path }) => path === laggingMigration) && { lagging: [laggingMigration] };
+      return { ...done, ...skipped, ...lagging, outputs: { schema: { value: schema, sensitive: false } } };
     }
     if (verb === 'remove') {
       // Like a real script, it finds nothing to remove without the right id.

@@ -28,9 +28,12 @@ export interface Line {
   readonly excluded?: boolean;
   /** Migrations: the value is in a second file, which the tool skips, rolls back, or applies on every run from an undeclared folder. Never generated. */
   readonly skipped?: 'silently' | 'failing' | 'outside';
+  /** Migrations: one of the database's schemas never gets a second file. Never generated. */
+  readonly lagging?: true;
 }
 
 export const skippedMigration = 'sql/2_skipped.sql';
+export const laggingMigration = 'sql/3_lagging.sql';
 export const outsideSql = 'views/totals.sql';
 
 export type LineKindName =
@@ -355,7 +358,8 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
         ...(database && { BRANCH: { from: `${database}.branch_id` }, RESET: { from: `${database}.last_reset` } }),
       },
     }),
-    files: ({ value = '', skipped }, { folder }) => ({
+    files: ({ value = '', skipped, lagging }, { folder }) => ({
+      ...(lagging && { [laggingMigration]: 'lagging' }),
       'sql/1_schema.sql': skipped ? 'base' : value,
       ...(skipped &&
         (skipped === 'outside' ? { [outsideSql]: `CREATE VIEW ${value}` } : { [skippedMigration]: value })),

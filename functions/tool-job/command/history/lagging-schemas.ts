@@ -1,0 +1,49 @@
+/** An app with a schema for each tenant has a history table in each. A row in one says nothing about the others. */
+import type { Migration } from '../../../../shared/engine/migrations/migration.ts';
+import { numberedTools, type TableRows } from '../../../../shared/ports/migration-history.ts';
+
+const withoutSchema = (name: string): string => name.replace(/^(?:"(?:[^"]|"")*"|[^".]+)\./, '');
+
+/**
+ * Those of `migrations` that one schema's table has and another's lacks.
+ * @param listedIn those of `migrations` that a table has.
+ */
+export function findLagging(
+  tables: readonly TableRows[],
+  migrations: readonly Migration[],
+  listedIn: (table: TableRows) => readonly Migration[],
+): Migration[] {
+  const groups = Map.groupBy(tables, ({ tool, name }) => `${tool} ${withoutSchema(name)}`);
+  const lacked = [...groups.values()].flatMap((copies) => {
+    // Thousands of tenants usually have only a few different tables.
+    const distinct = [...new Map(copies.map((table) => [[...table.keys.keys()].join('\n'), table])).values()];
+    if (distinct.length < 2) return [];
+    const listings = distinct.map((table) => ({ table, listed: new Set(listedIn(table)) }));
+    const applied = migrations.filter((one) => listings.some(({ listed }) => listed.has(one)));
+    return listings.flatMap(({ table, listed }) => lackedBy(table, listed, applied));
+  });
+  const lagging = new Set(lacked);
+  return migrations.filter((one) => lagging.has(one));
+}
+
+/** Leaves out the folders that the table knows nothing of, because shared and tenant schemas often have one each. */
+function lackedBy(
+  { tool, keys }: TableRows,
+  listed: ReadonlySet<Migration>,
+  applied: readonly Migration[],
+): readonly Migration[] {
+  // goose starts its table with version 0.
+  const rows = keys.size - Number(keys.has('0'));
+  if (rows === 0) return applied;
+  // Another app's first file can have the same name. Django adds its own apps' rows, and Drizzle has two keys for each.
+  if (listed.size === 1 && rows > 1 && tool !== 'django' && tool !== 'drizzle') return [];
+  // Django records every app in every schema, even where a router leaves it out.
+  const folders = [...Map.groupBy(applied, ({ folder }) => (tool === 'django' ? '' : folder)).values()].map((own) => {
+    const lacked = own.filter((one) => !listed.has(one));
+    return { lacked, count: own.length - lacked.length };
+  });
+  // Two folders can have the same numbers.
+  const fitsAnother = (count: number): boolean =>
+    numberedTools.includes(tool) && folders.some((other) => other.lacked.length === 0 && other.count >= count);
+  return folders.flatMap(({ lacked, count }) => (count === 0 || fitsAnother(count) ? [] : lacked));
+}
