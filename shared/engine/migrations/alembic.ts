@@ -58,10 +58,15 @@ export function revisionsFrom(tree: SourceTree, all: readonly Migration[], files
 export function findLostRevision(tree: SourceTree, all: readonly Migration[]): Migration | undefined {
   const own = all.filter(({ knownBy }) => knownBy === 'revision');
   if (own.length === 0) return undefined;
-  const ids = new Set([...tree.files.keys()].flatMap((path) => revisionIn(tree, path)).map(({ id }) => id));
-  const predecessors = (one: Migration): string[] =>
-    assignedIds(contentOf(tree, fileOf(one)).replace(/#.*/g, ''), 'down_revision') ?? [];
-  return own.find((one) => predecessors(one).some((id) => !ids.has(id)));
+  const assignedIn = (path: string, names: readonly string[]): string[] =>
+    names.flatMap((name) => assignedIds(contentOf(tree, path).replace(/#.*/g, ''), name) ?? []);
+  // `depends_on` can name a branch by its label.
+  const ids = new Set(
+    [...tree.files.keys()].flatMap((path) =>
+      revisionIn(tree, path).flatMap(({ id }) => [id, ...assignedIn(path, ['branch_labels'])]),
+    ),
+  );
+  return own.find((one) => assignedIn(fileOf(one), ['down_revision', 'depends_on']).some((id) => !ids.has(id)));
 }
 
 /** Whether an Alembic file's id or predecessors are not literals. */

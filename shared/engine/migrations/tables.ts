@@ -146,7 +146,7 @@ export const allowsAnyOrder = (commands: string): boolean =>
   );
 
 /** Django names an app after its folder, unless its AppConfig has a `label`. */
-function appLabels(tree: SourceTree, folder: string): string[] {
+export function appLabels(tree: SourceTree, folder: string): string[] {
   const code = ['apps.py', 'app.py', 'config.py', '__init__.py'].map((name) =>
     contentOf(tree, posix.join(folder, name)),
   );

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { findConflicts } from './conflicts.ts';
@@ -9,7 +10,7 @@ type Files = Record<string, string | null>;
 
 function commit(texts: Files) {
   const files = Object.entries(texts).flatMap(([name, text]) =>
-    text === null ? [] : { path: `shop/migrations/${name}`, body: Buffer.from(text) },
+    text === null ? [] : { path: posix.join('shop/migrations', name), body: Buffer.from(text) },
   );
   const tree = sourceTree({ files, gaps: [] });
   return { tree, all: listMigrations(tree, tree.files.keys()) };
@@ -68,6 +69,12 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
   ['loses the journal', drizzle, { 'meta/_journal.json': null }, 'journal is missing'],
   ['removes its entry too', drizzle, { '1_b.sql': null, 'meta/_journal.json': journal('0_a') }],
   ['removes a needed revision', alembic, { 'a.py': null }, 'b.py depends'],
+  ['needs a missing revision', alembic, { 'b.py': `${alembic['b.py']}\ndepends_on = 'z'` }, 'b.py depends'],
+  [
+    'needs a labelled branch',
+    alembic,
+    { 'a.py': `${alembic['a.py']}\nbranch_labels = ('z',)`, 'b.py': `${alembic['b.py']}\ndepends_on = 'z'` },
+  ],
   ['removes the last revision', alembic, { 'b.py': null }],
   ['has a cycle', alembic, { 'a.py': revision('a', "'b'") }, 'cycle'],
   ['has two heads', alembic, twoHeads, 'follows the other'],
@@ -93,6 +100,24 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
     );
   },
 );
+
+test.each<[string, string | undefined, Files?]>([
+  ["dependencies = [('shop', '2_b')]", undefined],
+  ["dependencies = [('shop', '3_c')]", 'commit lacks'],
+  ["dependencies = [('blog', '0_z')]", 'commit lacks'],
+  ["run_before = [('shop', '3_c')]", 'commit lacks'],
+  ["dependencies = [('store', '3_c')]", 'commit lacks', { '../apps.py': "  label = 'store'" }],
+  ["dependencies = [('shop', '3_c')]", undefined, { '../apps.py': "  label = 'store'" }],
+  ["dependencies = [('shop', '3_c')]", undefined, { '3_all.py': "  replaces = [('shop', '3_c')]" }],
+  ["dependencies = [('shop', '__first__'), ('auth', '0012_a')]", undefined],
+  ["dependencies = [('shop', '2_b')]", 'cycle', { '1_a.py': "  dependencies = [('blog', '1_a')]" }],
+  ["dependencies = [('shop', '2_b')]\n  run_before = [('shop', '1_a')]", 'cycle'],
+])('whether another Django app can run with `%s` (%s, %j)', (text, why, more = {}) => {
+  const { tree, all } = commit({ ...django, ...more, '../../blog/migrations/1_a.py': `  ${text}` });
+  expect(whyUnrunnable({ tree, current: all, ran: [], ofParent: [], commands: '' }, [])).toEqual(
+    why && expect.stringContaining(why),
+  );
+});
 
 test('the parent’s revision may follow one of an installed package', () => {
   const { tree, all } = commit({ 'a.py': revision('a', "'packaged'") });

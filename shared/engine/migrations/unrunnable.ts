@@ -2,7 +2,7 @@
 
 import { alembicLinks, findLostRevision, hasComputedRevision } from './alembic.ts';
 import { type Conflict, hasLostJournal, pathOf, sharedWith } from './conflicts.ts';
-import { djangoLinks, findDependant } from './django.ts';
+import { djangoLinks, findDependant, findMissingNode, linksAcrossApps } from './django.ts';
 import { findCircular, findRivalHeads } from './heads.ts';
 import { journalFaults } from './journal.ts';
 import { whyMalformed } from './malformed.ts';
@@ -53,10 +53,14 @@ function whyUnlinked(
   const fault = journalFaults(tree, [...own, ...removed]).find(({ is }) => is !== 'misplaced');
   if (fault) return fault.text;
   if (causes.some(hasLostJournal)) return 'Drizzle’s journal is missing or empty';
-  const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, hasAllIds ? own : []);
+  const apps = linksAcrossApps(tree, current);
+  const orphan =
+    findDependant(tree, all, removed) ??
+    findMissingNode(tree, apps, own) ??
+    findLostRevision(tree, hasAllIds ? own : []);
   if (orphan) return `${pathOf(orphan)} depends on a migration that the commit lacks`;
   const [django, alembic] = [djangoLinks(tree, all), alembicLinks(tree, current)];
-  const circular = findCircular([...django, ...alembic.filter(({ file }) => isDefinite(file))]);
+  const circular = findCircular([...django, ...[...apps, ...alembic].filter(({ file }) => isDefinite(file))]);
   if (circular) return `the predecessors of ${pathOf(circular)} form a cycle`;
   const links = hasAllIds && wantsOneHead.test(commands) ? [...django, ...alembic] : django;
   const heads = findRivalHeads(links).find((some) => some.some((one) => own.includes(one)));
