@@ -375,6 +375,15 @@ test('a backfill may come before the migration that failed', () => {
   );
 });
 
+test('an edit of a skipped migration does not claim that it may have run', () => {
+  const files = { '1_a.sql': 'a', '2_b.sql': 'b' };
+  const ran = list(files).map((one) => (one.name === '2_b.sql' ? { ...one, doubt: 'skipped' } : one));
+  const situation = { line: 'migrate', tree: treeOf({}), ran, current: list({ ...files, '2_b.sql': 'c' }) };
+  expect(judgeHistory(situation as unknown as Situation).onSameDatabase?.problem.message).toBe(
+    'Line migrate changes migrations that its last run left out: 2_b.sql was edited.',
+  );
+});
+
 test('a Django migration is older if its `run_before` names one that has run', () => {
   const added = (entry: string): string =>
     conflictsAfter({ 'shop/migrations/1_a.py': '' }, { 'blog/migrations/1_b.py': `  run_before = [\n${entry},\n]` });

@@ -94,6 +94,12 @@ function doubtFinding(
   const doubts = findDoubts(current, earlier);
   // A line without any migration has a warning of its own.
   if (doubts.length === 0 || ![...current, ...earlier].some(isDefinite)) return undefined;
+  if (doubts.every(({ ran }) => ran.doubt === 'skipped'))
+    return migrationsChanged(
+      'warn',
+      `Line ${line} changes migrations that its last run left out: ${describeConflicts(doubts)}.`,
+      'If that run hid a failure, or someone has run these files since, check the schema. Otherwise nothing else is needed.',
+    );
   const message = `Line ${line} changes files that may have run already: ${describeConflicts(doubts)}.`;
   const hint = doubts.every(({ ran }) => ran.doubt === 'unfinished')
     ? 'Check what the failed run left. Anything that it committed stays, and runs twice if the file still has it.'

@@ -59,7 +59,9 @@ export function warnOfReusedVersion(
     const earlier = versionsIn(one.name).length > 0 ? gone.get(versionOf(one)) : undefined;
     if (!earlier) continue;
     const message = `Line ${line} may skip ${pathOf(one)}, because ${pathOf(earlier)} ran with that version before it was removed.`;
-    return migrationsChanged('warn', message, 'Give it a later number, unless you rolled the removed file back.');
+    const hint =
+      'Give it a later number, unless you rolled the removed file back. If this run has already started the command, keep the file, and put its change in a new migration.';
+    return migrationsChanged('warn', message, hint);
   }
   return undefined;
 }
