@@ -19,9 +19,15 @@ export interface TableRows {
   readonly tool: MigrationTool;
   /** Quoted for SQL. */
   readonly name: string;
-  /** True for a migration that was recorded before the command started. False if any table of this tool recorded it later. */
+  /**
+   * True for a migration that was recorded before the command started, in any schema's table of this name.
+   * False if another table of this tool recorded it only later, because that may be another app's.
+   */
   readonly keys: ReadonlyMap<string, boolean>;
 }
+
+/** The tables of an app's tenants differ only in their schema. */
+export const withoutSchema = (name: string): string => name.replace(/^(?:"(?:[^"]|"")*"|[^".]+)\./, '');
 
 /** By tool, the keys of all its tables. */
 export type History = ReadonlyMap<MigrationTool, TableRows['keys']>;

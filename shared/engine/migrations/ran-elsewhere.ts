@@ -34,7 +34,7 @@ export function ranElsewhereWarnings(
   if (paths.length === 0) return [];
   const message = `Line ${line} did not apply ${newestPaths(paths)}, which the migration tool’s table already listed.`;
   const hint =
-    'This database or its parent ran a file with that version or name, perhaps with another extension, or an Alembic revision that now follows it. If the schema lacks its change, put that in a new migration.';
+    'This database or its parent ran, in at least one schema, a file with that version or name, perhaps with another extension, or an Alembic revision that now follows it. If the schema lacks its change, put that in a new migration.';
   return [migrationsChanged('warn', message, hint).problem];
 }
 

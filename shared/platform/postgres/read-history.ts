@@ -1,4 +1,4 @@
-import type { MigrationTool, TableRows } from '../../ports/migration-history.ts';
+import { type MigrationTool, type TableRows, withoutSchema } from '../../ports/migration-history.ts';
 import type { PostgresAddress } from './address.ts';
 import { findTables } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
@@ -14,9 +14,10 @@ const startOnBothClocks = (startedAt: number): string =>
 
 interface Row {
   readonly key: string;
-  readonly early: boolean;
   /** Which tables have this key, as positions in the list of table names. */
   readonly sources: readonly number[];
+  /** Those that had it before the command started. */
+  readonly early: readonly number[] | null;
 }
 
 interface MigratingCommand {
@@ -44,14 +45,19 @@ export function readHistory(
       );
       // With a schema for each tenant, many tables have the same rows.
       const { rows } = await client.query<Row>(
-        `SELECT key, bool_and(early) AS early, array_agg(source) AS sources FROM (${selects.join(' UNION ALL ')} LIMIT ${maxRows}) found GROUP BY key LIMIT ${maxKeys}`,
+        `SELECT key, array_agg(source) FILTER (WHERE early) AS early, array_agg(source) AS sources FROM (${selects.join(' UNION ALL ')} LIMIT ${maxRows}) found GROUP BY key LIMIT ${maxKeys}`,
       );
       const isCut = rows.length === maxKeys || rows.reduce((sum, { sources }) => sum + sources.length, 0) === maxRows;
       // An application's table that has no statistics yet.
       if (isCut && table.tool === 'other') continue;
       if (isCut) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
       const tables = names.map((name) => ({ tool: table.tool, name, keys: new Map<string, boolean>() }));
-      for (const { key, early, sources } of rows) for (const at of sources) tables[at]?.keys.set(key, early);
+      const plainNames = names.map(withoutSchema);
+      for (const { key, early, sources } of rows) {
+        const hadIt = new Set(early?.map((at) => plainNames[at]));
+        const wasThere = sources.every((at) => hadIt.has(plainNames[at]));
+        for (const at of sources) tables[at]?.keys.set(key, wasThere);
+      }
       found.push(...tables);
     }
     return found;

@@ -1,8 +1,6 @@
 /** An app with a schema for each tenant has a history table in each. A row in one says nothing about the others. */
 import type { Migration } from '../../../../shared/engine/migrations/migration.ts';
-import { numberedTools, type TableRows } from '../../../../shared/ports/migration-history.ts';
-
-const withoutSchema = (name: string): string => name.replace(/^(?:"(?:[^"]|"")*"|[^".]+)\./, '');
+import { numberedTools, type TableRows, withoutSchema } from '../../../../shared/ports/migration-history.ts';
 
 /**
  * Those of `migrations` that one schema's table has and another's lacks.

@@ -167,6 +167,20 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(caughtUp).not.toHaveProperty('lagging');
   });
 
+  test.each([
+    ['one tenant’s table', 'goose_db_version', ['a/migrations/002_b.sql']],
+    ['another app’s table', 'other_versions', undefined],
+  ])('a version that %s had before the command', async (_, name, expected) => {
+    const url = sim.urlOf('main');
+    const create = (table: string, age: string) =>
+      `CREATE TABLE ${table} (id, version_id, is_applied, tstamp) AS VALUES (1, 2, true, now() - interval '${age}');`;
+    await query(url, `CREATE SCHEMA s; ${create('goose_db_version', '-1 h')} ${create(`s.${name}`, '1 h')}`);
+    const outcome = await run({ 'a/migrations/002_b.sql': '' }, url);
+    await query(url, 'DROP SCHEMA s CASCADE; DROP TABLE goose_db_version');
+    expect(outcome).toMatchObject({ unrecorded: [] });
+    expect(outcome.recordedEarlier).toEqual(expected);
+  });
+
   test('an application’s long table is left out, although it is named like a tool’s', async () => {
     const url = sim.urlOf('main');
     await query(url, 'CREATE TABLE bird_migrations (name) AS SELECT generate_series(1, 50000)');
