@@ -178,7 +178,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const outcome = await run({ 'a/migrations/002_b.sql': '' }, url);
     await query(url, 'DROP SCHEMA s CASCADE; DROP TABLE goose_db_version');
     expect(outcome).toMatchObject({ unrecorded: [] });
-    expect(outcome.recordedEarlier).toEqual(expected);
+    expect('recordedEarlier' in outcome ? outcome.recordedEarlier : undefined).toEqual(expected);
   });
 
   test('an application’s long table is left out, although it is named like a tool’s', async () => {
