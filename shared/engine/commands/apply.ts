@@ -222,6 +222,7 @@ async function finish(
     withCopiedFromParent(before, isNewCopy ? recordedEarlier : []),
     recordedEarlier,
     earlier,
+    evaluation.shared,
   );
   const ran = withRolledBack(marked, failed, {
     earlier: isNewCopy ? emptyRecord : earlier?.migrations,

@@ -25,7 +25,7 @@ import { isNewDatabase } from './new-database.ts';
 import { afterEarlierBuilds } from './rebuilt.ts';
 import { reusedIdProblem } from './reused-id.ts';
 import { secondSeedWarning } from './second-seed.ts';
-import { readSharedAttempts, sharedFinding, sharedSuccess } from './shared-database.ts';
+import { readSharedAttempts, type SharedAttempt, sharedFinding, sharedSuccess } from './shared-database.ts';
 import { settleCommand } from './teardowns.ts';
 import { readUnseen } from './unseen-warnings.ts';
 import { variablesOf } from './values.ts';
@@ -46,6 +46,8 @@ export interface CommandEvaluation extends CurrentInputs {
   readonly isInterrupted: boolean;
   readonly confirmation?: Override;
   readonly finding: HistoryFinding | undefined;
+  /** What other scopes have run on the line's database. */
+  readonly shared: readonly SharedAttempt[];
   /** The messages of earlier warnings that this run repeats. */
   readonly unseen: readonly string[];
   /** Shown if the command is due. */
@@ -69,7 +71,7 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   const isShareable = command.once && !destroy && !hasOutputs(job) && (!own || isNewDatabase(current, own));
   const last = (isShareable && sharedSuccess(current, shared)) || own;
   const seed = await checkSeed(job, command, current, last);
-  const history = { finding, unseen: await readUnseen(job, current, own) };
+  const history = { finding, shared, unseen: await readUnseen(job, current, own) };
   const known = { ...current, ...seed, ...history, command, destroy, change, found, recorded, isInterrupted: false };
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 

@@ -66,7 +66,7 @@ export function sharedSuccess({ inputs }: CurrentInputs, attempts: readonly Shar
   return same && { ...inputs, run: same.run, at: same.at, outputs: {}, outcome: 'succeeded' };
 }
 
-/** Only a warning, because the ledgers do not tell which version ran first. */
+/** Only a warning, because the ledgers tell which version ran only if the jobs read the tool's table. */
 export function sharedFinding(
   { line }: CommandContext,
   { inputs }: CurrentInputs,
@@ -74,7 +74,7 @@ export function sharedFinding(
 ): HistoryFinding | undefined {
   const own = inputs.migrations ? unpackMigrations(inputs.migrations).filter(isDefinite) : [];
   for (const { scope, migrations } of attempts) {
-    const pairs = pairMigrations(own, migrations ? unpackMigrations(migrations) : []);
+    const pairs = pairMigrations(own, migrations ? unpackMigrations(migrations).filter(isDefinite) : []);
     const [edited] = [...pairs].find(([now, ran]) => now.folder === ran.folder && now.digest !== ran.digest) ?? [];
     if (!edited) continue;
     const message = `Line ${line.spec.id} shares its database with ${scope}, which has run another version of ${pathOf(edited)}.`;

@@ -49,3 +49,25 @@ test('a file that was skipped for its repeated version is no reason to rebuild, 
     expect(removed.map(({ ran }) => ran.id)).toEqual(['2_ran.sql', '3_by_hand.sql'].map(shortDigest));
   }
 });
+
+test('a file is no reason to stop if another scope’s file had its version or name on a shared database', () => {
+  const recordOf = (texts: Record<string, string>) => ({
+    migrations: packMigrations(
+      Object.entries(texts).map(([name, text]) => ({
+        folder: 'm',
+        name,
+        id: shortDigest(name),
+        digest: shortDigest(text),
+      })),
+    ),
+  });
+  const own = { '1_both.sql': 'a', '2_own.sql': 'b', '3_by_hand.sql': 'c', '4_same_name.py': 'd' };
+  const other = recordOf({ '1_both.sql': 'a', '2_theirs.sql': 'b', '4_same_name.py': 'another' });
+  const paths = Object.keys(own).map((name) => `m/${name}`);
+  const after = (earlier?: object) =>
+    withRepeatedVersions({ begun: recordOf(own) as never }, paths, earlier, [other as never]).begun;
+  const definite = (record: ReturnType<typeof after>) =>
+    findConflicts([], record?.migrations ? unpackMigrations(record.migrations) : []).map(({ ran }) => ran.name);
+  expect([after(), after(after())].map(definite)).toEqual(Array(2).fill(['1_both.sql', '3_by_hand.sql']));
+  expect(definite(after(recordOf(own)))).toEqual(Object.keys(own));
+});

@@ -44,17 +44,30 @@ export const withCopiedFromParent = (entry: CommandEntry, recordedEarlier: reado
 
 const versionOf = (path: string): string => versionsIn(posix.basename(path)).at(-1) ?? path;
 
-/** A table of versions also lists a file that only repeats another's number. Renumbering it must not delete the database. */
+/**
+ * A table also lists a file that only repeats another's number or name. Renumbering it must not delete the database or stop
+ * the line.
+ * @param shared what other scopes have run on the same database.
+ */
 export function withRepeatedVersions(
   entry: CommandEntry,
   recordedEarlier: readonly string[],
   earlier: Attempts['earlier'],
+  shared: readonly NonNullable<Attempts['earlier']>[] = [],
 ): CommandEntry {
-  if (!earlier?.migrations || !entry.begun?.migrations) return entry;
-  const pairs = pairMigrations(unpackMigrations(entry.begun.migrations), unpackMigrations(earlier.migrations));
-  const ran = new Set([...pairs].flatMap(([now, before]) => (isDefinite(before) ? now.id + now.folder : [])));
+  if (!entry.begun?.migrations) return entry;
+  const current = unpackMigrations(entry.begun.migrations);
+  const pairs = pairMigrations(current, earlier?.migrations ? unpackMigrations(earlier.migrations) : []);
+  const ofOthers = shared.flatMap(({ migrations }) =>
+    migrations ? unpackMigrations(migrations).filter(isDefinite) : [],
+  );
+  const texts = new Set(ofOthers.map(({ id, digest }) => id + digest));
+  const ranHere = [...pairs].flatMap(([now, before]) => (isDefinite(before) ? now : []));
+  const ranThere = shared.length > 0 ? current.filter((one) => one.isInherited || texts.has(one.id + one.digest)) : [];
+  const ran = new Set([...ranHere, ...ranThere].map(({ id, folder }) => id + folder));
   const hasRun = (path: string): boolean => slotsOf(path).some((slot) => ran.has(slot));
-  const taken = new Set(recordedEarlier.filter(hasRun).map(versionOf));
+  const theirs = ofOthers.flatMap(({ folder, name }) => (name === undefined ? [] : posix.join(folder, name)));
+  const taken = new Set([...recordedEarlier.filter(hasRun), ...theirs].map(versionOf));
   const repeated = recordedEarlier.filter((path) => !hasRun(path) && taken.has(versionOf(path)));
   return withMarked(entry, repeated, { doubt: 'unclear' });
 }
