@@ -19,7 +19,7 @@ export interface MigrationRecord {
   readonly latestTimes?: Readonly<Record<string, number>>;
   /** For a preview's newest own migrations: the {@link historyKey}s under which a tool's table would list each. */
   readonly tableKeys?: Readonly<Record<string, readonly string[]>>;
-  /** Names the migrations that only some of the database's schemas had after the command. */
+  /** Text for a warning: the migrations that only some of the database's schemas had after the command. */
   readonly lagging?: string;
   /** The migrations and SQL files near the line's own, which it does not declare. */
   readonly outside?: MigrationRecord;

@@ -33,14 +33,15 @@ function lackedBy(
   // goose starts its table with version 0.
   const rows = keys.size - Number(keys.has('0'));
   if (rows === 0) return applied;
-  // Another app's first file can have the same name. Django adds its own apps' rows, and Drizzle has two keys for each.
+  // One match among other rows suggests another app whose first file has the same name.
+  // Django's table also lists its built-in apps, and Drizzle's gives two keys for each row, so neither shows that.
   if (listed.size === 1 && rows > 1 && tool !== 'django' && tool !== 'drizzle') return [];
   // Django records every app in every schema, even where a router leaves it out.
   const folders = [...Map.groupBy(applied, ({ folder }) => (tool === 'django' ? '' : folder)).values()].map((own) => {
     const lacked = own.filter((one) => !listed.has(one));
     return { lacked, count: own.length - lacked.length };
   });
-  // Two folders can have the same numbers.
+  // If two folders both start at 1, a table that has all of one also seems to have a part of the other.
   const fitsAnother = (count: number): boolean =>
     numberedTools.includes(tool) && folders.some((other) => other.lacked.length === 0 && other.count >= count);
   return folders.flatMap(({ lacked, count }) => (count === 0 || fitsAnother(count) ? [] : lacked));
