@@ -116,6 +116,7 @@ export async function createControllerPorts(environment: Environment, logging?: 
     machine: stepFunctions(sfn(environment), requireVariable(environment, 'STATE_MACHINE_ARN')),
     mode: 'installation',
     ...(environment['STACK_NAME'] ? { installation: environment['STACK_NAME'] } : {}),
+    ...(environment['CONSOLE_URL'] ? { consoleUrl: environment['CONSOLE_URL'] } : {}),
     serves: allowList(environment['REPOSITORIES'] ?? ''),
     variable: (name) => environment[name],
   };

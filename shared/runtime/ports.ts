@@ -87,6 +87,8 @@ export interface Ports extends WorkerPorts {
   readonly mode: 'local' | 'installation';
   /** The installation's name, shown in suggested commands. */
   readonly installation?: string;
+  /** The address of the installation's console, ending with a slash. Absent if it has none. */
+  readonly consoleUrl?: string;
   /** Whether a repository is on the installation's allow-list. */
   readonly serves: (repository: Repository) => boolean;
   /** Reads an environment variable that a provider block refers to. */
