@@ -34,13 +34,15 @@ export function botOf(ctx: Context): string {
   return `${ctx.state.app.slug}[bot]`;
 }
 
+export const clientIdOf = ({ state }: Context): string => `Iv23li${state.app.id}`;
+
 export function appShape(ctx: Context): Json {
   const { app } = ctx.state;
   return {
     id: app.id,
     slug: app.slug,
     node_id: nodeId('A', app.id),
-    client_id: `Iv23li${app.id}`,
+    client_id: clientIdOf(ctx),
     owner: accountShape(ctx.url, 'acme', true),
     name: app.slug,
     description: null,
@@ -66,7 +68,7 @@ export function installationShape(ctx: Context, repository: Repository): Json {
     html_url: `https://github.com/organizations/${repository.owner}/settings/installations/${app.installationId}`,
     app_id: app.id,
     app_slug: app.slug,
-    client_id: `Iv23li${app.id}`,
+    client_id: clientIdOf(ctx),
     target_id: account['id'],
     target_type: 'Organization',
     permissions,

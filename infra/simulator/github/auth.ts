@@ -4,16 +4,19 @@ import { route } from '../kit/router.ts';
 import { lifetime } from './app.ts';
 import { githubError } from './errors.ts';
 import { registrationRoutes } from './registration.ts';
+import { signInRoutes } from './sign-in.ts';
 import type { Context } from './state.ts';
 import { codeloadPath } from './tarball.ts';
+import { userOf } from './users.ts';
+
+const withoutToken = { ...registrationRoutes, ...signInRoutes };
 
 /** GitHub allows ten minutes, plus one for clock drift. */
 const maxJwtSeconds = 660;
 
-/** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token. */
+/** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token or an invalid user access token. */
 export function refuseGitHub(request: SimRequest, ctx: Context): SimResponse | undefined {
-  if (request.path.startsWith(codeloadPath) || route(registrationRoutes, request.method, request.path))
-    return undefined;
+  if (request.path.startsWith(codeloadPath) || route(withoutToken, request.method, request.path)) return undefined;
   const [, token] = /^(?:bearer|token) (\S+)$/i.exec(request.headers['authorization'] ?? '') ?? [];
   if (token === undefined) return githubError(401, 'Requires authentication');
   const forApp =
@@ -25,6 +28,7 @@ export function refuseGitHub(request: SimRequest, ctx: Context): SimResponse | u
     return claims === undefined
       ? githubError(401, 'A JSON web token could not be decoded')
       : outOfDate(claims, ctx.now / 1000);
+  if (token.startsWith('ghu_') && userOf(request, ctx) === undefined) return githubError(401, 'Bad credentials');
   const expires = ctx.state.tokens[token];
   const { tokenLagMs } = ctx.state.settings;
   const isLagging = expires !== undefined && tokenLagMs !== undefined && ctx.now < expires - lifetime + tokenLagMs;

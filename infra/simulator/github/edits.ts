@@ -8,6 +8,7 @@ import { numbered, pullIn, repositoryEdit, repositoryOf } from './find-repositor
 import { editBody, issuesOf, nextNumber } from './issues.ts';
 import { mergeMethods, mergeWith } from './merge-methods.ts';
 import { mergeQueueEdits } from './merge-queue.ts';
+import { signInEdits } from './sign-in-edits.ts';
 import type { Context, Issue, PullRequest, Repository } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -20,6 +21,7 @@ const commitSha = z.string().regex(/^[0-9a-f]{40}$/);
 export const githubEdits = {
   ...mergeQueueEdits,
   ...ciEdits,
+  ...signInEdits,
   /**
    * Pushes a commit and updates the branch's open pull requests. A new or forced branch starts at `from`, by default the default branch.
    * `files` maps paths to content; null deletes a file.

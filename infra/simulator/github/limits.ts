@@ -9,6 +9,7 @@ import type { Handler, Routes } from '../kit/router.ts';
 import { sha1 } from './commits.ts';
 import { githubError } from './errors.ts';
 import type { Context } from './state.ts';
+import { userOf } from './users.ts';
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 
@@ -44,7 +45,7 @@ function windowOf({ state, now }: Context, name: LimitName): Window {
 
 /** Applies the limits to every route that an installation token calls. */
 export function withLimits(routes: Routes<Context>): Routes<Context> {
-  const isExempt = (route: string): boolean => /^\w+ \/(app|codeload)|\/installation$/.test(route);
+  const isExempt = (route: string): boolean => /^\w+ \/(app|codeload|login)|\/installation$/.test(route);
   return Object.fromEntries(
     Object.entries(routes).map(([route, handler]) => [route, isExempt(route) ? handler : limited(handler)]),
   );
@@ -52,7 +53,8 @@ export function withLimits(routes: Routes<Context>): Routes<Context> {
 
 function limited(handler: Handler<Context>): Handler<Context> {
   return (request, ctx) => {
-    if (ctx.state.settings.unlimited) return conditional(request, handler(request, ctx));
+    // A user's requests do not count against the installation.
+    if (ctx.state.settings.unlimited || userOf(request, ctx)) return conditional(request, handler(request, ctx));
     const resource = request.path.endsWith('/graphql') ? 'graphql' : 'core';
     const { max } = limits[resource];
     const hourly = windowOf(ctx, resource);

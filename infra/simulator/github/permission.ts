@@ -19,9 +19,15 @@ export function getPermission(request: SimRequest, ctx: Context, repository: Rep
   const login = request.params['login'] ?? '';
   if (unknownLogin.test(login)) return notFound();
   const role = repository.people?.[login.toLowerCase()] ?? (repository.private ? 'none' : 'read');
-  const permission = legacy[role] ?? 'write';
+  const user = { ...accountShape(ctx.url, login), permissions: permissionsOf(role), role_name: role };
+  return ok({ permission: legacyName(role), role_name: role, user });
+}
+
+const legacyName = (role: string): string => legacy[role] ?? 'write';
+
+export function permissionsOf(role: string): Record<string, boolean> {
+  const permission = legacyName(role);
   const [pull, push] = [permission !== 'none', permission === 'write' || permission === 'admin'];
   const admin = role === 'admin';
-  const permissions = { admin, maintain: admin || role === 'maintain', push, triage: push || role === 'triage', pull };
-  return ok({ permission, role_name: role, user: { ...accountShape(ctx.url, login), permissions, role_name: role } });
+  return { admin, maintain: admin || role === 'maintain', push, triage: push || role === 'triage', pull };
 }

@@ -8,6 +8,7 @@ import type { Routes } from '../kit/router.ts';
 import { getHookConfig } from './app.ts';
 import { appShape } from './app-shape.ts';
 import { githubError, notFound } from './errors.ts';
+import { signInOf } from './sign-in.ts';
 import type { Context } from './state.ts';
 
 const CODE_LIFETIME_MS = 3_600_000;
@@ -16,6 +17,7 @@ const manifestSchema = z.object({
   name: z.string().max(34).optional(),
   url: z.url(),
   redirect_url: z.url(),
+  callback_urls: z.array(z.url()).max(10).default([]),
   hook_attributes: z.object({ url: z.url() }),
 });
 
@@ -33,7 +35,12 @@ function submitManifest(request: SimRequest, { state, source, now }: Context): S
   );
   if (!manifest) return githubError(422, 'Invalid GitHub App configuration');
   const code = alphanumeric(source, 40);
-  state.registration = { code, webhookUrl: manifest.hook_attributes.url, expires: now + CODE_LIFETIME_MS };
+  state.registration = {
+    code,
+    webhookUrl: manifest.hook_attributes.url,
+    callbackUrls: manifest.callback_urls,
+    expires: now + CODE_LIFETIME_MS,
+  };
   const location = new URL(manifest.redirect_url);
   location.search = String(
     new URLSearchParams([['code', code], ...[...request.query].filter(([name]) => name === 'state')]),
@@ -53,6 +60,9 @@ function convert(request: SimRequest, ctx: Context): SimResponse {
   for (const repository of state.repositories) repository.installed = false;
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
   const secrets = { client_secret: alphanumeric(source, 40), webhook_secret: state.webhookSecret, pem };
+  delete state.signIn;
+  signInOf(ctx).clientSecrets.push(secrets.client_secret);
+  signInOf(ctx).callbackUrls.push(...(registration.callbackUrls ?? []));
   return created({ ...appShape(ctx), ...secrets });
 }
 

@@ -22,7 +22,8 @@
  * - G13 Deliveries are listed newest first with a Link cursor. Redelivery returns 202 and keeps the guid. Status 0 means no response. Shape
  * verified; behavior not.
  * - G14 The App, its webhook settings (secret masked) and its installations match the docs. Installation shape verified; the rest not.
- * - G15 `GET /user` returns a personal token's login. It is not simulated, since deployments use no such token. Not verified.
+ * - G15 `GET /user` returns a token's login. Signing in takes an exact callback URL and optional PKCE, and gives a single-use code for an
+ * eight-hour token. Errors of the exchange have status 200. That token lists only repositories with explicit access. Docs. Not verified.
  * - G16 Team membership includes child teams. Invitees are `pending`; non-members and unknown teams are 404. Without the Members permission,
  * 403. Docs. Not verified.
  * - G17 Issues are listed by label and state, and accept new labels. Disabled and deleted issues return 410 with different messages. Without
@@ -65,16 +66,19 @@ import { getPermission } from './permission.ts';
 import { pullShape, pullsWith, simplePullShape } from './pulls.ts';
 import { registrationRoutes, updateHookConfig } from './registration.ts';
 import { fullRepositoryShape } from './repository-shape.ts';
+import { signInRoutes } from './sign-in.ts';
 import type { Context, Repository } from './state.ts';
 import { download, getTarball } from './tarball.ts';
 import { getMembership } from './teams.ts';
 import { testMerge } from './test-merge.ts';
 import { getTree } from './trees.ts';
+import { isHiddenFromUser, userPermissions, userRoutes } from './users.ts';
 
 type InRepository = (request: SimRequest, ctx: Context, repository: Repository) => SimResponse;
 
 const inRepository: Record<string, InRepository> = {
-  'GET ': (_request, ctx, repository) => ok(fullRepositoryShape(ctx.url, repository)),
+  'GET ': (request, ctx, repository) =>
+    ok({ ...fullRepositoryShape(ctx.url, repository), ...userPermissions(request, ctx, repository) }),
   'GET /installation': getInstallation,
   'GET /activity': listActivity,
   'GET /contents/:path+': getContents,
@@ -108,6 +112,8 @@ const inRepository: Record<string, InRepository> = {
 
 export const githubRoutes: Routes<Context> = {
   ...registrationRoutes,
+  ...signInRoutes,
+  ...userRoutes,
   'POST /graphql': graphql,
   // Enterprise Server's path.
   'POST /api/graphql': graphql,
@@ -154,7 +160,8 @@ function under(
   const handlers = Object.entries(inRepository).map(([key, handle]) => {
     const handler: Handler<Context> = (request, ctx) => {
       const repository = ctx.state.repositories.find((each) => isNamed(each, request.params));
-      return repository === undefined ? moved(request, ctx) : handle(request, ctx, repository);
+      if (repository === undefined) return moved(request, ctx);
+      return isHiddenFromUser(request, ctx, repository) ? notFound() : handle(request, ctx, repository);
     };
     return [key.replace(' ', ` ${base}`), handler];
   });

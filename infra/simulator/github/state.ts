@@ -17,7 +17,13 @@ export interface GitHubState {
   /** Set by the manifest flow or through the API. */
   webhookSecret?: string;
   /** A submitted manifest whose code has not been exchanged yet. */
-  registration?: { readonly code: string; readonly webhookUrl: string; readonly expires: number };
+  registration?: {
+    readonly code: string;
+    readonly webhookUrl: string;
+    readonly callbackUrls?: string[];
+    readonly expires: number;
+  };
+  signIn?: SignIn;
   readonly repositories: Repository[];
   teams?: Team[];
   /** Webhook delivery attempts, oldest first. `askedAgain` lists pending redeliveries. */
@@ -29,6 +35,23 @@ export interface GitHubState {
 }
 
 export type Context = SimContext<GitHubState>;
+
+/** The App as an OAuth client. */
+export interface SignIn {
+  readonly clientSecrets: string[];
+  readonly callbackUrls: string[];
+  /** Logins that have authorized the App. */
+  authorized: readonly string[];
+  /** Codes that have not been exchanged yet. */
+  readonly codes: Record<string, Issued & { readonly redirectUri: string; readonly challenge: string | null }>;
+  /** User access tokens. */
+  readonly tokens: Record<string, Issued>;
+}
+
+interface Issued {
+  readonly login: string;
+  readonly expires: number;
+}
 
 export interface Team {
   readonly organization: string;
@@ -55,7 +78,7 @@ export interface Repository {
   readonly id: number;
   owner: string;
   name: string;
-  readonly private: boolean;
+  private: boolean;
   defaultBranch: string;
   /** Previous `owner/name` values, which redirect. */
   formerNames?: readonly string[];
