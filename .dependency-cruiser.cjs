@@ -43,7 +43,7 @@ const layers = {
   'infra/adapter-testing': 'contract memory',
   'infra/local': 'process template wire iam data-plane lambda events * aws resources',
   'infra/simulator': 'kit rest * registry wire published',
-  functions: 'runtime recording * cli demo',
+  functions: 'runtime recording * cli console demo',
   'functions/cli':
     'model runs output checkout ci github-settings backends plugins secrets init doctor drift queries * commands command-specs . action',
   'functions/cli/init': 'repository stacks',
@@ -138,8 +138,9 @@ const boundaryRules = [
   },
   {
     name: 'no-infra-in-handlers',
-    comment: 'A Lambda handler is configured through environment variables only.',
-    from: { path: '^functions/', pathNot: ['^functions/(cli|demo)/', tests] },
+    comment:
+      'A Lambda handler is configured through environment variables only. Bundling inlines the console’s assets.',
+    from: { path: '^functions/', pathNot: ['^functions/(cli|demo)/', '^functions/console/assets\\.ts$', tests] },
     to: { path: '^infra/' },
   },
   {

@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { emitDeclarations } from './adapter-kit.ts';
-import { entries } from './bundle.ts';
+import { allEntries } from './bundle.ts';
 import { adaptersImport, bundleOptions } from './bundle-options.ts';
+import { inlineUi } from './bundle-ui.ts';
 import { type BundledFile, bundledFiles } from './bundled-packages.ts';
 
 /** The webhook functions load no adapters. */
-const withAdapters = entries.filter((entry) => entry !== 'github-webhook' && entry !== 'slack-interaction');
+const withAdapters = allEntries.filter((entry) => entry !== 'github-webhook' && entry !== 'slack-interaction');
 
 const leaveAdaptersOut = (root: string): Plugin => ({
   name: 'leave-adapters-out',
@@ -31,7 +32,7 @@ export async function bundleCdk(root: string, outdir: string): Promise<BundledFi
     ...options,
     splitting: true,
     external: ['zod'],
-    plugins: [leaveAdaptersOut(root)],
+    plugins: [leaveAdaptersOut(root), inlineUi],
     entryPoints: [
       ...withAdapters.map((entry) => ({ in: `functions/${entry}/handler.ts`, out: `functions/${entry}/index` })),
       { in: 'shared/adapters/kit.ts', out: 'kit' },

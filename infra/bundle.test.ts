@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type BundleResult, bundle, entries } from './bundle.ts';
+import { allEntries, type BundleResult, bundle } from './bundle.ts';
 
 const handler = `
 import { SQSClient } from '@aws-sdk/client-sqs';
@@ -66,7 +66,7 @@ describe('a bundle', () => {
     expect(made.bundles.map(({ name }) => name)).toEqual(['functions/line-worker', 'functions/cli']);
     for (const { bytes } of made.bundles) expect(bytes).toBeGreaterThan(0);
     expect(made.missing).toEqual(
-      entries.filter((entry) => entry !== 'line-worker').map((entry) => `functions/${entry}/handler.ts`),
+      allEntries.filter((entry) => entry !== 'line-worker').map((entry) => `functions/${entry}/handler.ts`),
     );
   });
 

@@ -2,10 +2,10 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type LogLevel, type Metafile, type Plugin } from 'esbuild';
 import { bundleOptions } from './bundle-options.ts';
-import { bundleUi } from './bundle-ui.ts';
+import { bundleUi, inlineUi } from './bundle-ui.ts';
 import { type BundledFile, bundledFiles } from './bundled-packages.ts';
 
-/** Folders under `functions/` that are deployed as Lambda functions. */
+/** Folders under `functions/` that every installation deploys as Lambda functions. */
 export const entries = [
   'github-webhook',
   'slack-interaction',
@@ -15,6 +15,9 @@ export const entries = [
   'line-worker',
   'dead-letter',
 ] as const;
+
+/** With the function that an installation may opt into. */
+export const allEntries = [...entries, 'console'] as const;
 
 export interface Bundle {
   /** `functions/<entry>` or `cli`. */
@@ -63,11 +66,12 @@ export async function bundleFunctions(
   outdir: string,
   logLevel: LogLevel = 'warning',
 ): Promise<BundleResult> {
-  const sources = entries.map((entry) => ({ entry, file: `functions/${entry}/handler.ts` }));
+  const sources = allEntries.map((entry) => ({ entry, file: `functions/${entry}/handler.ts` }));
   const existing = sources.filter(({ file }) => existsSync(join(root, file)));
   rmSync(join(outdir, 'functions'), { recursive: true, force: true });
   const functions = await build({
     ...options(root, outdir, logLevel),
+    plugins: [inlineUi],
     entryPoints: existing.map(({ entry, file }) => ({ in: file, out: `functions/${entry}/index` })),
   });
   const bundles = [...describe(root, functions.metafile), ...(await bundleToolJob(root, outdir, logLevel))];

@@ -37,7 +37,7 @@ export const recordCliRequests = (table: Table): PolicyStatement[] => [
 export const readApprovalRequests = (table: Table): PolicyStatement =>
   inPartitions(table, ['dynamodb:GetItem'], ['PLAN#*']);
 
-const inPartitions = (table: Table, actions: string[], partitions: string[]): PolicyStatement =>
+export const inPartitions = (table: Table, actions: string[], partitions: string[]): PolicyStatement =>
   new PolicyStatement({
     actions,
     resources: [table.tableArn],

@@ -8,6 +8,7 @@ import { LockkeeperApi } from './api.ts';
 import { LockkeeperApprovalFlow } from './approval-flow.ts';
 import { LockkeeperBucket } from './bucket.ts';
 import { LockkeeperBus } from './bus.ts';
+import { LockkeeperConsole } from './console.ts';
 import { bundlesOf, type CodeSource } from './entry-function.ts';
 import { type FunctionsProps, LockkeeperFunctions } from './functions.ts';
 import { LockkeeperQueues } from './queues.ts';
@@ -28,11 +29,14 @@ export interface InstallationProps {
   /** Defaults to the API of github.com. */
   readonly githubApiUrl?: string;
   readonly separateJobs?: readonly SeparateJobs[];
+  /** Adds the web console. */
+  readonly console?: boolean;
 }
 
 interface Installation extends Pick<FunctionsProps, 'table' | 'bucket' | 'bus' | 'tools'> {
   readonly functions: LockkeeperFunctions;
   readonly alarms: LockkeeperAlarms;
+  readonly consoleUrl: string | undefined;
 }
 
 const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8')) as {
@@ -66,11 +70,15 @@ export function addInstallation(scope: Construct, props: InstallationProps): Ins
     timing,
     code,
   });
-  if (githubApiUrl)
-    for (const caller of [functions.controller, functions.cliApi])
-      caller.addEnvironment('GITHUB_API_URL', githubApiUrl);
   const schedule = new LockkeeperSchedule(scope, 'Every15Minutes', functions.schedule);
   const api = new LockkeeperApi(scope, 'Api', functions);
+  const web = props.console
+    ? new LockkeeperConsole(scope, 'Console', { ...parts, secretsPrefix, repositories, code })
+    : undefined;
+  if (web) functions.controller.addEnvironment('CONSOLE_URL', web.url);
+  if (githubApiUrl)
+    for (const caller of [functions.controller, functions.cliApi, web?.function])
+      caller?.addEnvironment('GITHUB_API_URL', githubApiUrl);
   const alarms = new LockkeeperAlarms(scope, 'Alarms', {
     queues,
     timing,
@@ -105,8 +113,9 @@ export function addInstallation(scope: Construct, props: InstallationProps): Ins
     GithubAppSecretName: `${secretsPrefix}/github-app`,
     SlackSecretName: `${secretsPrefix}/slack`,
     ...(githubApiUrl ? { GithubApiUrl: githubApiUrl } : {}),
+    ...(web ? { ConsoleUrl: web.url } : {}),
   });
-  return { ...parts, functions, alarms };
+  return { ...parts, functions, alarms, consoleUrl: web?.url };
 }
 
 function addOutputs(stack: Stack, values: Readonly<Record<string, string>>): void {

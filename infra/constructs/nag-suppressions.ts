@@ -2,6 +2,7 @@ import { Stack, Validations } from 'aws-cdk-lib';
 import type { CfnBucket } from 'aws-cdk-lib/aws-s3';
 import type { IConstruct } from 'constructs';
 import { foldersInUse, type LockkeeperBucket, lineFoldersRead, lineFoldersWritten } from './bucket.ts';
+import { consoleObjects } from './console-grants.ts';
 import { storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 
@@ -59,6 +60,17 @@ export function acknowledgeStoredPolicies(role: IConstruct, { bucket }: Lockkeep
     reason:
       'Each run stores a copy of the policy under its own id. The function reads that copy to identify an approver while GitHub is down; it writes no object.',
   });
+}
+
+export function acknowledgeConsoleWildcards(role: IConstruct, { bucket }: LockkeeperBucket): void {
+  const logicalId = Stack.of(role).getLogicalId(bucket.node.defaultChild as CfnBucket);
+  for (const keys of consoleObjects) {
+    Validations.of(role).acknowledge({
+      id: `AwsSolutions-IAM5[Resource::<${logicalId}.Arn>/${keys}]`,
+      reason:
+        'These keys contain scopes, run ids and digests, which are only known at run time. The console writes no object.',
+    });
+  }
 }
 
 export function acknowledgeMachineWildcard(role: IConstruct): void {

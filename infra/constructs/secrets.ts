@@ -5,7 +5,7 @@ import { Construct } from 'constructs';
 type Generation = CfnSecret.GenerateSecretStringProperty;
 
 /** JSON whose `key` has 64 hex digits: 32 bytes for HMAC-SHA256 or AES-256. */
-const hexKey: Generation = {
+export const hexKey: Generation = {
   passwordLength: 64,
   excludePunctuation: true,
   excludeUppercase: true,

@@ -7,6 +7,9 @@ export const repositoriesPattern = `^${repository}(\\s*,\\s*${repository})*$`;
 export const defaultInstallation = 'Lockkeeper';
 export const defaultSecretsPrefix = 'lockkeeper';
 
+/** The console's secret, below the prefix. */
+export const consoleSecret = 'console';
+
 export const settingForms = {
   installation: {
     pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/,

@@ -1,4 +1,3 @@
-import { type Listening, listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { buildProgram } from './builds/build-process.ts';
 import { type Builds, createBuilds } from './builds/builds.ts';
 import type { QueueDepth } from './data-plane/queues.ts';
@@ -6,8 +5,7 @@ import { type Bus, type BusEvent, createBus } from './events/bus.ts';
 import { createSchedules, type Schedules } from './events/schedules.ts';
 import { createTargets, type Targets } from './events/targets.ts';
 import { recordFailedDeliveries } from './failed-deliveries.ts';
-import { createGateway } from './http/gateway.ts';
-import { createRoutes } from './http/routes.ts';
+import { startFront } from './http/front.ts';
 import type { JudgedCall } from './iam/enforcer.ts';
 import type { Grant } from './iam/grant.ts';
 import { createRoles, type Roles } from './iam/roles.ts';
@@ -82,7 +80,6 @@ let started = 0;
 
 interface Running {
   readonly services: Services;
-  readonly front: Listening;
   readonly functions: FunctionHost;
   readonly mappings: Mappings;
   readonly schedules: Schedules;
@@ -122,7 +119,6 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
   const failedReceipts = options.skipWaits ? new Set<string>() : undefined;
   const mappings = createMappings(failedReceipts ? recordFailedDeliveries(functions, failedReceipts) : functions, log);
   const schedules = createSchedules();
-  const routes = createRoutes();
   const deliver: { targets?: Targets } = {};
   const bus = createBus({
     check: (owner, target) => deliver.targets?.check(owner, target),
@@ -137,7 +133,7 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
     log,
   );
   const services = await startServices(options, bus, machines, builds);
-  const front = await listenOnLoopback(createGateway(routes, functions, log));
+  const front = await startFront(template, functions, log);
   const stop = async () => {
     schedules.stop();
     mappings.close();
@@ -153,12 +149,25 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
 
   try {
     const { dataPlane } = services;
-    place = { dynamodb: dataPlane.dynamodb, sqs: dataPlane.sqs, ...services.urls, http: front.url };
+    place = { dynamodb: dataPlane.dynamodb, sqs: dataPlane.sqs, ...services.urls, ...front.urls };
     model = modelOf(template, kindsByType, place, options.parameters ?? {});
     const targets = createTargets(find, functions, dataPlane);
     deliver.targets = targets;
     const roles = createRoles(services.enforcer, dataPlane, find);
-    const parts = { ...services, roles, functions, mappings, schedules, routes, bus, machines, builds, targets, find };
+    const { routesOf } = front;
+    const parts = {
+      ...services,
+      roles,
+      functions,
+      mappings,
+      schedules,
+      routesOf,
+      bus,
+      machines,
+      builds,
+      targets,
+      find,
+    };
     for (const kind of kinds) {
       for (const resource of model.resources)
         if (kind.types.includes(resource.type)) await kind.create?.(resource, parts);
@@ -168,7 +177,6 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
     if (options.schedules !== false) schedules.start();
     return emulatorOf({
       services,
-      front,
       functions,
       mappings,
       schedules,
@@ -198,11 +206,11 @@ function runnersOf({ handlers, isolated: isolations = [] }: EmulatorOptions): Ru
 }
 
 function emulatorOf(running: Running): Emulator {
-  const { services, front, functions, schedules, bus, place, model } = running;
+  const { services, functions, schedules, bus, place, model } = running;
   const { dataPlane, counter } = services;
   return {
     environment: endpointVariables(place),
-    httpUrl: front.url,
+    httpUrl: place.http,
     outputs: model.outputs,
     physical: (logicalId) => model.identity(logicalId).ref,
     functionEnvironment: (entry) => functions.variables(entry),

@@ -31,6 +31,12 @@ export const canaries = {
   SLACK_SIGNING: 'canary-slack-signing-8d0f2b4c6e',
 } as const;
 
+/** Planted in the console's secret. */
+export const consoleCanaries = {
+  clientSecret: 'canary-oauth-client-3f5a7c9e1b',
+  sessionKey: 'ca9a47'.padEnd(64, '5e'),
+} as const;
+
 export interface InstallationHarness {
   readonly emulator: Emulator;
   readonly sim: Sim;
@@ -38,6 +44,8 @@ export interface InstallationHarness {
   readonly objects: Objects;
   readonly webhookUrl: string;
   readonly webhookSecret: string;
+  /** Ends with a slash. Undefined without the option `console`. */
+  readonly consoleUrl: string | undefined;
   readonly template: Template;
   /** Read the table and the bucket without Lockkeeper's code. */
   readonly clients: { readonly dynamo: DynamoDBDocumentClient; readonly s3: S3Client };
@@ -53,6 +61,8 @@ export interface HarnessOptions {
   readonly timing?: Timing;
   /** The repository allowlist. Defaults to the demo repository. */
   readonly allows?: string;
+  /** Adds the web console, with the simulated App as its OAuth client. `handlers` must include `console`. */
+  readonly console?: boolean;
   readonly template?: (template: Template) => Template;
   /** Runs the line worker from this module, in a process of its own. */
   readonly workerModule?: string;
@@ -81,7 +91,7 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
     publicKeyEncoding: { type: 'spki', format: 'pem' },
   });
-  const synthesized = synthesizeTemplate({ timing: options.timing ?? awsTiming });
+  const synthesized = synthesizeTemplate({ timing: options.timing ?? awsTiming, console: options.console ?? false });
   const template = options.template?.(synthesized) ?? synthesized;
   const emulator = await startEmulator({
     template: template as unknown as EmulatorOptions['template'],
@@ -90,7 +100,7 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
     ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
     parameters: { Repositories: options.allows ?? 'acme/storefront' },
     environment: { ...providerUrls(sim), ...options.environment },
-    secrets: { ...secretsOf(privateKey), ...options.secrets },
+    secrets: { ...secretsOf(privateKey), ...(options.console && consoleSecretOf(sim)), ...options.secrets },
     schedules: false,
     ...(options.accountConcurrency === undefined ? {} : { accountConcurrency: options.accountConcurrency }),
     skipWaits: options.timing === undefined,
@@ -98,6 +108,8 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
     ...(options.log ? { log: options.log } : {}),
     ...(options.workerModule ? { isolated: [{ entry: 'line-worker', module: options.workerModule }] } : {}),
   });
+  if (options.console)
+    sim.control.edit('github.oauthClient', { callbackUrl: `${emulator.outputs['ConsoleUrl']}auth/callback` });
   // Loading a module blocks this process, so it must not happen while another function's request is timed.
   for (const entry of Object.keys(options.handlers)) await emulator.initialize(entry);
   const clients = observerClients(emulator);
@@ -131,6 +143,7 @@ export function attachHarness(
     clients: { dynamo, s3 },
     webhookUrl: String(emulator.outputs['WebhookUrl']),
     webhookSecret: canaries.WEBHOOK,
+    consoleUrl: emulator.outputs['ConsoleUrl'],
     runs: (of) => readRuns(table, of),
     runOf(commit, when = isPausedOrDone, withinMs) {
       let run: Run | undefined;
@@ -168,6 +181,11 @@ function observerClients(emulator: Emulator): InstallationHarness['clients'] {
     dynamo: DynamoDBDocumentClient.from(dynamo, { marshallOptions: { removeUndefinedValues: true } }),
     s3: new S3Client({ ...observerSettings(emulator, 'S3'), forcePathStyle: true }),
   };
+}
+
+function consoleSecretOf(sim: Sim): Record<string, string> {
+  const { clientId } = sim.control.edit('github.oauthClient', { clientSecret: consoleCanaries.clientSecret });
+  return { 'lockkeeper/console': JSON.stringify({ clientId, ...consoleCanaries }) };
 }
 
 function secretsOf(privateKey: string): Record<string, string> {

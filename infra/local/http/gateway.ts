@@ -6,7 +6,7 @@ import { signerOf } from '../wire/session-token.ts';
 import { eventOf, toHttpResponse } from './payload.ts';
 import type { Routes } from './routes.ts';
 
-/** Serves all HTTP API routes and function URLs on one port. */
+/** Serves the routes of one HTTP API, and function URLs. */
 export function createGateway(routes: Routes, functions: FunctionHost, log: LocalLog): Server {
   return createServer((request, response) => {
     serve(routes, functions, log, request, response).catch((error) => {

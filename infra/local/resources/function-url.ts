@@ -12,6 +12,6 @@ export const functionUrl: ResourceKind = {
   identity: ({ id }, place) => identityOf(id, id, { FunctionUrl: `${place.http}${pathOf(id)}/`, FunctionArn: id }),
   create(resource, parts) {
     const target = targetFunctionId(resource, properties.parse(resource.properties).TargetFunctionArn, parts);
-    parts.routes.addUrl(pathOf(resource.id), target);
+    parts.routesOf().addUrl(pathOf(resource.id), target);
   },
 };

@@ -1,10 +1,12 @@
 import { z } from 'zod';
+import { apiUrl } from '../template/endpoints.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 import { targetFunctionId } from './target-function.ts';
 
 const route = z.looseObject({
+  ApiId: z.string().optional(),
   RouteKey: z.string(),
   Target: z.string(),
   AuthorizationType: z.string().default('NONE'),
@@ -15,10 +17,10 @@ const integration = z.looseObject({
   PayloadFormatVersion: z.literal('2.0'),
 });
 
-/** The API itself is the local port. */
+/** The API itself is a local port. */
 export const httpApi: ResourceKind = {
   types: ['AWS::ApiGatewayV2::Api'],
-  identity: ({ id }, place) => identityOf(id, id, { ApiEndpoint: place.http, ApiId: id }),
+  identity: ({ id }, place) => identityOf(id, id, { ApiEndpoint: apiUrl(place, id), ApiId: id }),
   create: () => undefined,
 };
 
@@ -46,16 +48,18 @@ export const httpRoute: ResourceKind = {
   types: ['AWS::ApiGatewayV2::Route'],
   identity: ({ id }) => identityOf(id, id, { RouteId: id }),
   create(resource, parts) {
-    const { RouteKey, Target, AuthorizationType } = route.parse(resource.properties);
+    const { ApiId, RouteKey, Target, AuthorizationType } = route.parse(resource.properties);
     if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM')
       throw unsupported(resource.id, `authorization ${AuthorizationType} is not supported`);
     const behind = parts.find(Target.replace(/^integrations\//, ''));
     if (behind?.type !== 'AWS::ApiGatewayV2::Integration')
       throw unsupported(resource.id, `its target ${Target} is not an integration in this template`);
-    parts.routes.addRoute(
-      RouteKey,
-      targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts),
-      AuthorizationType,
-    );
+    parts
+      .routesOf(ApiId)
+      .addRoute(
+        RouteKey,
+        targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts),
+        AuthorizationType,
+      );
   },
 };

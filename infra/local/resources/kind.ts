@@ -23,9 +23,10 @@ export interface Parts {
   readonly functions: FunctionHost;
   readonly mappings: Mappings;
   readonly roles: Roles;
-  readonly routes: Routes;
   readonly schedules: Schedules;
   readonly targets: Targets;
+  /** The routes of an HTTP API. Function URLs share the first one's. */
+  routesOf(apiId?: string): Routes;
   /** The resource whose ARN, name or Ref this is. */
   find(reference: string): Resource | undefined;
 }

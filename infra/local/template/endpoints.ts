@@ -10,9 +10,13 @@ export interface Endpoints {
   readonly s3: string;
   /** Secrets Manager, SSM, EventBridge, Step Functions, CodeBuild and STS. */
   readonly aws: string;
-  /** HTTP API and function URLs. */
+  /** The first HTTP API, and function URLs. */
   readonly http: string;
+  /** Each further HTTP API, by logical id. */
+  readonly apis?: Readonly<Record<string, string>>;
 }
+
+export const apiUrl = ({ apis, http }: Endpoints, apiId: string): string => apis?.[apiId] ?? http;
 
 export const arn = (service: string, resource: string): string => `arn:aws:${service}:${region}:${account}:${resource}`;
 

@@ -1,4 +1,4 @@
-import { account, arn, type Endpoints, installationName, region } from './endpoints.ts';
+import { account, apiUrl, arn, type Endpoints, installationName, region } from './endpoints.ts';
 import { type Lookup, noValue, resolve } from './intrinsics.ts';
 import type { Identity, Resource, ResourceType } from './resource.ts';
 import type { Declaration, Template } from './template.ts';
@@ -127,7 +127,7 @@ function lookupIn(
       return value;
     },
     // CDK puts the URL of an HTTP API together from its id.
-    located: (text) => text.replace(/https:\/\/[\w-]+\.execute-api\.[\w.-]+/g, place.http),
+    located: (text) => text.replace(/https:\/\/([\w-]+)\.execute-api\.[\w.-]+/g, (_, id: string) => apiUrl(place, id)),
   };
   return lookup;
 }

@@ -27,6 +27,8 @@ export const handlers: HarnessOptions['handlers'] = {
   schedule: async () => (await import('../../../functions/schedule/handler.ts')).handler,
 };
 
+const loadConsole = async () => (await import('../../../functions/console/handler.ts')).handler;
+
 export interface EmulatorHarness extends InstallationHarness {
   /** Empty unless stdout is captured. */
   readonly logs: Pick<Logs, 'lines'>;
@@ -42,7 +44,7 @@ export interface EmulatorHarnessOptions extends Partial<HarnessOptions> {
 export async function openEmulatorHarness(options: EmulatorHarnessOptions = {}): Promise<EmulatorHarness> {
   const logs = options.captureStdout === false ? undefined : captureLogs();
   const harness = await startHarness({
-    handlers,
+    handlers: options.console ? { ...handlers, console: loadConsole } : handlers,
     toolProgram: programOf('tool-job', 'main.ts'),
     ...(options.isolatedWorker ? { workerModule: programOf('line-worker', 'handler.ts') } : {}),
     ...(logs ? { log: logs.note } : {}),
