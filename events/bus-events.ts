@@ -9,7 +9,7 @@ const time = z.iso.datetime();
 const digest = text.describe('The plan digest.');
 
 const to = z.array(text).describe('The environments that come after this one.');
-const through = text.describe('The channel: github, slack, aws or dashboard.');
+const through = text.describe('The channel: github, slack, aws, dashboard or console.');
 
 const ofRun = {
   id: text.describe('The same in every delivery of this event, and in no other event. Deduplicate by it.'),

@@ -38,6 +38,7 @@ const ada: Record<ApprovalChannel, Person> = {
   aws: throughAws('ada'),
   check: { name: 'ada', through: 'github', via: 'check' },
   comment: { name: 'ada', through: 'github', via: 'comment' },
+  console: { name: 'ada', through: 'console' },
   dashboard: { name: 'ada', through: 'tick' },
   slack: { name: 'ada', through: 'slack', principal: 'U00000ADA' },
 };

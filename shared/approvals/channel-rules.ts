@@ -1,5 +1,5 @@
 import { type Decision, type Person, throughDashboard } from '../model/approval/decision.ts';
-import type { ApprovalChannel, Policy } from '../model/config/policy.ts';
+import { type ApprovalChannel, allowsChannel, type Policy } from '../model/config/policy.ts';
 import { channelsOf, quorumOf } from '../policy/policy.ts';
 import { hasCallerChosenName, sessionNameRemedy } from '../policy/session-names.ts';
 import type { ReviewQuorum } from './evaluate-decisions.ts';
@@ -19,8 +19,10 @@ export function channelRefusal(
   verdict: Decision['verdict'],
 ): string | undefined {
   const allowed = channelsOf(policy, environments);
-  const refused = allowed && possibleChannels(person).find((channel) => !allowed.includes(channel));
+  const refused = possibleChannels(person).find((channel) => !allowsChannel(allowed, channel));
   if (!refused) return verdict === 'approve' ? sessionNameRefusal(policy, environments, person) : undefined;
+  if (!allowed)
+    return `The console only shows ${environments.join(', ')}. To decide here, list \`console\` with the other channels under \`approval_channels\` in lockkeeper.yaml.`;
   const next =
     allowed.length > 0
       ? `Use: ${allowed.join(', ')}.`

@@ -1,4 +1,4 @@
-import { type Person, throughDashboard } from '../model/approval/decision.ts';
+import { isVerifiedByGitHub, type Person } from '../model/approval/decision.ts';
 import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Unreleased } from '../model/approval/unreleased.ts';
 import type { EnvironmentPolicy, Policy } from '../model/config/policy.ts';
@@ -73,12 +73,8 @@ export async function loadEligibleApprovers(
   };
 }
 
-/** Whether GitHub authenticated the user. */
-const onGitHub = ({ through }: Pick<Person, 'through'>): boolean =>
-  through === 'github' || through === throughDashboard;
-
 const hasGitHubIdentity = (policy: Policy, { through, principal }: Person): boolean =>
-  onGitHub({ through }) ||
+  isVerifiedByGitHub({ through }) ||
   (principal !== undefined &&
     (through === 'slack' ? loginForSlackMember : loginForPrincipal)(policy, principal) !== undefined);
 
@@ -97,7 +93,7 @@ export async function loadEnvironmentApprovers(
   const mapped = people.flatMap(({ through, principal }) =>
     through === 'slack' && principal !== undefined ? (inSlack(principal) ?? []) : [],
   );
-  const onHost = [...people.flatMap(({ name, through }) => (onGitHub({ through }) ? [name] : [])), ...mapped];
+  const onHost = [...people.flatMap(({ name, through }) => (isVerifiedByGitHub({ through }) ? [name] : [])), ...mapped];
   const verified = people.flatMap(({ through, principal }) =>
     through === 'aws' && principal !== undefined ? (behind(principal) ?? []) : [],
   );

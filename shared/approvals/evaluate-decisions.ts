@@ -2,7 +2,7 @@ import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import type { Approvals } from '../model/approval/approvals.ts';
-import { type Decision, type Person, throughDashboard } from '../model/approval/decision.ts';
+import { type Decision, isVerifiedByGitHub, type Person } from '../model/approval/decision.ts';
 import type { Permission } from '../ports/code-host.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
@@ -125,7 +125,7 @@ function checkIdentity(
   { name, through, principal }: Person,
   { approvers, people, permissions, personBehind, personInSlack }: EligibleApprovers,
 ): Eligibility | undefined {
-  if (through !== 'github' && through !== throughDashboard) {
+  if (!isVerifiedByGitHub({ through })) {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
     if (known === undefined)
       return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);

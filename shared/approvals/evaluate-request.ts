@@ -134,7 +134,8 @@ export async function whyIgnored(ports: Ports, run: Run, decision: Decision): Pr
   return first && { code: first.code, message: `Your decision was recorded but does not count. ${first.why}` };
 }
 
-async function findIgnoreReason(
+/** Why the decision would not count. Stores nothing. */
+export async function findIgnoreReason(
   ports: Ports,
   policy: Policy,
   run: Run,

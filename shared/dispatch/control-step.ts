@@ -4,6 +4,7 @@ import { isPermanent, requestOf } from '../errors/details.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater, StillWorking } from '../errors/retry-later.ts';
 import { commandStep } from '../intake/cli/command-step.ts';
+import { consoleStep } from '../intake/console/console-step.ts';
 import { dashboardStep } from '../intake/dashboard/dashboard-step.ts';
 import { processInboundEvent } from '../intake/github/process-event.ts';
 import { cleanUp } from '../intake/schedule/clean-up.ts';
@@ -26,7 +27,7 @@ import { isStageItem, stageTargetOf } from '../store/promotion/stage.ts';
 import { queueStep } from '../store/runs/phase.ts';
 import { isBusyWaiting, repeatStep } from '../store/runs/repeat-step.ts';
 import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
-import { isClickId, isCommandId, runKey } from '../table/keys.ts';
+import { isClickId, isCommandId, isConsoleRequestId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { stepOfPhase } from '../workflows/run-lifecycle.ts';
 import { failStep } from './fail-step.ts';
@@ -51,6 +52,7 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     if (message.format === controlFormat.publish) return await outboxStep(ports, message.key);
     if (isCommandId(message.run)) return await commandStep(ports, message.run);
     if (isClickId(message.run)) return await clickStep(ports, message.run);
+    if (isConsoleRequestId(message.run)) return await consoleStep(ports, message.run);
     // mutation-point: step.run-item
     const item = await ports.table.get(runKey(message.run));
     if (!item) return ports.log.warn('control message refers to an unknown run', { run: message.run });

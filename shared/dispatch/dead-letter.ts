@@ -4,6 +4,7 @@ import type { LineMessage } from '../../events/line-message.ts';
 import type { Problem } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { storeCommandResult } from '../intake/cli/command-step.ts';
+import { giveUpConsoleRequest } from '../intake/console/answer.ts';
 import { closeClick } from '../intake/slack/close-click.ts';
 import { isJobOpen } from '../model/iac/tool-record.ts';
 import { openJobOf } from '../model/ledger/codec.ts';
@@ -30,7 +31,7 @@ import {
   saveRun,
 } from '../store/runs/run-store.ts';
 import { markUnpublished } from '../store/runs/unpublished.ts';
-import { isClickId, isCommandId, ledgerKey, runKey } from '../table/keys.ts';
+import { isClickId, isCommandId, isConsoleRequestId, ledgerKey, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { failedResult, stopIfFailed } from './failed-line.ts';
 
@@ -126,6 +127,7 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
   if (message.format === controlFormat.toolEnded) return ports.log.error('tool job completion was dead-lettered');
   if (isCommandId(message.run)) return storeCommandResult(ports, message.run, 'died', { problem: commandGivenUp });
   if (isClickId(message.run)) return handleDeadClick(ports, message.run);
+  if (isConsoleRequestId(message.run)) return giveUpConsoleRequest(ports, message.run);
   const item = await ports.table.get(runKey(message.run));
   if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);
   const run = await readIntactRun(ports.table, message.run);

@@ -123,6 +123,12 @@ const approvalKeys = [
   'solo_rollback',
 ] as const;
 
+/** An unprotected environment may identify AWS callers, and may let the console hold it and roll it back. */
+function servesUnprotected(settings: Readonly<Record<string, unknown>>, key: (typeof approvalKeys)[number]): boolean {
+  if (key === 'approvers') return onlyMapsPrincipals(settings);
+  return key === 'approval_channels' && [settings[key]].flat().includes('console');
+}
+
 /** Warns about valid settings that are probably mistakes. */
 export function environmentWarnings(root: Root, positionOf: PositionOf): readonly Problem[] {
   const warnings: Problem[] = [];
@@ -142,9 +148,7 @@ export function environmentWarnings(root: Root, positionOf: PositionOf): readonl
     const name = String(path.at(-1));
     const meant = !defaultEnvironments.includes(name) && nearest(name, defaultEnvironments) !== undefined;
     if (name === alwaysProtected || meant || !isPlainMap(value) || value['protected'] === true) continue;
-    const unusedKey = approvalKeys.find(
-      (key) => value[key] !== undefined && !(key === 'approvers' && onlyMapsPrincipals(value)),
-    );
+    const unusedKey = approvalKeys.find((key) => value[key] !== undefined && !servesUnprotected(value, key));
     if (unusedKey === undefined) continue;
     const isMapping = unusedKey === 'approvers' && onlyMapsPrincipals({ ...value, protected: false });
     const mapping = isMapping ? ', or `protected: false` if it only identifies AWS callers' : '';

@@ -1,14 +1,15 @@
 /** Policy defaults and queries. */
 
 import { definedFields } from '../json/defined-fields.ts';
-import type {
-  ApprovalChannel,
-  Approver,
-  DashboardPolicy,
-  EnvironmentPolicy,
-  PlanEvents,
-  Policy,
-  SlackTarget,
+import {
+  type ApprovalChannel,
+  type Approver,
+  allowsChannel,
+  type DashboardPolicy,
+  type EnvironmentPolicy,
+  type PlanEvents,
+  type Policy,
+  type SlackTarget,
 } from '../model/config/policy.ts';
 import type { PullRequest } from '../ports/code-host.ts';
 import { environmentOf } from './environment-defaults.ts';
@@ -108,10 +109,10 @@ export const quorumOf = (
 
 /** The approval channels that all of these environments allow. Undefined if none of them sets a limit. */
 export function channelsOf(policy: Policy, environments: readonly string[]): readonly ApprovalChannel[] | undefined {
-  const limits = environments
-    .map((environment) => environmentPolicy(policy, environment).approvalChannels)
-    .filter((limit) => limit !== undefined);
-  return limits[0]?.filter((channel) => limits.every((limit) => limit.includes(channel)));
+  const limits = environments.map((environment) => environmentPolicy(policy, environment).approvalChannels);
+  return limits
+    .find((limit) => limit !== undefined)
+    ?.filter((channel) => limits.every((limit) => allowsChannel(limit, channel)));
 }
 
 /** Teams whose active members may approve or reject. */

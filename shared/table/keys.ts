@@ -137,6 +137,10 @@ const clickPrefix = 'slack:';
 /** Id of a Slack click, from its request body's hash. The prefix tells the controller that a message refers to a click. */
 export const clickIdOf = (hash: string): string => `${clickPrefix}${hash}`;
 export const isClickId = (id: string): boolean => id.startsWith(clickPrefix);
+const consolePrefix = 'console:';
+/** Id of what a user asked for in the console. The prefix tells the controller that a message refers to one. */
+export const consoleRequestIdOf = (hash: string): string => `${consolePrefix}${hash}`;
+export const isConsoleRequestId = (id: string): boolean => id.startsWith(consolePrefix);
 /** An event that starts no run. It has its own partition, so that the receiving function needs no other write access. */
 export const deliveryKey = (id: string): Key => ({ pk: `DELIVERY#${id.replace(':', '#')}`, sk: 'DELIVERY' });
 

@@ -63,7 +63,7 @@ test('a preview links only to web addresses, and keeps them after a failed run',
   harness.provider.edit('t0', 'edited');
   await harness.release(7, 'two', lines);
   expect((await ui.get('overview')).scopes).toMatchObject([
-    { badge: { text: 'failed' }, latest: { links: [values[0]] } },
+    { badge: { text: 'failed' }, latest: { outputLinks: [values[0]] } },
   ]);
 });
 
@@ -261,7 +261,7 @@ test('a preview’s run cannot be rolled back', async () => {
 test('a rollback’s approval page leads with what goes back', async () => {
   await answer(harness, await runAwaitingApproval(harness, planOf('1'), 'one'));
   const { id } = await answer(harness, await runAwaitingApproval(harness, planOf('2'), 'two'));
-  const { run } = await ui.post('rollback', { run: id });
+  const { run = '' } = await ui.post('rollback', { run: id });
   const { kind, warnings } = await ui.get('approval', digestOf(await harness.run(run)));
   expect([kind, warnings[0]]).toEqual(['rollback', expect.stringContaining('Goes back: a.')]);
 });

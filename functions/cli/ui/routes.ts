@@ -7,7 +7,7 @@ import { outcomeOf } from '../../../shared/render/text/outcome.ts';
 import { rollbackOffer } from '../../../shared/render/text/rollback-offer.ts';
 import { maxReceiptsSearched } from '../../../shared/store/receipts/releases.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
-import type { Backend } from '../backends/backend.ts';
+import type { Backend, State } from '../backends/backend.ts';
 import type { VerdictCommand } from '../model/input.ts';
 import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
 import { toolOutput } from '../queries/tool-output.ts';
@@ -24,19 +24,23 @@ import { overview, type Project } from './queries/overview.ts';
 import { receiptsView } from './queries/receipts.ts';
 import { runView } from './queries/run.ts';
 import { listScopes } from './queries/scopes.ts';
-import { createSummaryCache } from './queries/summary-cache.ts';
+import { createSummaryCache, type SummaryCache } from './queries/summary-cache.ts';
 
-/** What the console reads from and acts on. */
-export interface UiSource extends Project {
+/** What the console reads from. */
+interface QuerySource extends Project {
   readonly read: Backend['read'];
-  /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
-  decide(verdict: VerdictCommand, digest: string): Promise<RunReport>;
-  /** Runs `rollback` if that run is still the latest release, and returns the report likewise. */
-  rollBack(release: Run): Promise<RunReport>;
   /** Whether no process executes runs at the moment. Only local state can be without workers. */
   lacksWorkers?(): Promise<boolean>;
   readonly flags: HintFlags;
   readonly file?: DriftInput | undefined;
+}
+
+/** What `lockkeeper ui` also acts on. */
+export interface UiSource extends QuerySource {
+  /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
+  decide(verdict: VerdictCommand, digest: string): Promise<RunReport>;
+  /** Runs `rollback` if that run is still the latest release, and returns the report likewise. */
+  rollBack(release: Run): Promise<RunReport>;
 }
 
 type Handler<T> = (query: URLSearchParams, body: Buffer) => T | Promise<T>;
@@ -45,11 +49,10 @@ type Handlers<Responses> = { readonly [Name in keyof Responses]: Handler<Respons
 /** By method and path, such as `GET /api/run`. */
 export type Routes = ReadonlyMap<string, Handler<unknown>>;
 
-export function createRoutes(source: UiSource): Routes {
+export function createQueries(source: QuerySource, cache: SummaryCache): Handlers<Queries> {
   const read = <T>(use: (view: View) => Promise<T>): Promise<T> =>
     source.read(({ store, repository }) => use({ store, repository, flags: source.flags }));
-  const cache = createSummaryCache();
-  const queries: Handlers<Queries> = {
+  return {
     session: () => sessionView(source),
     overview: () => read((view) => overview(view, source, cache)),
     history: (query) => read((view) => historyView(view, source, query.get('all') ? maxReceiptsSearched : undefined)),
@@ -66,9 +69,13 @@ export function createRoutes(source: UiSource): Routes {
     scopes: () => read(listScopes),
     receipts: (query) => read((view) => receiptsView(view, placeIn(query))),
   };
+}
+
+export function createRoutes(source: UiSource): Routes {
+  const queries = createQueries(source, createSummaryCache());
   const actions: Handlers<Actions> = {
-    approve: (query) => decide(source, 'approve', required(query, 'digest')),
-    reject: (query) => decide(source, 'reject', required(query, 'digest')),
+    approve: (query) => decide(source, 'approve', fullDigest(query)),
+    reject: (query) => decide(source, 'reject', fullDigest(query)),
     rollback: (query) => rollBack(source, required(query, 'run')),
     'open-drift': (query, body) => parseDriftFile(required(query, 'name'), body),
   };
@@ -97,18 +104,24 @@ const placeIn = (query: URLSearchParams) => ({
   scope: required(query, 'scope'),
 });
 
-function required(query: URLSearchParams, name: string): string {
+export function required(query: URLSearchParams, name: string): string {
   const value = query.get(name);
   if (value) return value;
   throw usageError(`The address has no ${name}.`, 'Check that the link is complete.');
 }
 
-function requireFile({ file }: UiSource): DriftInput {
+export function fullDigest(query: URLSearchParams): string {
+  const digest = required(query, 'digest');
+  if (/^[0-9a-f]{64}$/.test(digest)) return digest;
+  throw usageError('A decision needs the full plan digest.', 'Reload the page.');
+}
+
+function requireFile({ file }: QuerySource): DriftInput {
   if (file) return file;
   throw usageError('The console was started without a drift file.', driftFileHint);
 }
 
-function sessionView({ flags, file }: UiSource): SessionView {
+export function sessionView({ flags, file }: Pick<QuerySource, 'flags' | 'file'>): SessionView {
   const example = 'lockkeeper runs';
   return {
     target: flags.installation ?? (flags.sim ? 'Simulated providers' : 'Local state'),
@@ -120,7 +133,6 @@ function sessionView({ flags, file }: UiSource): SessionView {
 }
 
 async function decide(source: UiSource, verdict: VerdictCommand, digest: string): Promise<Badge> {
-  if (!/^[0-9a-f]{64}$/.test(digest)) throw usageError('A decision needs the full plan digest.', 'Reload the page.');
   const report = await source.decide(verdict, digest);
   const isReplanned = report.status === 'awaiting' && report.approvalRequest?.digest !== digest;
   const text = isReplanned
@@ -129,12 +141,14 @@ async function decide(source: UiSource, verdict: VerdictCommand, digest: string)
   return { text, tone: statusBadge(report.status).tone };
 }
 
+/** @throws LockkeeperError NOT_FOUND; USAGE if the run cannot be rolled back. */
+export async function findRelease({ store, repository }: State, id: string): Promise<Run> {
+  const run = await findRun(store, repository.id, id);
+  if (hasEnded(run) && rollbackOffer(await loadRunReport(store, run))) return run;
+  throw usageError(`Run ${run.id.slice(0, 12)} is not a finished release of the default branch.`, 'Reload the page.');
+}
+
 async function rollBack(source: UiSource, id: string): Promise<Actions['rollback']> {
-  const release = await source.read(async ({ store, repository }) => {
-    const run = await findRun(store, repository.id, id);
-    if (hasEnded(run) && rollbackOffer(await loadRunReport(store, run))) return run;
-    throw usageError(`Run ${run.id.slice(0, 12)} is not a finished release of the default branch.`, 'Reload the page.');
-  });
-  const report = await source.rollBack(release);
+  const report = await source.rollBack(await source.read((state) => findRelease(state, id)));
   return { run: report.run, text: `${outcomeOf(report).title}.`, tone: statusBadge(report.status).tone };
 }

@@ -6,10 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { codedError, LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
-import { exemptFields } from '../../../shared/redact/exempt-fields.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import { printable } from '../output/tool-text.ts';
 import { problemView } from './queries/display.ts';
+import { errorStatus, maskedJson, type Reply, securityHeaders } from './responses.ts';
 import type { Routes } from './routes.ts';
 
 export interface ServerOptions {
@@ -28,29 +27,12 @@ export interface UiServer {
   close(): Promise<void>;
 }
 
-interface Reply {
-  readonly status: number;
-  readonly type: string;
-  readonly body: string | Buffer;
-}
-
-const securityHeaders = {
-  'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
-  'cross-origin-opener-policy': 'same-origin',
-  'cross-origin-resource-policy': 'same-origin',
-  'referrer-policy': 'same-origin',
-  'x-content-type-options': 'nosniff',
-  'cache-control': 'no-store',
-};
-
 const assetTypes = {
   'index.html': 'text/html',
   'app.js': 'text/javascript',
   'app.css': 'text/css',
   'icon.svg': 'image/svg+xml',
 };
-const errorStatuses: Readonly<Record<string, number>> = { USAGE: 400, NOT_FOUND: 404, INTERNAL: 500 };
 
 /** Serves the console on loopback. @throws LockkeeperError USAGE if the port cannot be used. */
 export async function startUiServer(options: ServerOptions): Promise<UiServer> {
@@ -73,7 +55,7 @@ export async function startUiServer(options: ServerOptions): Promise<UiServer> {
     const handled = reply(request)
       .catch((error: unknown) => {
         const problem = problemOf(error);
-        return maskedJson(errorStatuses[problem.code] ?? 422, problemView(problem), options.redactor);
+        return maskedJson(errorStatus(problem), problemView(problem), options.redactor);
       })
       .then(({ status, type, body }) =>
         response.writeHead(status, { ...securityHeaders, 'content-type': `${type}; charset=utf-8` }).end(body),
@@ -139,11 +121,4 @@ async function readBody(request: AsyncIterable<Buffer>): Promise<Buffer> {
 function refusal(status: number, message: string): Reply {
   const hint = 'Open the address that `lockkeeper ui` printed.';
   return { status, type: 'application/json', body: JSON.stringify({ code: 'USAGE', message, hint }) };
-}
-
-/** Masks secrets and escapes invisible characters in every string. Views never use user text as a key. */
-function maskedJson(status: number, view: unknown, redactor: Redactor): Reply {
-  const mask = (key: string, value: unknown): unknown =>
-    typeof value === 'string' ? printable(exemptFields.has(key) ? value : redactor.mask(value)) : value;
-  return { status, type: 'application/json', body: JSON.stringify(view, mask) };
 }

@@ -25,8 +25,9 @@ const person = z.object({
   /**
    * How the user was identified. `machine`: the unverified local user. `aws`, `slack`: an identity that policy maps to a GitHub user.
    * `github`: a check button or comment, from a signed webhook. The dashboard: from the issue's edit history.
+   * `console`: signed in with GitHub.
    */
-  through: z.enum(['machine', 'aws', 'github', 'slack', throughDashboard]),
+  through: z.enum(['machine', 'aws', 'github', 'slack', throughDashboard, 'console']),
   /** The ARN from `sts:GetCallerIdentity` for `aws`; the member id for `slack`. */
   principal: z.string().min(1).optional(),
   /** For `github`: a comment, which GitHub confirmed, or a check button, which it cannot. Absent in older decisions. */
@@ -63,6 +64,10 @@ export const decision = z.object({
 });
 
 export type Person = z.infer<typeof person>;
+
+/** Whether GitHub authenticated the user. */
+export const isVerifiedByGitHub = ({ through }: Pick<Person, 'through'>): boolean =>
+  through === 'github' || through === throughDashboard || through === 'console';
 
 /** One user's approval or rejection, bound to a plan digest, run and approval request number (P7). */
 export type Decision = Renamed<z.infer<typeof decision>, { told: 'eventId' }>;

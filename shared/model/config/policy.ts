@@ -10,8 +10,12 @@ import type { ReleaseWindow } from './release-window.ts';
 import type { OptIn, RuleMatch, Verdict } from './rule.ts';
 
 /** The ways to approve or reject a plan on an installation. */
-export const approvalChannels = ['aws', 'check', 'comment', 'dashboard', 'slack'] as const;
+export const approvalChannels = ['aws', 'check', 'comment', 'console', 'dashboard', 'slack'] as const;
 export type ApprovalChannel = (typeof approvalChannels)[number];
+
+/** @param listed undefined if the policy lists none. That allows every channel but the console, which a policy must ask for. */
+export const allowsChannel = (listed: readonly ApprovalChannel[] | undefined, channel: ApprovalChannel): boolean =>
+  listed?.includes(channel) ?? channel !== 'console';
 
 export interface Policy {
   /** Name of the installation that runs this repository's releases. */
@@ -51,7 +55,7 @@ export interface EnvironmentPolicy {
   readonly approvers?: readonly Approver[];
   /** Teams whose active members may approve, as `organization/slug`. If only teams are listed, `approvers` is an empty array. */
   readonly teams?: readonly string[];
-  /** Defaults to all channels. */
+  /** Defaults to all channels but the console. */
   readonly approvalChannels?: readonly ApprovalChannel[];
   /** How many people must approve. */
   readonly required: number;

@@ -56,7 +56,7 @@ export interface RunSettings {
   /** Number of approvals. */
   readonly required?: number;
   readonly allowSelf?: boolean;
-  /** Absent: all. */
+  /** Absent: all but the console. */
   readonly channels?: readonly ApprovalChannel[];
 }
 

@@ -99,7 +99,7 @@ export const environment = z
       .min(1)
       .optional()
       .describe(
-        'Channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Default: all.',
+        'Channels that may approve, reject, hold and roll back: any of `aws`, `check`, `comment`, `console`, `dashboard`, `slack`. Default: all but `console`.',
       ),
     allow_self: z
       .boolean()

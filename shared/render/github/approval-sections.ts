@@ -172,6 +172,7 @@ export function channelInstructions(
     aws: decisionCommands(digest, installation),
     check: 'press **Approve** or **Reject** on the check',
     comment: `comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} on the pull request`,
+    console: 'press **Approve** or **Reject** in the console',
     dashboard: 'select the checkbox in the dashboard issue',
     slack: 'use the buttons in Slack',
   };

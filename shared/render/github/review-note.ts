@@ -7,7 +7,7 @@ import type { ShownReport } from '../text/shown-report.ts';
 import { channelInstructions } from './approval-sections.ts';
 
 /** Slack and the dashboard show only releases. */
-const previewChannels: readonly ApprovalChannel[] = ['check', 'comment', 'aws'];
+const previewChannels: readonly ApprovalChannel[] = ['check', 'comment', 'console', 'aws'];
 
 /**
  * Says how to approve a merge preview and who has, or why it cannot be approved. Empty without

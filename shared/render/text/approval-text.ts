@@ -2,7 +2,7 @@
 
 import type { CiReport } from '../../model/approval/decision.ts';
 import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
-import type { ApprovalChannel } from '../../model/config/policy.ts';
+import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
 import type { PlanStale, ReportedApprovalRequest, ReportedDecision, RunReport } from '../../model/run/report.ts';
 import { soonerText } from '../../store/freezes/active-freeze.ts';
 import { hotfixTexts } from './hotfix-text.ts';
@@ -26,7 +26,7 @@ export function approversText({ approvers, allowSelf, channels, unreleased }: Re
 export const offersChannel = (
   { approvalRequest }: Pick<RunReport, 'approvalRequest'>,
   channel: ApprovalChannel,
-): boolean => !needsNobody({ approvalRequest }) && (approvalRequest?.channels?.includes(channel) ?? true);
+): boolean => !needsNobody({ approvalRequest }) && allowsChannel(approvalRequest?.channels, channel);
 
 /** Whether the run changes nothing protected, and only waits for a release window. */
 export const needsNobody = ({

@@ -19,6 +19,7 @@ export function howToLift(policy: Policy, environment: string): string {
   if (channels?.includes('aws') ?? true) return `run \`${unholdCommand(environment)}\``;
   if (channels?.includes('comment'))
     return `comment \`/lockkeeper unhold --env ${shellQuote(environment)}\` on a pull request`;
+  if (channels?.includes('console')) return 'press Lift hold in the console';
   return channels?.includes('slack') ? 'press Lift hold in Slack' : 'approve the next release that changes something';
 }
 

@@ -7,11 +7,13 @@ import { type Writer, write } from '../../table/write.ts';
 import type { ApprovalRequest } from './approval-request.ts';
 
 /**
- * Format 2 added the `github`, `slack` and dashboard channels; format 3 added withdrawal. Older code must stop at these, or it would drop a
- * rejection or count a withdrawn approval.
+ * Format 2 added the `github`, `slack` and dashboard channels; format 3 added withdrawal, and format 4 the console. Older code must stop
+ * at these, or it would drop a rejection or count a withdrawn approval.
  */
-const format = 3;
-const formatOf = ({ through }: Person): number => (through === 'machine' || through === 'aws' ? 1 : 2);
+const format = 4;
+const withdrawnFormat = 3;
+const formatOf = ({ through }: Person): number =>
+  through === 'machine' || through === 'aws' ? 1 : through === 'console' ? 4 : 2;
 
 const consumed = decisionCodec.attribute('consumed');
 
@@ -135,7 +137,12 @@ export async function withdrawDecision(
   const meant = given
     ? all(free, any(...verdicts.map((verdict) => all(equal('verdict', verdict), below('at', given[verdict])))))
     : free;
-  const taken = await write(writer, decisionKeyOf(request, by), { set: { withdrawn: at, format } }, meant);
+  const taken = await write(
+    writer,
+    decisionKeyOf(request, by),
+    { set: { withdrawn: at, format: withdrawnFormat } },
+    meant,
+  );
   if (taken.won || taken.found?.['withdrawn'] !== undefined) return 'withdrawn';
   if (taken.found === undefined) return 'none';
   return taken.found[consumed] === undefined ? 'later' : 'consumed';

@@ -4,6 +4,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
+import { readIntactRun } from '../runs/run-store.ts';
 import { type ApprovalRequest, findOpenApprovalRequests, listRequestsForPlan } from './approval-request.ts';
 import { digestPrefix } from './find-request.ts';
 import { findReviewRequests } from './review.ts';
@@ -36,11 +37,25 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
   }
   const found = await findPlanDocument(reads.objects, digest);
   const approvalRequests = await listRequestsForPlan(reads.table, digest);
-  if (!found.document)
-    throw prefix.length === 64 && approvalRequests.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
+  if (!found.document) {
+    const isKnown = prefix.length < 64 || (await isRequestedIn(reads, repository, approvalRequests));
+    throw isKnown ? new LockkeeperError(found.problem) : notFound(prefix);
+  }
   if (found.document.repository !== repository) throw notFound(prefix);
   const shown = await readRequestReport(reads, approvalRequests.at(-1));
   return { digest, document: found.document, approvalRequests, ...(shown ? { shown } : {}) };
+}
+
+/** Without its document, only a run says whose plan it is. */
+async function isRequestedIn(
+  { table }: Reads,
+  repository: string,
+  requests: readonly ApprovalRequest[],
+): Promise<boolean> {
+  const request = requests.at(-1);
+  return (
+    request !== undefined && ((await readIntactRun(table, request.run))?.repository.id ?? repository) === repository
+  );
 }
 
 const notFound = (prefix: string): LockkeeperError =>

@@ -28,6 +28,15 @@ export async function listPendingApprovals(store: Reads, repository: string): Pr
   return (await listOpenRequests(store, repository)).filter(({ run }) => isAwaitingApproval(run));
 }
 
+/** The merge previews that take decisions, unless their pull request has been closed since. */
+export async function listOpenReviews({ table }: Reads, repository: string, now: number): Promise<PendingApproval[]> {
+  const listed = await findReviewRequests(table, repository, '');
+  return confirmOpen(
+    table,
+    listed.filter(({ expiresAt, takenBy }) => Number(expiresAt) > now && takenBy === undefined),
+  );
+}
+
 /**
  * Lists open requests by digest prefix, re-reading each because the index may lag. A request stays open during the approval check, so a late
  * rejection still counts (P7).

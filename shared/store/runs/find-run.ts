@@ -1,13 +1,19 @@
 import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Run } from '../../model/run/run.ts';
+import { parseRun } from '../../model/run/run-codec.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
+import { isText } from '../../table/damaged.ts';
+import { runKey } from '../../table/keys.ts';
 import { damagedRuns, latestRuns, latestScans } from './latest-runs.ts';
 import { readRun } from './run-store.ts';
 
 /** Finds a run by id, or a recent run by id prefix. @throws LockkeeperError NOT_FOUND; USAGE if the prefix is ambiguous. */
 export async function findRun(store: Pick<BasePorts, 'table'>, repository: string, wanted: string): Promise<Run> {
-  const exact = await readRun(store.table, wanted);
-  if (exact?.repository.id === repository) return exact;
+  // Another repository's run is not parsed, so that not even its damage shows that it exists.
+  const exact = await store.table.get(runKey(wanted));
+  const owner = isPlainMap(exact?.['repository']) ? exact['repository']['id'] : undefined;
+  if (exact?.['item'] === 'run' && (owner === repository || !isText(owner))) return parseRun(exact);
   const listed = [...(await latestRuns(store, repository)), ...(await latestScans(store, repository))];
   const found = listed.filter((run) => run.id.startsWith(wanted));
   const [run, another] = found;

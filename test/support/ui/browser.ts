@@ -18,7 +18,7 @@ export function launchBrowser(): Promise<Browser> {
   ];
   return chromium.launch({
     executablePath,
-    args: [...args, '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
+    args: [...args, '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost'],
     timeout: 0,
   });
 }

@@ -13,6 +13,10 @@ export interface ProblemView {
   readonly code: string;
   readonly message: string;
   readonly hint?: string | undefined;
+  /** The user may not read this. */
+  readonly isRefusal?: boolean;
+  /** Signing in may help. */
+  readonly signIn?: boolean;
 }
 
 export interface Pair {
@@ -29,6 +33,10 @@ export interface SessionView {
   readonly file?: string | undefined;
   /** The server's time, epoch ms. */
   readonly now: number;
+  /** Set in an installation's console. Each action must send `csrf`. */
+  readonly user?: { readonly login: string; readonly csrf: string };
+  /** The page's repository, as `owner/name`. */
+  readonly repository?: string | undefined;
 }
 
 export interface Place {
@@ -62,7 +70,10 @@ export interface ScopeSummary extends Place {
     readonly commit: string;
     readonly at: string;
     readonly managed: number;
+    /** The preview's addresses. */
     readonly links: readonly string[];
+    /** Without those, the outputs that are web addresses. */
+    readonly outputLinks: readonly string[];
   };
 }
 
@@ -108,12 +119,19 @@ export interface HistoryView {
   readonly notes: readonly string[];
 }
 
+export interface PendingView extends RunSummary {
+  readonly digest: string;
+  readonly expiresAt: string;
+  /** It waits for something else now, such as a release window. */
+  readonly isApproved: boolean;
+}
+
 export interface OverviewView {
   readonly repository: string;
   readonly releases: readonly ReleaseView[];
   readonly environments: readonly string[];
   readonly scopes: readonly ScopeSummary[];
-  readonly approvals: readonly (RunSummary & { readonly digest: string; readonly expiresAt: string })[];
+  readonly approvals: readonly PendingView[];
   readonly freezes: readonly { readonly environment: string; readonly text: string }[];
   readonly scans: readonly ScanSummary[];
   readonly runs: readonly RunSummary[];
@@ -171,6 +189,12 @@ export interface ApprovalView extends Place {
   readonly badge: Badge;
   /** Set while the plan can be approved or rejected. */
   readonly expiresAt: string | undefined;
+  /** It is a merge preview's plan, which is applied only after the merge. */
+  readonly isPreview: boolean;
+  /** The number of the request within its run. */
+  readonly q: number | undefined;
+  /** Why a signed-in user cannot give a verdict. */
+  readonly refusals?: { readonly approve?: string; readonly reject?: string };
   /** The digest of the plan that replaced this one. */
   readonly replacedBy: string | undefined;
   readonly previous: { readonly digest: string; readonly reason: string; readonly comparison: string } | undefined;
@@ -263,6 +287,7 @@ export interface Queries {
 export interface Actions {
   readonly approve: Badge;
   readonly reject: Badge;
-  readonly rollback: Badge & { readonly run: string };
+  /** `run` is absent if an installation has not started it yet. */
+  readonly rollback: Badge & { readonly run?: string };
   readonly 'open-drift': DriftView;
 }

@@ -32,7 +32,7 @@ import { withFlags } from '../../output/next-command.ts';
 import { diffPlans, showPlan } from '../../queries/plans.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
-import type { ApprovalView, ChangeView, FieldView, Pair } from '../model/views.ts';
+import type { ApprovalView, Badge, ChangeView, FieldView, Pair } from '../model/views.ts';
 import { changeTone, fieldView, pairsOf, placeOf, plainScreen, runBadge } from './display.ts';
 
 /** @throws LockkeeperError as {@link findPlan} does. */
@@ -44,7 +44,9 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const run = request && (await readRun(store.table, request.run));
   const decisions = request ? await readDecisions(store.table, request) : [];
   const replacedBy = run?.approval.request?.digest === digest ? undefined : run?.approval.request?.digest;
-  const isOpen = request?.state === 'open' && run?.phase === 'awaiting' && replacedBy === undefined;
+  const isPreview = run?.approval.review !== undefined;
+  const isAsking = isPreview ? request?.takenBy === undefined : run?.phase === 'awaiting';
+  const isOpen = request?.state === 'open' && run !== undefined && isAsking && replacedBy === undefined;
   const report = isOpen ? await loadRunReport(store, run) : plan.shown;
   const pending = isOpen ? report?.approvalRequest : undefined;
   const changes = changesOf(plan);
@@ -52,11 +54,18 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   return {
     ...placeOf({ ...document, plan: document.plan.name }),
     digest,
-    kind: run ? runKindOf(run) : (document.kind ?? 'apply'),
+    kind: run && !isPreview ? runKindOf(run) : (document.kind ?? 'apply'),
     commit: document.commit,
     run: run?.id,
-    badge: run && !replacedBy ? runBadge(run) : { text: replacedBy ? 'out of date' : 'closed', tone: 'neutral' },
+    badge:
+      run && !replacedBy && !isPreview
+        ? runBadge(run)
+        : isOpen
+          ? previewBadge
+          : { text: replacedBy ? 'out of date' : 'closed', tone: 'neutral' },
+    isPreview,
     expiresAt: isOpen ? isoTime(request.expiresAt) : undefined,
+    q: request?.q,
     replacedBy,
     previous: report && (await previousPlan(view, digest, report)),
     details: [
@@ -91,6 +100,8 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     hasToolDiff: document.lines.some((line) => isToolLine(line) && line.effects.some(isWrite)),
   };
 }
+
+export const previewBadge: Badge = { text: 'can be approved before the merge', tone: 'warn' };
 
 const maxVerdicts = 10;
 

@@ -10,7 +10,7 @@ import { toListedApproval } from '../../output/approval-list.ts';
 import { listFreezes } from '../../output/freeze-list.ts';
 import type { CommitSources } from '../../queries/release-history.ts';
 import type { View } from '../../queries/view.ts';
-import type { OverviewView } from '../model/views.ts';
+import type { OverviewView, PendingView } from '../model/views.ts';
 import { runSummary } from './display.ts';
 import { listScans } from './drift.ts';
 import { listReleases } from './releases.ts';
@@ -67,12 +67,18 @@ export function pullRequestUrl(remote: string, scope: string): string | undefine
     : undefined;
 }
 
-function approvalSummary(pending: PendingApproval): OverviewView['approvals'][number] {
+export function approvalSummary(pending: PendingApproval): PendingView {
   const { digest, expiresAt, approvals, approved } = toListedApproval(pending);
   const text = approved
     ? 'approved, not applied yet'
     : approvals
       ? `${approvals.by.length} of ${approvals.required} approvals`
       : 'needs approval';
-  return { ...runSummary(pending.run), digest, expiresAt, badge: { text, tone: 'warn' } };
+  return {
+    ...runSummary(pending.run),
+    digest,
+    expiresAt,
+    isApproved: Boolean(approved),
+    badge: { text, tone: 'warn' },
+  };
 }

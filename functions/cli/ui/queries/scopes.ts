@@ -52,8 +52,8 @@ async function summarizeScope({ store }: State, item: Item, cache: SummaryCache)
       const receipt = validateStoredReport(parseReceipt(stored?.body ?? ''), 'The newest receipt');
       const { run, commit, finishedAt: at, managed, status } = receipt;
       const own = linksOf(receipt);
-      const links = own.length > 0 || isCompleteApply(receipt) ? own : await earlierLinks(store, key);
-      const latest = { run, commit, at, managed, links };
+      const hasOwn = own.links.length + own.outputLinks.length > 0 || isCompleteApply(receipt);
+      const latest = { run, commit, at, managed, ...(hasOwn ? own : await earlierLinks(store, key)) };
       return { ...place, since: head.history[0]?.at, badge: statusBadge(status), latest };
     });
     const late = place.isPreview ? await laterLinks(store, summary.latest.run) : [];
@@ -71,23 +71,25 @@ const laterLinks = async ({ table }: State['store'], run: string): Promise<strin
 
 const isCompleteApply = ({ kind, status }: RunReport): boolean => kind === 'apply' && status === 'complete';
 
+type Links = Pick<NonNullable<ScopeSummary['latest']>, 'links' | 'outputLinks'>;
+
 const maxSearchedReceipts = 10;
 
 /** A failed or waiting run may have no outputs, while the previous deployment is still live. */
-async function earlierLinks({ objects }: State['store'], key: string): Promise<string[]> {
+async function earlierLinks({ objects }: State['store'], key: string): Promise<Links> {
   for (const { version } of (await objects.versions(key)).slice(1, maxSearchedReceipts)) {
     const receipt = tryParseReceipt((await objects.get(key, version))?.body ?? '');
     if (!receipt || receipt.tombstone) break;
     if (isCompleteApply(receipt)) return linksOf(validateStoredReport(receipt, 'An earlier receipt'));
   }
-  return [];
+  return { links: [], outputLinks: [] };
 }
 
 const maxLinks = 3;
 
 /** The preview's addresses or else the public outputs that are web addresses, with those named like a preview first. */
-function linksOf({ previews, lines }: RunReport): string[] {
-  if (previews) return previews.map(({ url }) => url).filter(isLinkable);
+function linksOf({ previews, lines }: RunReport): Links {
+  if (previews) return { links: previews.map(({ url }) => url).filter(isLinkable), outputLinks: [] };
   const outputs = lines
     .flatMap((line) => Object.entries(line.outputs))
     .sort(([a], [b]) => Number(b.includes('preview')) - Number(a.includes('preview')));
@@ -95,5 +97,5 @@ function linksOf({ previews, lines }: RunReport): string[] {
   const links = urls.filter(
     ({ protocol, username, password }) => /^https?:$/.test(protocol) && username + password === '',
   );
-  return [...new Set(links.map(({ href }) => href))].slice(0, maxLinks);
+  return { links: [], outputLinks: [...new Set(links.map(({ href }) => href))].slice(0, maxLinks) };
 }

@@ -1,23 +1,28 @@
 import { render, type VNode } from 'preact';
-import { useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useContext, useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Badge } from '../model/views.ts';
 import { Empty, Loaded, Problem } from './components/feedback.tsx';
 import { PageHeader } from './components/layout.tsx';
 import { Prose } from './components/text.tsx';
 import { TopBar } from './components/top-bar.tsx';
-import { storeToken, useQuery } from './lib/api.ts';
+import { storeCsrfToken, storeToken, useQuery } from './lib/api.ts';
 import { type Route, useRoute } from './lib/router.ts';
 import { Announce, Session } from './lib/session.ts';
+import { isInRepository, markSignedIn, signInOnce } from './lib/sign-in.ts';
 import { ApprovalPage } from './pages/approval.tsx';
 import { DriftPage } from './pages/drift.tsx';
 import { HistoryPage } from './pages/history.tsx';
 import { ApprovalsPage, OverviewPage, RunsPage } from './pages/overview.tsx';
 import { ReceiptsPage } from './pages/receipts.tsx';
+import { RepositoriesPage } from './pages/repositories.tsx';
 import { RunPage } from './pages/run.tsx';
+import { SignedOutPage } from './pages/signed-out.tsx';
 
 function Page({ page, id }: Route): VNode {
   const [error] = useErrorBoundary();
+  const { user } = useContext(Session);
   if (error) return <Problem problem={{ code: 'INTERNAL', message: `This page cannot be shown: ${error}` }} />;
+  if (user && !isInRepository) return <RepositoriesPage />;
   if (page === '') return <OverviewPage />;
   if (page === 'runs') return id ? <RunPage id={id} /> : <RunsPage />;
   if (page === 'approvals') return id ? <ApprovalPage id={id} /> : <ApprovalsPage />;
@@ -37,6 +42,17 @@ function App(): VNode {
   const session = useQuery('session');
   const withOffset = () => session.data && { ...session.data, clockOffset: session.data.now - Date.now() };
   const settings = useMemo(withOffset, [session.data]);
+  const needsSignIn = session.problem?.signIn === true;
+  const isSignedOut = needsSignIn && route.page === 'signed-out';
+  const hadSession = useRef(false);
+  // A session that ends on an open page gets a button instead, so that the page's last message can be read.
+  const isLeaving = useMemo(() => needsSignIn && !isSignedOut && !hadSession.current && signInOnce(), [needsSignIn]);
+  useLayoutEffect(() => {
+    if (!session.data) return;
+    hadSession.current = true;
+    storeCsrfToken(session.data.user?.csrf);
+    markSignedIn();
+  }, [session.data]);
   const [message, announce] = useState<Badge>();
   const main = useRef<HTMLElement>(null);
   const path = `${route.page}/${route.id}`;
@@ -46,7 +62,7 @@ function App(): VNode {
   }, [path]);
   return (
     <Announce.Provider value={announce}>
-      <TopBar page={route.page} target={session.data?.target} onSkip={() => main.current?.focus()} />
+      <TopBar page={route.page} session={session.data} onSkip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
         <div role="status">
           {message && (
@@ -64,8 +80,10 @@ function App(): VNode {
           <Session.Provider value={settings}>
             <Page key={path} {...route} />
           </Session.Provider>
+        ) : isSignedOut ? (
+          <SignedOutPage query={route.query} />
         ) : (
-          <Loaded result={session} title="Console">
+          <Loaded result={isLeaving ? {} : session} title="Console">
             {() => null}
           </Loaded>
         )}

@@ -1,4 +1,4 @@
-/** What people do to an installation outside a terminal: on GitHub, in Slack and at a provider. */
+/** What people do to an installation outside a terminal: on GitHub, in Slack, in the console and at a provider. */
 import { status } from '../../../../functions/cli/commands/status.ts';
 import type { Cloud } from '../../../../infra/simulator/cloud.ts';
 import { controlOf } from '../../../../infra/simulator/control.ts';
@@ -6,8 +6,9 @@ import type { Repository as HostedRepository } from '../../../../infra/simulator
 import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
 import { buttonsOf, payloadOf, signed } from '../../../../infra/simulator/slack/press.ts';
 import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
-import type { CheckRun } from '../../../../shared/ports/code-host.ts';
+import type { CheckRun, Repository } from '../../../../shared/ports/code-host.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
+import { sendFromConsole } from '../../../support/harness/console.ts';
 import type { Harness } from '../../../support/harness/harness.ts';
 import { signingSecret, take } from '../../../support/harness/slack.ts';
 import { minute } from '../model/gates.ts';
@@ -31,6 +32,12 @@ export function openChannels({ harness, cloud, github, place, shaOf, announce }:
   const control = controlOf(cloud);
   const repository = String(place.id);
   const { checks, issues } = github.written;
+  const known = (): Repository => ({
+    id: repository,
+    owner: place.owner,
+    name: place.name,
+    defaultBranch: place.defaultBranch,
+  });
 
   /** Checks are kept in memory, but the simulator builds the webhook of a click from its own. */
   function clicked(check: CheckRun): number {
@@ -71,6 +78,10 @@ export function openChannels({ harness, cloud, github, place, shaOf, announce }:
       announce(control.webhook('issue_comment.created', { repository, number, body, sender }), delivered);
     },
     press: async (channel, ...button) => (channel === 'check' ? pressOnCheck(...button) : pressInSlack(...button)),
+    async console(action, user) {
+      clock.advance(minute);
+      await sendFromConsole(harness, user, action, known());
+    },
     rerun(commit, environment, pick, sender) {
       const sha = shaOf(commit);
       const ended = [...checks.values()].filter(
@@ -112,9 +123,8 @@ export function openChannels({ harness, cloud, github, place, shaOf, announce }:
     },
     async status() {
       const store = harness.world();
-      const known = { id: repository, owner: place.owner, name: place.name, defaultBranch: place.defaultBranch };
       const flags = { sim: false, local: false, stateDir: '.lockkeeper', plan: '' };
-      const { document } = await status({ store, repository: known, flags }, await loadPolicy(store, known));
+      const { document } = await status({ store, repository: known(), flags }, await loadPolicy(store, known()));
       return (document as { environments: EnvironmentStatus[] }).environments;
     },
   };

@@ -1,4 +1,5 @@
 /** What the player needs from a place where Lockkeeper runs, and what it learns from there. */
+import type { ConsoleAction } from '../../../../events/console-request.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
 import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
@@ -83,6 +84,8 @@ export interface Channels {
   comment(pullRequest: number, words: readonly string[], user: Person, delivered?: () => void): void;
   /** Presses a button whose check or value names `about`, if there is one. */
   press(channel: 'check' | 'slack', label: string, about: string, user: Person): Promise<boolean>;
+  /** Presses a button in the console. */
+  console(action: ConsoleAction, user: Person): Promise<void>;
   /** Presses Re-run. @returns the check's name, if the commit has one that has ended. */
   rerun(commit: Commit, environment: string, pick: number, user: Person): string | undefined;
   /** Selects a checkbox of the dashboard. @returns its kind, if there is one. */

@@ -24,7 +24,7 @@ export function chooseGates(
     slack: random.chance(0.2),
     ...given,
   };
-  return { released, gates };
+  return { released, gates: { console: gates.slack || gates.dashboard, ...gates } };
 }
 
 /** What people often do next. Without this, few commits would get as far as production, and few gates would meet. */
@@ -100,7 +100,13 @@ const decisions: ReadonlySet<MoveName> = new Set([
 /** Says who takes the step, where and how. It often leaves requests open, so that a later step can reject them. */
 export function choosePeople(random: Random, { released, gates }: Repository, step: Step, last?: Step): Step {
   const people: readonly Person[] = decisions.has(step.move) ? ['robin', 'robin', 'robin', ...authors] : authors;
-  const channels: Channel[] = ['comment', 'comment', 'check', ...(gates.slack ? (['slack', 'slack'] as const) : [])];
+  const channels: Channel[] = [
+    'comment',
+    'comment',
+    'check',
+    ...(gates.slack ? (['slack', 'slack'] as const) : []),
+    ...(gates.console ? (['console', 'console'] as const) : []),
+  ];
   const apart = (edit: Edit): Edit =>
     edit.edit === 'add' && edit.line.kind === 'variables' ? { ...edit, line: { ...edit.line, apart: true } } : edit;
   return {

@@ -1,4 +1,5 @@
 /** The gates of production in a history that has them. The policy and the oracle each state them in their own terms. */
+import { approvalChannels } from '../../../../shared/model/config/policy.ts';
 import { approvers, type Person, principalOf, slackIdOf } from './people.ts';
 import type { Commit, Repository } from './repository.ts';
 
@@ -18,6 +19,8 @@ export interface Gates {
   readonly previews: boolean;
   readonly dashboard: boolean;
   readonly slack: boolean;
+  /** Every released environment allows all channels, with the console. */
+  readonly console: boolean;
   /** Every environment has `wait_for` with {@link ciCheck}. */
   readonly checks: boolean;
   /** `solo_rollback`. */
@@ -33,6 +36,7 @@ export const defaultGates: Gates = {
   previews: true,
   dashboard: false,
   slack: false,
+  console: false,
   checks: false,
   solo: false,
 };
@@ -79,6 +83,7 @@ export function withGates(
     policy.dashboard.enabled = gates.dashboard;
     for (const name of gates.checks ? Object.keys(policy.environments) : [])
       policy.environments[name].wait_for = [ciCheck];
+    for (const name of gates.console ? released : []) policy.environments[name].approval_channels = approvalChannels;
     Object.assign(production, {
       ...orderOf(repository, 'production'),
       rules: hasAllowRule(repository, commit) ? [...denyRules, allowRule] : denyRules,

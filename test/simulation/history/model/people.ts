@@ -23,4 +23,4 @@ export const principalOf = (login: string): string => `arn:aws:iam::111122223333
 export const slackIdOf = (person: Person): string => `U${person.toUpperCase().padStart(9, '0')}`;
 
 /** Where a person gives a command, if not in a terminal. One that the channel lacks is typed there after all. */
-export type Channel = 'comment' | 'check' | 'slack';
+export type Channel = 'comment' | 'check' | 'slack' | 'console';

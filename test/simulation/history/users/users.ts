@@ -1,4 +1,5 @@
 /** Turns what a move leaves to do into commands, comments and clicks. */
+import type { ConsoleAction } from '../../../../events/console-request.ts';
 import type { Act, Decision } from '../gates/acts.ts';
 import { declaredIn, pullRequestOf } from '../gates/changes.ts';
 import type { Host, Result } from '../hosts/host.ts';
@@ -47,6 +48,7 @@ interface Command {
   readonly comment?: { readonly on: Branch | undefined; readonly words?: readonly string[] } | undefined;
   readonly button?: { readonly label: string; readonly about: string } | undefined;
   /** A comment or button may name something else than the command line does. */
+  readonly inConsole?: ConsoleAction | undefined;
   readonly act?: Act | ((via: Channel | undefined) => Act);
 }
 
@@ -72,7 +74,7 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
   }
 
   async function give({ repository, branch, by = 'kim', via }: Situation, command: Command): Promise<void> {
-    const { words, comment, button, act } = command;
+    const { words, comment, button, inConsole, act } = command;
     const tell = (channel?: Channel): (() => void) | undefined =>
       act && journal.did(typeof act === 'function' ? act(channel) : act);
     const pull = comment?.on?.pullRequest;
@@ -84,12 +86,14 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
       // Only a hold is sure to be obeyed. The answer to anything else is a reply, which nobody here reads.
       return channels.comment(pull, text, by, words[0] === 'hold' ? accepted : undefined);
     }
-    if (
-      button &&
-      (via === 'check' || via === 'slack') &&
-      (await channels?.press(via, button.label, button.about, by))
-    ) {
-      journal.note(`${by} presses ${button.label} (${via}) instead of: lockkeeper ${words.join(' ')}`);
+    const isPressed =
+      via === 'console'
+        ? inConsole && repository.gated && (await channels?.console(inConsole, by).then(() => true))
+        : button &&
+          (via === 'check' || via === 'slack') &&
+          (await channels?.press(via, button.label, button.about, by));
+    if (isPressed) {
+      journal.note(`${by} presses ${button?.label} (${via}) instead of: lockkeeper ${words.join(' ')}`);
       count(`${words[0]} by ${via}`);
       const accepted = tell(via);
       return words[0] === 'hold' ? accepted?.() : undefined;
@@ -126,7 +130,7 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
     if (!on) return;
     const { run, repository } = on.actor;
     const { by = 'robin', via } = situation;
-    const label = buttons[did];
+    const [label, request] = [buttons[did], on.report.approvalRequest];
     const pull = repository.branches.find(({ pullRequest, mergedAs }) =>
       pullRequestOf(on) === undefined ? mergedAs && mergedAs === on.commit : pullRequest === pullRequestOf(on),
     );
@@ -134,9 +138,10 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
     await give(
       { repository, branch: branchOfResult(on), by, via },
       {
-        words: [did, on.report.approvalRequest?.digest.slice(0, 12) ?? ''],
+        words: [did, request?.digest.slice(0, 12) ?? ''],
         comment: { on: pull },
         button: label ? { label, about: run } : undefined,
+        inConsole: did !== 'withdraw' && request ? { verb: did, run, q: request.q, digest: request.digest } : undefined,
         act: { did, by, on },
       },
     );
@@ -197,12 +202,13 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
         words: ['hold', environment, '--reason', 'errors'],
         comment: { on: pullFor(situation), words: ['hold', '--env', environment, 'errors'] },
         button: { label: 'Hold', about: `"environment":"${environment}","plan":"${plan}"` },
+        inConsole: { verb: 'hold', environment, reason: 'errors' },
         act: (via) => ({
           did: 'hold',
           by,
           environment,
           plans: via === 'slack' ? [plan] : plans,
-          namesCommit: via !== undefined,
+          namesCommit: via !== undefined && via !== 'console',
         }),
       },
     );

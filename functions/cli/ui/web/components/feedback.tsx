@@ -3,16 +3,17 @@ import { useContext } from 'preact/hooks';
 import type { ProblemView } from '../../model/views.ts';
 import { type Result, reloadQueries } from '../lib/api.ts';
 import { Session } from '../lib/session.ts';
+import { signInLink } from '../lib/sign-in.ts';
 import { PageHeader } from './layout.tsx';
 import { Paged } from './lists.tsx';
 import { Prose } from './text.tsx';
 
 export function Empty({ title, command }: { title: string; command?: string }): VNode {
-  const { flags } = useContext(Session);
+  const { flags, user } = useContext(Session);
   return (
     <div class="empty">
       <p>{title}</p>
-      {command && (
+      {command && !user && (
         <code class="tag">
           lockkeeper {command}
           {flags}
@@ -27,7 +28,7 @@ type ProblemProps = { problem: ProblemView; children?: ComponentChildren };
 export const Problem = ({ problem: { code, message, hint }, children }: ProblemProps): VNode => (
   <div class="notice bad" role="alert">
     <div class="problem">
-      <strong>{code}</strong>
+      {code && <strong>{code}</strong>}
       <p>
         <Prose text={message} />
       </p>
@@ -63,9 +64,15 @@ export const Loaded = <T,>({ result: { data, problem }, title, children }: Loade
     {problem && title && data === undefined && <PageHeader title={`${title} unavailable`} />}
     {problem && (
       <Problem problem={problem}>
-        <button type="button" onClick={reloadQueries}>
-          Try again
-        </button>
+        {problem.signIn ? (
+          <a class="button primary" href={signInLink()}>
+            Sign in
+          </a>
+        ) : (
+          <button type="button" onClick={reloadQueries}>
+            Try again
+          </button>
+        )}
       </Problem>
     )}
     {data === undefined

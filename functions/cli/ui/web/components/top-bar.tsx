@@ -1,5 +1,9 @@
 import type { VNode } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useState } from 'preact/hooks';
+import type { SessionView } from '../../model/views.ts';
+import { post } from '../lib/api.ts';
+import { Announce } from '../lib/session.ts';
+import { signedOutLink } from '../lib/sign-in.ts';
 
 const pages = [
   { path: '', title: 'Overview', key: 'o' },
@@ -10,34 +14,55 @@ const pages = [
   { path: 'receipts', title: 'Receipts', key: 'e' },
 ];
 
-type TopBarProps = { page: string; target: string | undefined; onSkip: () => void };
+type TopBarProps = { page: string; session: SessionView | undefined; onSkip: () => void };
 
-export function TopBar({ page, target, onSkip }: TopBarProps): VNode {
-  useLayoutEffect(listenForShortcuts, []);
+export function TopBar({ page, session, onSkip }: TopBarProps): VNode {
+  const { user, target, repository } = session ?? {};
+  const hasPages = session !== undefined && (!user || repository !== undefined);
+  useLayoutEffect(() => (hasPages ? listenForShortcuts() : undefined), [hasPages]);
   return (
     <header class="top-bar">
       <button type="button" class="skip" onClick={onSkip}>
         Skip to content
       </button>
-      <a class="brand" href="#/">
+      <a class="brand" href={user ? '/' : '#/'}>
         <img src="/icon.svg" alt="" width="26" height="26" />
         Lockkeeper
       </a>
       <nav aria-label="Pages">
-        {pages.map(({ path, title, key }) => (
-          <a
-            key={path}
-            href={`#/${path}`}
-            aria-current={path === page ? 'page' : undefined}
-            title={`Shortcut: g, then ${key}`}
-          >
-            {title}
-          </a>
-        ))}
+        {hasPages &&
+          pages.map(({ path, title, key }) => (
+            <a
+              key={path}
+              href={`#/${path}`}
+              aria-current={path === page ? 'page' : undefined}
+              title={`Shortcut: g, then ${key}`}
+            >
+              {title}
+            </a>
+          ))}
       </nav>
-      {target && <span class="tag">{target}</span>}
+      {target && <span class="tag">{user ? (repository ?? target) : target}</span>}
       <ThemePicker />
+      {user && <SignOut login={user.login} />}
     </header>
+  );
+}
+
+function SignOut({ login }: { login: string }): VNode {
+  const announce = useContext(Announce);
+  async function signOut(): Promise<void> {
+    const { problem } = await post('sign-out', {});
+    if (problem && !problem.signIn)
+      return announce({ text: `You are still signed in. ${problem.message}`, tone: 'bad' });
+    // A change of the fragment alone would keep the page's data.
+    history.replaceState(null, '', signedOutLink('signed-out'));
+    location.reload();
+  }
+  return (
+    <button type="button" onClick={signOut}>
+      Sign out {login}
+    </button>
   );
 }
 

@@ -1,7 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { Actions, ProblemView, Queries } from '../../model/views.ts';
+import type { HostedActions, HostedQueries } from '../../model/hosted.ts';
+import type { Actions as LocalActions, Queries as LocalQueries, ProblemView } from '../../model/views.ts';
 import { currentRoute, withParam } from './router.ts';
 
+type Queries = LocalQueries & HostedQueries;
+type Actions = LocalActions & HostedActions;
 type Params = Record<string, string>;
 
 /** Neither field is set while loading. Both are set if a refresh failed. */
@@ -19,24 +22,44 @@ export function storeToken(): boolean {
   return true;
 }
 
-async function request<T>(path: string, init: RequestInit = {}): Promise<Result<T>> {
-  try {
-    const authorization = `Bearer ${localStorage.getItem('token')}`;
-    const response = await fetch(path, { ...init, headers: { authorization } });
-    return response.ok ? { data: await response.json() } : { problem: await response.json() };
-  } catch {
-    const hint = 'If it has stopped, run `lockkeeper ui` and open the new address.';
-    return { problem: { code: '', message: 'The console is not responding.', hint } };
-  }
+/** Set once the user is signed in to an installation's console. */
+let csrfToken: string | undefined;
+
+export function storeCsrfToken(token: string | undefined): void {
+  csrfToken = token;
 }
 
-const pathOf = (name: string, params: Params): string => `/api/${name}?${new URLSearchParams(params)}`;
+async function request<T>(path: string, init: RequestInit = {}): Promise<Result<T>> {
+  const token = localStorage.getItem('token');
+  const headers = {
+    ...(token && { authorization: `Bearer ${token}` }),
+    ...(csrfToken && { 'x-csrf-token': csrfToken }),
+  };
+  try {
+    const response = await fetch(path, { ...init, headers });
+    const body = await response.json();
+    if (response.ok) return { data: body };
+    // API Gateway's own answers have no code.
+    if (body.code !== undefined) return { problem: body };
+    if (response.status === 429)
+      return { problem: { code: '', message: 'The console is busy.', hint: 'Try again shortly.' } };
+  } catch {
+    // Reported below.
+  }
+  const remedy = token ? 'If it has stopped, run `lockkeeper ui` and open the new address.' : 'Check your connection.';
+  const hint = init.method === 'POST' ? `Your request may have taken effect. ${remedy}` : remedy;
+  return { problem: { code: '', message: 'The console is not responding.', hint } };
+}
+
+/** Relative, because each repository of an installation has its own path. */
+const pathOf = (name: string, params: Params): string => `api/${name}?${new URLSearchParams(params)}`;
 
 export const post = <Name extends keyof Actions>(
   name: Name,
   params: Params,
   body: Blob | null = null,
-): Promise<Result<Actions[Name]>> => request(pathOf(name, params), { method: 'POST', body });
+): Promise<Result<Actions[Name]>> =>
+  request(pathOf(name, { ...params, click: crypto.randomUUID() }), { method: 'POST', body });
 
 export const reloadQueries = (): void => void dispatchEvent(new Event('reload-queries'));
 
@@ -61,7 +84,8 @@ export function useQuery<Name extends keyof Queries>(
       const attempt = ++latest;
       const response = await request<Queries[Name]>(path);
       if (attempt !== latest) return;
-      data = response.data ?? data;
+      // What the user may no longer read leaves the page.
+      data = response.data ?? (response.problem?.isRefusal ? undefined : data);
       setResult({ ...response, data, path });
       schedule();
     }

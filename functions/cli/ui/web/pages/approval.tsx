@@ -1,13 +1,15 @@
 import type { VNode } from 'preact';
-import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
 import type { ApprovalView } from '../../model/views.ts';
+import { Confirmation } from '../components/confirmation.tsx';
 import { Changes, ToolText } from '../components/diff.tsx';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { Age, Commit, capitalize, count, PlanLink, placeText, RunLink, short } from '../components/text.tsx';
-import { post, reloadQueries, useQuery } from '../lib/api.ts';
-import { Announce } from '../lib/session.ts';
+import { Age, Commit, capitalize, count, PlanLink, Prose, placeText, RunLink, short } from '../components/text.tsx';
+import { useAct } from '../lib/act.ts';
+import { useQuery } from '../lib/api.ts';
+import { Session } from '../lib/session.ts';
 
 type Verdict = 'approve' | 'reject';
 
@@ -149,6 +151,7 @@ const ToolDiffs = ({ digest }: { digest: string }): VNode => (
 
 function Decision(plan: ApprovalView): VNode {
   const [verdict, setVerdict] = useState<Verdict>();
+  const { refusals = {} } = plan;
   return (
     <div class="decision">
       <Panel title="Decision">
@@ -160,14 +163,23 @@ function Decision(plan: ApprovalView): VNode {
                 Your decision applies only to this digest. The request expires <Age at={plan.expiresAt} />.
               </p>
               <div class="inline">
-                <button type="button" class="primary grow" onClick={() => setVerdict('approve')}>
-                  Approve
-                </button>
-                <button type="button" class="grow" onClick={() => setVerdict('reject')}>
-                  Reject
-                </button>
+                {!refusals.approve && (
+                  <button type="button" class="primary grow" onClick={() => setVerdict('approve')}>
+                    Approve
+                  </button>
+                )}
+                {!refusals.reject && (
+                  <button type="button" class="grow" onClick={() => setVerdict('reject')}>
+                    Reject
+                  </button>
+                )}
               </div>
-              {verdict && <Confirmation plan={plan} verdict={verdict} onClose={() => setVerdict(undefined)} />}
+              {refusals.approve && (
+                <p>
+                  <Prose text={refusals.approve} />
+                </p>
+              )}
+              {verdict && <ConfirmVerdict plan={plan} verdict={verdict} onClose={() => setVerdict(undefined)} />}
             </>
           ) : (
             <p class="muted">This plan is not waiting for approval.</p>
@@ -179,42 +191,32 @@ function Decision(plan: ApprovalView): VNode {
   );
 }
 
-type ConfirmationProps = { plan: ApprovalView; verdict: Verdict; onClose: () => void };
+type VerdictProps = { plan: ApprovalView; verdict: Verdict; onClose: () => void };
 
-function Confirmation({ plan, verdict, onClose }: ConfirmationProps): VNode {
-  const announce = useContext(Announce);
-  const dialog = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
-  const name = `plan ${short(plan.digest)}`;
-  async function decide(): Promise<void> {
-    dialog.current?.close();
-    announce({ text: `${verdict === 'approve' ? 'Approving' : 'Rejecting'} ${name}…`, tone: 'info' });
-    location.hash = `#/runs/${plan.run}`;
-    const { data, problem } = await post(verdict, { digest: plan.digest });
-    announce(data ?? { text: `${problem?.message} ${problem?.hint ?? ''}`, tone: 'bad' });
-    reloadQueries();
+function ConfirmVerdict({ plan, verdict, onClose }: VerdictProps): VNode {
+  const act = useAct();
+  const { user } = useContext(Session);
+  const { digest, run = '', q, isPreview } = plan;
+  const name = `plan ${short(digest)}`;
+  function decide(reason: string): void {
+    if (!isPreview) location.hash = `#/runs/${run}`;
+    const progress = `${verdict === 'approve' ? 'Approving' : 'Rejecting'} ${name}…`;
+    void act(progress, verdict, { digest, run, q: String(q) }, reason);
   }
+  const consequences = {
+    approve: `You allow ${count(plan.changes.length, 'change')} in ${placeText(plan)}${isPreview ? ' after the merge' : ''}.`,
+    reject: isPreview ? 'The merge will not release this plan.' : 'The run ends without applying this plan.',
+  };
   return (
-    <dialog ref={dialog} class="panel" aria-labelledby="confirmation" onClose={onClose}>
-      <div class="stack">
-        <h2 id="confirmation">
-          {capitalize(verdict)} {name}?
-        </h2>
-        <p>
-          {verdict === 'approve'
-            ? `You allow ${count(plan.changes.length, 'change')} in ${placeText(plan)}.`
-            : 'The run ends without applying this plan.'}
-        </p>
-        {verdict === 'approve' && <Destructive {...plan} />}
-        <div class="inline end">
-          <button type="button" onClick={() => dialog.current?.close()}>
-            Cancel
-          </button>
-          <button type="button" class="primary" onClick={decide}>
-            {capitalize(verdict)} plan
-          </button>
-        </div>
-      </div>
-    </dialog>
+    <Confirmation
+      title={`${capitalize(verdict)} ${name}?`}
+      action={`${capitalize(verdict)} plan`}
+      reason={user && verdict === 'reject' ? 'optional' : undefined}
+      onConfirm={decide}
+      onClose={onClose}
+    >
+      <p>{consequences[verdict]}</p>
+      {verdict === 'approve' && <Destructive {...plan} />}
+    </Confirmation>
   );
 }

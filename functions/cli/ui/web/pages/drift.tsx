@@ -12,7 +12,7 @@ import { Session } from '../lib/session.ts';
 
 /** `id` is a scan's run, `file` for the file named on the command line, or empty for that file or else the newest scan. */
 export function DriftPage({ id }: { id: string }): VNode {
-  const { file } = useContext(Session);
+  const { file, user } = useContext(Session);
   const scans = useQuery('scans', {}, () => 10_000);
   const [opened, setOpened] = useState<Result<DriftView>>();
   const current = opened ? undefined : id || (file ? 'file' : scans.data?.[0]?.run);
@@ -39,10 +39,12 @@ export function DriftPage({ id }: { id: string }): VNode {
       <PageHeader
         title="Drift"
         action={
-          <label class="button">
-            Open document or stream
-            <input type="file" onChange={(event) => open(event.currentTarget)} />
-          </label>
+          !user && (
+            <label class="button">
+              Open document or stream
+              <input type="file" onChange={(event) => open(event.currentTarget)} />
+            </label>
+          )
         }
       >
         Differences between what was applied and what is live

@@ -1,8 +1,11 @@
 import type { VNode } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { OverviewView, RunSummary, ScopeSummary, Tone } from '../../model/views.ts';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
+import { Holds } from '../components/holds.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
+import { PendingApproval } from '../components/pending-approval.tsx';
 import { Releases } from '../components/releases.tsx';
 import {
   Age,
@@ -14,10 +17,10 @@ import {
   placeText,
   RunLink,
   Status,
-  short,
 } from '../components/text.tsx';
 import { type Result, useQuery } from '../lib/api.ts';
 import { receiptsLink } from '../lib/router.ts';
+import { Session } from '../lib/session.ts';
 
 const useOverview = (): Result<OverviewView> => useQuery('overview', {}, () => 10_000);
 
@@ -65,6 +68,7 @@ export const RunsPage = (): VNode => (
 
 function Overview(view: OverviewView): VNode {
   const { repository, scopes, approvals, freezes, scans, runs } = view;
+  const { user } = useContext(Session);
   const previews = scopes.filter(({ isPreview }) => isPreview);
   const drifted = new Set(scans.filter(({ hasDrift }) => hasDrift).map(placeText));
   return (
@@ -79,6 +83,7 @@ function Overview(view: OverviewView): VNode {
       <Warnings texts={freezes.map(({ text }) => text)} />
       {approvals.length > 0 && <Approvals {...view} />}
       <Releases releases={view.releases} />
+      {user && view.releases.length > 0 && <Holds />}
       <div class="columns even">
         <Environments {...view} />
         <Scans {...view} />
@@ -103,28 +108,7 @@ const Approvals = ({ approvals }: OverviewView): VNode => (
     {approvals.length === 0 && <Empty title="No plans are waiting for approval" />}
     <ul class="rows">
       {approvals.map((approval) => (
-        <li key={approval.run} class="inline">
-          <div class="grow">
-            <strong>
-              {capitalize(approval.kind)} {placeText(approval)}
-            </strong>
-            <div class="meta">
-              <span>
-                Plan <code>{short(approval.digest)}</code>
-              </span>
-              <span>
-                Commit <Commit sha={approval.commit} />
-              </span>
-              <span>
-                Expires <Age at={approval.expiresAt} />
-              </span>
-            </div>
-          </div>
-          <Status badge={approval.badge} />
-          <a class="button primary" href={`#/approvals/${approval.digest}`}>
-            Review
-          </a>
-        </li>
+        <PendingApproval key={approval.run} approval={approval} />
       ))}
     </ul>
   </Panel>
@@ -234,7 +218,9 @@ const Preview = ({ pullRequestUrl, latest, since, badge, ...place }: ScopeSummar
       <a href={receiptsLink(place)}>{placeText(place)}</a>
     </td>
     <td data-label="Links">
-      <ExternalLinks links={[...(latest?.links ?? []), ...(pullRequestUrl ? [pullRequestUrl] : [])]} />
+      <ExternalLinks
+        links={[...(latest?.links ?? []), ...(latest?.outputLinks ?? []), ...(pullRequestUrl ? [pullRequestUrl] : [])]}
+      />
     </td>
     <td data-label="Resources">{latest?.managed}</td>
     <td data-label="Created">{since && <Age at={since} />}</td>

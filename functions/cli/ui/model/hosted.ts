@@ -1,0 +1,33 @@
+/** The JSON that only an installation's console sends. */
+import type { Badge, PendingView } from './views.ts';
+
+export interface RepositoryView {
+  readonly id: string;
+  /** `owner/name`. */
+  readonly name: string;
+  /** Whether Lockkeeper has had an event of it. */
+  readonly isUsed: boolean;
+  /** `isYours` if the user's approval would count, and is still missing. */
+  readonly approvals: readonly (PendingView & { readonly isYours: boolean })[];
+  readonly problem?: string;
+}
+
+export interface HeldEnvironment {
+  readonly name: string;
+  readonly holds: readonly { readonly id: string; readonly text: string }[];
+  /** Why the user cannot hold it. */
+  readonly refusal: string | undefined;
+}
+
+export type SignedOutReason = 'signed-out' | 'cancelled' | 'expired' | 'no-access' | 'not-set-up' | 'failed';
+
+export interface HostedQueries {
+  readonly repositories: readonly RepositoryView[];
+  readonly holds: readonly HeldEnvironment[];
+}
+
+export interface HostedActions {
+  readonly hold: Badge;
+  readonly unhold: Badge;
+  readonly 'sign-out': object;
+}

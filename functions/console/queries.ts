@@ -1,0 +1,95 @@
+/** Who may call each query of a repository, and what they get. A query that has no row does not compile, and is not served. */
+import { hasCode } from '../../shared/errors/error.ts';
+import { hasPurpose } from '../../shared/model/run/purpose.ts';
+import { hasRequest } from '../../shared/model/run/run.ts';
+import { githubSiteUrl } from '../../shared/platform/github/urls.ts';
+import { policyOf } from '../../shared/policy/policy.ts';
+import { hasWriteAccess } from '../../shared/ports/code-host.ts';
+import { readIntactRun } from '../../shared/store/runs/run-store.ts';
+import type { HostedQueries } from '../cli/ui/model/hosted.ts';
+import type { ApprovalView, OverviewView, Queries, RunView } from '../cli/ui/model/views.ts';
+import { createQueries, required } from '../cli/ui/routes.ts';
+import { holdsView } from './holds.ts';
+import { decisionRefusals, holdRefusal } from './offers.ts';
+import { requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';
+import type { Access } from './viewer.ts';
+
+interface Rule<View> {
+  /** Throws to refuse. Every collaborator gets this far. */
+  allow(access: Access, query: URLSearchParams): void | Promise<void>;
+  /** Fits the answer to the user. */
+  show?(view: View, access: Access): View | Promise<View>;
+}
+
+/** `session` needs no repository, and a drift file is on the user's own machine. */
+type RepositoryQuery = Exclude<keyof Queries, 'session' | 'drift-file'>;
+
+const everyCollaborator = (): void => undefined;
+
+const rules: { readonly [Name in RepositoryQuery]: Rule<Queries[Name]> } = {
+  overview: { allow: everyCollaborator, show: overviewFor },
+  history: { allow: everyCollaborator },
+  run: { allow: everyCollaborator, show: runFor },
+  approval: { allow: everyCollaborator, show: approvalFor },
+  scans: { allow: everyCollaborator },
+  scopes: { allow: everyCollaborator },
+  drift: { allow: (access) => requirePush(access, 'Reading a drift scan') },
+  receipts: { allow: (access) => requirePush(access, 'Reading receipts') },
+  'tool-output': {
+    allow: (access, query) => requireOutputAccess(access, required(query, 'run'), required(query, 'line')),
+  },
+  'tool-diff': { allow: (access, query) => requireDiffAccess(access, required(query, 'digest')) },
+};
+
+type Query = (access: Access, query: URLSearchParams) => Promise<unknown>;
+
+export const repositoryQueries: ReadonlyMap<string, Query> = new Map<string, Query>([
+  ...(Object.keys(rules) as RepositoryQuery[]).map((name) => [name, guarded(name)] as const),
+  ['holds' satisfies keyof HostedQueries, holdsView],
+]);
+
+function guarded<Name extends RepositoryQuery>(name: Name): Query {
+  return async (access, query) => {
+    const { allow, show = (view) => view }: Rule<Queries[Name]> = rules[name];
+    await allow(access, query);
+    return show(await queriesOf(access)[name](query, Buffer.alloc(0)), access);
+  };
+}
+
+function queriesOf({ ports, repository, policy }: Access): ReturnType<typeof createQueries> {
+  const source = {
+    read: <T>(use: (state: { store: typeof ports; repository: typeof repository }) => Promise<T>) =>
+      use({ store: ports, repository }),
+    flags: ports.flags,
+    remote: `${githubSiteUrl(ports.github.baseUrl)}/${repository.owner}/${repository.name}`,
+    // The runs that an invalid policy failed must still be readable.
+    policy: () =>
+      policy().catch((error: unknown) => (hasCode(error, 'POLICY_INVALID') ? policyOf() : Promise.reject(error))),
+  };
+  return createQueries(source, ports.summaries);
+}
+
+/** A comment shows no outputs. */
+function overviewFor(view: OverviewView, { permission }: Access): OverviewView {
+  if (hasWriteAccess(permission)) return view;
+  const scopes = view.scopes.map(({ latest, ...scope }) => ({
+    ...scope,
+    ...(latest && { latest: { ...latest, outputLinks: [] } }),
+  }));
+  return { ...view, scopes };
+}
+
+async function runFor(view: RunView, access: Access): Promise<RunView> {
+  const run = await readIntactRun(access.ports.table, view.run);
+  const showsOutputs = hasWriteAccess(access.permission) && run !== undefined && !hasPurpose(run, 'exec');
+  return {
+    ...view,
+    lines: showsOutputs ? view.lines : view.lines.map((line) => ({ ...line, outputs: [] })),
+    rollback: view.rollback && (await holdRefusal(access, view.environment)) === undefined ? view.rollback : undefined,
+  };
+}
+
+async function approvalFor(view: ApprovalView, access: Access): Promise<ApprovalView> {
+  const run = view.expiresAt && view.run ? await readIntactRun(access.ports.table, view.run) : undefined;
+  return run && hasRequest(run) ? { ...view, refusals: await decisionRefusals(access, run) } : view;
+}

@@ -1,0 +1,51 @@
+import { failedRequest } from '../../shared/errors/details.ts';
+import { problemOf } from '../../shared/errors/error.ts';
+import {
+  listOpenReviews,
+  listPendingApprovals,
+  type PendingApproval,
+} from '../../shared/store/approvals/find-request.ts';
+import { inBatches } from '../../shared/table/in-batches.ts';
+import type { RepositoryView } from '../cli/ui/model/hosted.ts';
+import { previewBadge } from '../cli/ui/queries/approval.ts';
+import { approvalSummary } from '../cli/ui/queries/overview.ts';
+import { decisionRefusals } from './offers.ts';
+import type { Access, Viewer } from './viewer.ts';
+
+/** The first page: each repository with its pending approvals. Those with something for the user come first. */
+export async function repositoriesView(viewer: Viewer): Promise<RepositoryView[]> {
+  const views = await inBatches(await viewer.repositories(), async (access): Promise<RepositoryView> => {
+    const { id, owner, name } = access.repository;
+    const view = { id, name: `${owner}/${name}`, isUsed: access.hasState, approvals: [] };
+    return access.hasState ? { ...view, ...(await approvalsOf(access)) } : view;
+  });
+  const rank = ({ approvals, isUsed }: RepositoryView): number =>
+    approvals.some(({ isYours }) => isYours) ? 0 : approvals.length > 0 ? 1 : isUsed ? 2 : 3;
+  return views.sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
+}
+
+/** One repository's trouble must not hide the others. */
+async function approvalsOf(access: Access): Promise<Pick<RepositoryView, 'approvals' | 'problem'>> {
+  try {
+    const approvals = await inBatches(await openRequests(access), async (one) => {
+      const summary = { ...approvalSummary(one), ...(one.run.approval.review && { badge: previewBadge }) };
+      const { approve } = await decisionRefusals(access, one.run, 'any channel');
+      return { ...summary, isYours: approve === undefined && !summary.isApproved };
+    });
+    return { approvals };
+  } catch (error) {
+    if (failedRequest(error).status === 401) throw error;
+    const { code } = problemOf(error);
+    access.ports.log.warn('could not list a repository’s approvals', { repository: access.repository.id, code });
+    return { approvals: [], problem: 'Its approvals cannot be listed at the moment.' };
+  }
+}
+
+async function openRequests({ ports, repository, isOpen }: Access): Promise<PendingApproval[]> {
+  const [pending, previews] = await Promise.all([
+    listPendingApprovals(ports, repository.id),
+    listOpenReviews(ports, repository.id, ports.clock.now()),
+  ]);
+  const open = await inBatches(previews, ({ run }) => isOpen(run.approval.review?.pullRequest ?? 0));
+  return [...pending, ...previews.filter((_, at) => open[at])];
+}

@@ -1,0 +1,97 @@
+/** What GitHub and the policy say about a signed-in user. Every answer comes from their own token. */
+import type { ApproverPorts } from '../../shared/approvals/eligible-approvers.ts';
+import { sha256 } from '../../shared/json/sha256.ts';
+import type { Person } from '../../shared/model/approval/decision.ts';
+import type { Policy } from '../../shared/model/config/policy.ts';
+import { githubCodeHost } from '../../shared/platform/github/code-host.ts';
+import { githubSend } from '../../shared/platform/github/send.ts';
+import { type Collaboration, listCollaborations } from '../../shared/platform/github/signed-in-user.ts';
+import { everyRepository } from '../../shared/store/repositories/known-repository.ts';
+import { loadPolicy } from '../../shared/store/repositories/load-policy.ts';
+import { hadListedName } from '../../shared/store/repositories/served-repository.ts';
+import { inBatches } from '../../shared/table/in-batches.ts';
+import type { Session } from './cookies.ts';
+import { longestMs } from './expiring.ts';
+import type { ConsolePorts } from './ports.ts';
+import { noSuchRepository } from './refusal.ts';
+
+/** A user in one repository. */
+export interface Access extends Collaboration {
+  readonly ports: ConsolePorts;
+  readonly person: Person;
+  /** Lets the approval rules judge this user, and nobody else. */
+  readonly approvers: ApproverPorts;
+  /** The default branch's. @throws LockkeeperError POLICY_INVALID */
+  policy(): Promise<Policy>;
+  isOpen(pullRequest: number): Promise<boolean>;
+}
+
+export interface Viewer {
+  /** The served repositories in which the user has a role. `hasState` is false if Lockkeeper has had no event of one. */
+  repositories(): Promise<(Access & { readonly hasState: boolean })[]>;
+  /** @throws Refusal */
+  accessTo(repository: string): Promise<Access>;
+}
+
+/** How old an answer may be. The list of repositories can take many requests. A newcomer need not wait for all of its time. */
+const maxAgeMs = { repositories: longestMs, withoutRepository: 15_000, other: 60_000 } as const;
+
+const prefixOf = ({ token }: Session): string => `viewer ${sha256(token)} `;
+
+export const forgetViewer = ({ memory }: ConsolePorts, session: Session): void => memory.forget(prefixOf(session));
+
+export function viewerOf(ports: ConsolePorts, session: Session): Viewer {
+  const { token, login } = session;
+  const remember = <T>(key: string, load: () => Promise<T>, age: number = maxAgeMs.other): Promise<T> =>
+    ports.memory.remember(`${prefixOf(session)}${key}`, age, load);
+  const collaborations = (age: number): Promise<Collaboration[]> =>
+    remember('repositories', () => listCollaborations(githubSend(ports.github), token), age);
+  const isServed = async ({ repository }: Collaboration): Promise<boolean> =>
+    ports.serves(repository) || hadListedName(ports.table, ports.serves, repository);
+  const host = githubCodeHost({ ...ports.github, credentials: { token } });
+
+  function accessOf(found: Collaboration): Access {
+    const { repository, permission } = found;
+    const codeHost: ApproverPorts['codeHost'] = {
+      permission: async () => permission,
+      isPerson: async () => true,
+      inTeam: (_, team) => remember(`team ${team}`, () => host.inTeam(repository, team, login)),
+      authorsOf: (_, commit) =>
+        remember(`authors ${repository.id} ${commit}`, () => host.authorsOf(repository, commit), longestMs),
+    };
+    return {
+      ...found,
+      ports,
+      person: { name: login, through: 'console' },
+      approvers: { mode: 'installation', codeHost },
+      isOpen: (number) =>
+        remember(
+          `pull ${repository.id} ${number}`,
+          async () => (await host.pullRequest(repository, number))?.open === true,
+        ),
+      policy: () =>
+        remember(`policy ${repository.id}`, () =>
+          loadPolicy({ codeHost: host, timing: { ...ports.timing, leastLeaseTtl: 0 } }, repository),
+        ),
+    };
+  }
+
+  return {
+    async repositories() {
+      const [all, known] = await Promise.all([collaborations(maxAgeMs.other), everyRepository(ports.table)]);
+      const ids = new Set(known.map(({ id }) => id));
+      const served = await inBatches(all, async (one) => {
+        const hasState = ids.has(one.repository.id);
+        return (hasState ? await isServed(one) : ports.serves(one.repository)) ? [{ ...accessOf(one), hasState }] : [];
+      });
+      return served.flat();
+    },
+    async accessTo(id) {
+      const find = async (age: number): Promise<Collaboration | undefined> =>
+        (await collaborations(age)).find(({ repository }) => repository.id === id);
+      const found = (await find(maxAgeMs.repositories)) ?? (await find(maxAgeMs.withoutRepository));
+      if (!found || !(await isServed(found))) throw noSuchRepository();
+      return accessOf(found);
+    },
+  };
+}

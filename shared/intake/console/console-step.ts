@@ -1,0 +1,74 @@
+import {
+  type ConsoleAction,
+  type ConsoleAnswer,
+  type ConsoleRequest,
+  consoleRequest,
+} from '../../../events/console-request.ts';
+import { codedError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { isProtected } from '../../policy/policy.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { assertNotMoved } from '../../store/moves/move-mark.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { deliveryKey } from '../../table/keys.ts';
+import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
+import { findOnCodeHost } from '../requests/find-repository.ts';
+import { answerOf } from '../requests/hold-command.ts';
+import { isServed } from '../requests/is-served.ts';
+import { startRollback } from '../requests/start-rollback.ts';
+import { unlessTransient } from '../requests/transient.ts';
+import { answerConsoleRequest } from './answer.ts';
+import { type ConsoleOrigin, decideInConsole } from './console-decision.ts';
+
+/**
+ * Authorizes and performs what a user asked for in the console, and stores the answer (P6). The console vouches only for the login.
+ * Safe to repeat. Transient errors retry the message.
+ */
+export async function consoleStep(ports: Ports, id: string): Promise<void> {
+  const item = await ports.table.get(deliveryKey(id));
+  if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
+  const request = consoleRequest.parse(item);
+  if (request.status !== 'recorded') return;
+  let answer: ConsoleAnswer;
+  try {
+    answer = ports.redactor.maskJson(await perform(ports, await originOf(ports, request), request.action));
+  } catch (error) {
+    const { code, message, hint } = maskProblem(ports, unlessTransient(error));
+    ports.log.info('refused a console request', { delivery: id, code });
+    answer = { problem: { code, message, ...definedFields({ hint }) } };
+  }
+  await answerConsoleRequest(ports, id, 'done', answer);
+}
+
+async function originOf(ports: Ports, { id, receivedAt, login, ...request }: ConsoleRequest): Promise<ConsoleOrigin> {
+  const repository = await findOnCodeHost(ports, request.repository);
+  if (!repository || !(await isServed(ports, repository)))
+    throw codedError('NOT_FOUND', 'This installation no longer serves the repository.');
+  await assertNotMoved(ports.table, repository.id);
+  const policy = await loadPolicy(ports, repository);
+  return { id, receivedAt, repository, policy, person: { name: login, through: 'console' } };
+}
+
+async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleAction): Promise<ConsoleAnswer> {
+  if (!('environment' in action)) return { texts: [await decideInConsole(ports, origin, action)] };
+  const { repository, policy, person, id: start, receivedAt: at } = origin;
+  const { environment } = action;
+  const place = { repository, policy, environment };
+  switch (action.verb) {
+    case 'hold':
+      return { texts: answerOf(await holdAndAnnounce(ports, place, { person, start, reason: action.reason })).texts };
+    case 'unhold': {
+      const vote = await voteAndAnnounce(ports, place, { person, at, covers: ({ id }) => id === action.hold });
+      return { texts: answerOf(vote).texts };
+    }
+    case 'rollback': {
+      const { id, run } = await startRollback(ports, place, { person, start }, { plan: action.plan, of: action.of });
+      const texts = [
+        `The rollback of ${environment} to commit ${run.commit.slice(0, 7)} has started.`,
+        ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
+      ];
+      return { texts, run: id };
+    }
+  }
+}
