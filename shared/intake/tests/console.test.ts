@@ -97,13 +97,14 @@ describe('a decision in the console', () => {
 
   it('does not carry over to the plan that replaced the one on screen [SEC-992]', async () => {
     configure(harness, withConsole);
-    const first = await ask(harness);
-    harness.provider.seed({ name: 'x', value: 'made by hand' });
+    await answer(harness, await ask(harness), 'approve', throughAws('alex'));
+    const first = await ask(harness, 'two');
+    harness.provider.remove('x');
     const second = await answer(harness, first, 'approve', throughAws('alex'));
     expect(await actInConsole(harness, 'robin', decisionOn(first, 'approve'))).toMatchObject(
       refusal('QUESTION_UNKNOWN', 'became stale'),
     );
-    expect(await harness.run(first.id)).toMatchObject({ phase: second.phase, approval: second.approval });
+    expect(await harness.run(first.id)).toMatchObject({ phase: 'awaiting', approval: second.approval });
   });
 
   it('is refused once the request has expired', async () => {
