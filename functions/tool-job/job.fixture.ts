@@ -6,10 +6,13 @@ import { onTestFinished, vi } from 'vitest';
 import type { z } from 'zod';
 import { packedFiles } from '../../shared/iac/checkout/tar-file.ts';
 import { encryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
+import { type Mailbox, mailboxKey } from '../../shared/iac/jobs/mailbox.ts';
 import { stackResult } from '../../shared/iac/jobs/outcome-codec.ts';
+import { readProgress } from '../../shared/iac/jobs/progress-report.ts';
 import { readStateReport, sendAnswer } from '../../shared/iac/jobs/state-report.ts';
 import { advanceToolJob, type ToolJobProgress, type ToolRecordStore } from '../../shared/iac/jobs/tool-job.ts';
 import { readHello, readOutcome, requestCancel, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
+import type { JobProgress } from '../../shared/model/iac/job-progress.ts';
 import { stateId } from '../../shared/model/iac/state-facts.ts';
 import type {
   EncryptedObjectRef,
@@ -39,7 +42,11 @@ export interface JobFixture {
   /** Runs one job to its outcome. `meanwhile` is called once the job has its input. */
   job(
     work: ToolWork,
-    meanwhile?: (ends: { cancel(): Promise<void>; accept(): Promise<void> }) => void | Promise<void>,
+    meanwhile?: (ends: {
+      cancel(): Promise<void>;
+      accept(): Promise<void>;
+      reports(): Promise<JobProgress[]>;
+    }) => void | Promise<void>,
     pathOptions?: PathOptions,
   ): Promise<ToolOutcome>;
   /** Like `job`, for any kind of job. `result` validates what its driver returns. */
@@ -116,7 +123,11 @@ export function openJobFixture({ times = {}, unpacks }: JobFixtureOptions = {}):
       const found = await vi.waitUntil(() => readStateReport(objects, box), { timeout: 300_000, interval: 10 });
       await sendAnswer(objects, box, { expects: stateId(found) });
     }
-    await meanwhile?.({ accept, cancel: async () => void (await requestCancel(end, box, systemClock.now())) });
+    await meanwhile?.({
+      accept,
+      reports: () => reportsOf(objects, box),
+      cancel: async () => void (await requestCancel(end, box, systemClock.now())),
+    });
     await ran;
     const outcome = await readOutcome(end, box, result);
     if (outcome === undefined || outcome === 'unreadable') throw new Error('the job has not answered');
@@ -184,6 +195,18 @@ export function openJobFixture({ times = {}, unpacks }: JobFixtureOptions = {}):
     run,
     leftBehind: () => readdirSync(tmp),
   };
+}
+
+/** Every progress report that a job has sent, oldest first. */
+async function reportsOf(objects: Objects, box: Mailbox): Promise<JobProgress[]> {
+  const name = mailboxKey(box, 'progress');
+  const reports = (await objects.versions(name)).toReversed().map(async ({ version }) => {
+    const get = (wanted: string) => objects.get(wanted, wanted === name ? version : undefined);
+    const report = await readProgress({ objects: { ...objects, get }, keys: { sealing: key } }, box);
+    if (!report) throw new Error('the job sent an invalid report');
+    return report;
+  });
+  return Promise.all(reports);
 }
 
 /** Default work for the root module in `stack`. */

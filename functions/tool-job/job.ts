@@ -28,6 +28,7 @@ import { jobIdVariable } from './process/detached.ts';
 import type { PrivateFolder } from './process/private-folder.ts';
 import { createProcessRunner } from './process/run-tool.ts';
 import { sharingAnswers } from './process/same-answer.ts';
+import { type ProgressReports, reportProgress } from './report-progress.ts';
 
 export interface JobRuntime {
   readonly folder: PrivateFolder;
@@ -36,6 +37,7 @@ export interface JobRuntime {
   readonly cacheStore?: CacheStore;
   readonly unpackedPlace?: UnpackedPlace | undefined;
   readonly ask?: JobContext['ask'];
+  readonly progress?: Omit<ProgressReports, 'read'>;
   /** The job's `PATH`. */
   readonly path: string;
   readonly inherited?: JobContext['inherited'] | undefined;
@@ -65,6 +67,7 @@ export async function executeWork(work: JobWork, runtime: JobRuntime): Promise<J
   const observe: JobContext['observe'] = (facts) => {
     observed = facts;
   };
+  const endReports = runtime.progress && reportProgress({ ...runtime.progress, read: log.live.read });
   try {
     const driver = drivers[work.tool];
     if (!driver) throw new ToolFailed({ cause: 'tool-missing', message: `No driver runs ${work.tool}.` });
@@ -85,6 +88,7 @@ export async function executeWork(work: JobWork, runtime: JobRuntime): Promise<J
     const message = withSignInAdvice(failed.failure.message, work.identities, toolOutput);
     return { format: 1, toolOutput, ...noted(), ...withoutSecrets(work, failed.failure), message, diagnostics };
   } finally {
+    endReports?.();
     await runtime.folder.remove();
   }
 }

@@ -43,6 +43,8 @@ export interface JobTimings {
   readonly graceMs: number;
   /** The grace period that the watchdog gives a tool after the job has crashed. */
   readonly guardGraceMs?: number;
+  /** A fixed pause between progress reports. */
+  readonly progressMs?: number;
 }
 
 const defaultTimings: JobTimings = { waitMs: 5 * 60_000, lookMs: 2_000, graceMs: 45_000 };
@@ -96,6 +98,7 @@ export async function runJob({
       began: isoNow(clock),
       ending: cancellation.signal,
       ask: askEngine(objects, place, clock, cancellation.signal),
+      progress: { send: mailbox.sendProgress, everyMs: times?.progressMs },
       graceMs,
       sleep: clock.sleep,
     });

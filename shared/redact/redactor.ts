@@ -23,6 +23,8 @@ export interface Redactor {
   mask(text: string): string;
   /** For the whole output of another program: also masks pieces from the middle of a secret. */
   maskOutput(text: string): string;
+  /** Like `maskOutput`, for an output that goes on. Leaves out an end that more text could turn into a secret. */
+  maskSoFar(text: string): string;
   /**
    * Returns a copy with strings and keys masked, except values of exempt fields. Recurses into arrays, maps, sets and plain objects. Call it
    * before serializing.
@@ -73,8 +75,15 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
   // mutation-point: redactor.mask
   const mask = (text: string): string => redactSpans(text, scanner.spans(text));
 
-  function maskOutput(text: string): string {
-    return redactSpans(text, joinSpans([...scanner.spans(text), ...pieceSpans(text, registered)]));
+  const outputSpans = (text: string): Span[] => joinSpans([...scanner.spans(text), ...pieceSpans(text, registered)]);
+  const maskOutput = (text: string): string => redactSpans(text, outputSpans(text));
+
+  function maskSoFar(text: string): string {
+    const stable = scanner.stableLength(text);
+    // A line break can start a piece of a secret, but reveals nothing.
+    const cut = text.slice(stable).trim() === '' ? text.length : stable;
+    const spans = outputSpans(text).filter(({ start }) => start < cut);
+    return redactSpans(text.slice(0, cut), spans);
   }
 
   function maskLeaf(value: unknown, key: string | undefined): unknown {
@@ -121,6 +130,7 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
     registerEnvironment,
     mask,
     maskOutput,
+    maskSoFar,
     // The cast is safe because masking preserves the structure.
     maskJson: <T>(value: T): T => maskLeaf(value, undefined) as T,
     contains: (text) => scanner.spans(text).length > 0,

@@ -1,5 +1,6 @@
 import { codedError, usageError } from '../../../shared/errors/error.ts';
-import { jobOutputsOf } from '../../../shared/model/run/job-outputs.ts';
+import { outputsSoFar } from '../../../shared/model/run/job-outputs.ts';
+import { runningLine } from '../../../shared/model/run/line-progress.ts';
 import { storedToolOutput } from '../../../shared/model/run/run-line.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
@@ -9,7 +10,7 @@ import type { View } from './view.ts';
 
 /**
  * Shows what a line's jobs printed and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs
- * access to both the table and the bucket.
+ * access to both the table and the bucket. For a running line, it shows the output so far.
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
  */
 export async function toolOutput({ store, repository, run: wanted, other: line }: View): Promise<CommandResult> {
@@ -17,12 +18,13 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
   const stored = found && storedToolOutput(found);
-  const outputs = found ? jobOutputsOf(found) : [];
+  const outputs = found ? outputsSoFar(found) : [];
   const [diff, ...texts] = await Promise.all(
     [stored?.diff, ...outputs].map(async (encrypted) => (await readEncrypted(store, encrypted))?.toString('utf8')),
   );
   const jobs = texts.filter((text) => text !== undefined);
-  if (jobs.length === 0 && diff === undefined) {
+  const isRunning = found?.round === run.round && found.phase === run.phase && runningLine(found) !== undefined;
+  if (jobs.length === 0 && diff === undefined && !isRunning) {
     const id = run.id.slice(0, 12);
     throw codedError(
       'NOT_FOUND',
@@ -31,20 +33,24 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
     );
   }
   // After a rollback, the result still names the output of the apply that failed.
-  const text = texts[outputs.findIndex(({ sha256 }) => sha256 === stored?.toolOutput?.sha256)] ?? jobs.at(-1) ?? '';
+  const named = isRunning ? undefined : stored?.toolOutput?.sha256;
+  const text = texts[outputs.findIndex(({ sha256 }) => sha256 === named)] ?? jobs.at(-1) ?? '';
   return {
     exit: 0,
     document: {
       run: run.id,
       line,
       toolOutput: text,
+      ...(isRunning && { running: true }),
       ...(jobs.length > 1 && { jobs }),
       ...(diff === undefined ? {} : { diff }),
     },
     text: ({ paint }) =>
-      `${jobsText(jobs)}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
+      `${jobsText(jobs)}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}${isRunning ? runningNote : ''}`,
   };
 }
+
+const runningNote = '… the line is still running …\n';
 
 const jobsText = (jobs: readonly string[]): string =>
   jobs

@@ -21,6 +21,10 @@ import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } fr
 export const commandJob: JobDriver<CommandWork> = {
   async run(job): Promise<StackResult> {
     const { work, source, log } = job;
+    // A command may print a sensitive output long before it writes it to the file.
+    if (Object.values(work.outputs).some(({ sensitive }) => sensitive))
+      log.live.show('This command has sensitive outputs, so its output appears when it ends.');
+    else log.showLive();
     const tree = await job.checkOut();
     const { setup } = work;
     const folder = pathInSource(source, source, work.root.path, 'folder');

@@ -2,6 +2,7 @@ import { createMasking } from '../../../shared/drift/format/masking.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { createPieceFinder } from '../../../shared/redact/pieces.ts';
 import { redactSpans } from '../../../shared/redact/redactor.ts';
+import { createLiveLog, type LiveLog } from './live-log.ts';
 
 /** Collects a job's tool output, which is stored encrypted for authorized users to read. */
 export interface ToolLog {
@@ -15,6 +16,10 @@ export interface ToolLog {
   mask(text: string): string;
   /** For a value in a diff. Also masks pieces of the secrets that the job was given, since a template can cut those unmarked. */
   maskValue(text: string): string;
+  /** What users see while the job runs. */
+  readonly live: LiveLog;
+  /** Shows all further output live. Only for a job that will learn no more secrets. */
+  showLive(): void;
 }
 
 const maxCharacters = 256 * 1024;
@@ -26,8 +31,11 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
   for (const name of work.secretVariables) masking.mark(work.variables[name]);
   const [head, tail]: [string[], string[]] = [[], []];
   let [headSize, tailSize, omitted] = [0, 0, 0];
+  const live = createLiveLog(masking);
+  let isLive = false;
 
   function append(text: string): void {
+    if (isLive) live.show(text);
     const size = text.length + 1;
     if (tail.length === 0 && headSize + size <= maxCharacters / 2) {
       head.push(text);
@@ -63,6 +71,10 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
     text: maskedText,
     mask: (text) => masking.maskText(text),
     maskValue,
+    live,
+    showLive() {
+      isLive = true;
+    },
   };
 }
 

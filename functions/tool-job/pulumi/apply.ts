@@ -3,7 +3,7 @@ import { findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
 import { diagnosticsOf } from '../../../shared/iac/pulumi/diagnostics.ts';
 import { managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
 import { outputsIn } from '../../../shared/iac/pulumi/outputs.ts';
-import { createUpdateReader, type UpdateOutput } from '../../../shared/iac/pulumi/update.ts';
+import { createUpdateReader, type OnStep, type UpdateOutput } from '../../../shared/iac/pulumi/update.ts';
 import { targetingArgs } from '../../../shared/iac/values/targeting.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
@@ -34,7 +34,7 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
   const { planned, file, refresh, skipPreview } = options;
   const stack = stackOf(job);
   const destroys = job.work.destroys === true;
-  const reader = createUpdateReader(logMessage(job));
+  const reader = createUpdateReader(logMessage(job), showStep(job));
   const args = destroys
     ? destroyArgs(stack)
     : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
@@ -55,6 +55,17 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
     resources: state === undefined ? [] : managedUrns(state),
   };
 }
+
+/** Steps hold no value. A program's messages can hold one that only the stack's outputs later mark as secret. */
+const showStep =
+  ({ log: { live } }: StackContext): OnStep =>
+  ({ urn, op }, event) => {
+    // This step only stands between the two writes of a replacement.
+    if (op === 'replace') return;
+    live.show(`${urn}: ${op === undefined ? event : `${op} ${event}`}`);
+    if (event === 'begun') live.resources.begin(urn);
+    else live.resources.end(urn, event);
+  };
 
 /** If Pulumi rejected the plan before writing anything, reports a stale plan instead of a partial apply. */
 async function updateFailed(

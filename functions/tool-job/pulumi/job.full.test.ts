@@ -21,7 +21,7 @@ async function openJobs() {
   for (const made of [programs, states]) mkdirSync(made);
   writeFileSync(join(programs, 'pulumi'), `#!/bin/sh\nexec "${process.execPath}" "${bin}" "$@"\n`, { mode: 0o755 });
   openBackend(states).write('dev', { resources: [], outputs: {}, pending: [] });
-  const fixture = openJobFixture();
+  const fixture = openJobFixture({ times: { progressMs: 50 } });
   const source = await fixture.source({ 'stack/Pulumi.yaml': JSON.stringify(program) });
   const usual = {
     tool: 'pulumi',
@@ -67,8 +67,14 @@ describe('a Pulumi job', () => {
   it('interrupts Pulumi on cancellation and reports progress', async () => {
     const { job, mischief, hangs, world } = await openJobs();
     mischief({ hangs: 'create:b' });
-    const outcome = await job({ do: 'plan-and-apply' }, async ({ cancel }) => {
+    const outcome = await job({ do: 'plan-and-apply' }, async ({ cancel, reports }) => {
       await hangs();
+      await expect
+        .poll(async () => (await reports()).at(-1))
+        .toMatchObject({
+          output: { text: expect.stringContaining(`${demo('a')}: create done`) },
+          resources: { done: 1, total: 2, addresses: [demo('b')] },
+        });
       await cancel();
     });
     expect(outcome, outcome.toolOutput).toMatchObject({

@@ -32,6 +32,7 @@ interface Generating {
 export const stackJob = (support: StackSupport & Generating): JobDriver<ToolWork> => ({
   async run(job) {
     const { work, source, install, log } = job;
+    log.live.show(`Preparing ${work.tool}. Messages that could hold a sensitive value appear when the job ends.`);
     // Verify the saved plan first, so that nothing runs if it was altered.
     const { approved, generated } = await loadApprovedPlan(job);
     const { tree, texts } = await checkOut(job, support);
@@ -76,12 +77,16 @@ async function planOrApply(
   version: string,
   approved: PlanToApply | undefined,
 ): Promise<StackResult> {
+  log.live.show(work.restores ? 'Restoring an earlier revision.' : approved ? 'Checking the saved plan.' : 'Planning.');
   if (work.restores) return { did: 'applied', ...(await restoreRevision({ observe }, driver, work.restores)) };
   if (approved === undefined) await driver.planAhead?.();
   const limits = await checkState({ work, observe, ask }, driver);
   const readBack = async (): Promise<void> =>
     observe(work.expects === undefined ? undefined : await driver.readState());
-  if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved).finally(readBack)) };
+  if (approved !== undefined) {
+    showApply(log, approved);
+    return { did: 'applied', ...(await driver.apply(approved).finally(readBack)) };
+  }
   const plan = await driver.plan(version);
   const tooLarge = planSizeProblem(plan);
   if (tooLarge) throw new ToolFailed({ cause: 'output-too-large', message: tooLarge });
@@ -90,7 +95,13 @@ async function planOrApply(
   rejectSecretAddresses(work, plan);
   rejectBlockedPlan(work, limits, plan);
   rejectExistingDeletions(work, limits, plan);
+  showApply(log, plan);
   return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan).finally(readBack)) };
+}
+
+function showApply({ live }: ToolLog, { changes }: Pick<StackPlan, 'changes'>): void {
+  live.show('Applying.');
+  live.resources.expect(changes);
 }
 
 /** Without an approved plan file, a fresh plan may contain only approved changes and, if `only` is set, may delete only those resources. */

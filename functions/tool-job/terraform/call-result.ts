@@ -6,6 +6,7 @@ import { endedEarly } from '../stack/ended-early.ts';
 import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';
 import { diagnosticsInText, parseEvent, type ToolDiagnostic } from './events.ts';
 import { collectProvisionerOutput } from './provisioner-output.ts';
+import { showEvent } from './show-event.ts';
 
 /** The result of a command that emits JSON events. */
 export interface StreamResult {
@@ -21,10 +22,11 @@ export interface StreamResult {
 
 const maxDiagnostics = 1000;
 
-/** Runs a command and processes its events as they arrive, to bound memory use. */
+/** Runs a command and processes its events as they arrive, to bound memory use. @param command such as `plan`. */
 export async function collectEvents(
   run: (take: (line: string) => void) => Promise<ToolExit>,
   log: ToolLog,
+  command?: string,
 ): Promise<StreamResult> {
   const diagnostics: ToolDiagnostic[] = [];
   const finished = new Map<string, StackAction[]>();
@@ -32,6 +34,7 @@ export async function collectEvents(
   const provisioners = collectProvisionerOutput(log);
   const end = await run((line) => {
     const event = parseEvent(line);
+    showEvent(log.live, event, command);
     if (event?.event === 'progress') {
       hasChanges ||= event.changes;
       return log.append(event.message);

@@ -95,7 +95,7 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     return args[0] === 'show' && !more.readsBack && (await reinstalled(end)) ? start(args, more) : end;
   };
   const stream: Calls['stream'] = async (args) => {
-    const result = await collectEvents((lines) => start(args, { lines }), log);
+    const result = await collectEvents((lines) => start(args, { lines }), log, args[0]);
     return args[0] === 'plan' && (await reinstalled(result.end, result.diagnostics)) ? stream(args) : result;
   };
   let pulled: { readonly text: string | undefined; readonly isUnused?: true } | undefined;

@@ -16,6 +16,8 @@ export interface Masking {
   maskText(text: string): string;
   /** Like `maskText`, for the whole output of a tool. See `Redactor.maskOutput`. */
   maskOutput(text: string): string;
+  /** See `Redactor.maskSoFar`. */
+  maskSoFar(text: string): string;
   /** Masks an address or a path, in which plain words stay. */
   maskName(name: string): string;
 }
@@ -64,6 +66,7 @@ export function createMasking(): Masking {
   const maskText = (text: string): string => (cost > maxCost || leaves.has(text) ? placeholder : texts.mask(text));
   const maskOutput = (text: string): string =>
     cost > maxCost || leaves.has(text) ? placeholder : texts.maskOutput(text);
+  const maskSoFar = (text: string): string => (cost > maxCost ? `${placeholder}\n` : texts.maskSoFar(text));
   const maskName = (name: string): string =>
     cost > maxCost ? name.replace(nameParts, (part) => (isSecretLooking(part) ? placeholder : part)) : names.mask(name);
 
@@ -142,7 +145,7 @@ export function createMasking(): Masking {
     };
   }
 
-  return { mark, mask, maskText, maskOutput, maskName };
+  return { mark, mask, maskText, maskOutput, maskSoFar, maskName };
 }
 
 const isSecretLooking = (text: string): boolean => text.length >= minSecretLengthInName && !plainWords.test(text);

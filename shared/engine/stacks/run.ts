@@ -21,11 +21,13 @@ import { secondsUntil } from '../../time/timestamps.ts';
 import { applyAhead } from './apply-ahead.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
 import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait } from './lock-wait.ts';
+import { announceProgress, dropProgress, keepProgress, relayProgress } from './relay-progress.ts';
 
-/** Either the seconds until the next poll (`later`), or the outcome of the last job. */
+/** Either the seconds until the next poll (`later`), or the outcome of the last job. `hasOutput`: a job without one had reported output. */
 export type ToolRunStatus =
   | { readonly later: number }
-  | (ToolJobResult & RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory });
+  | (ToolJobResult &
+      RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory; readonly hasOutput?: true });
 
 /** Stores job records for a tool request that may need several attempts. */
 interface JobRecordStore {
@@ -135,6 +137,7 @@ async function advanceWithRetries(
     ...request,
     environment: job.run.environment,
     result: stackResult,
+    whileWorking: (record) => relayProgress(job, line, record),
   });
   if ('later' in ran && ran.heldBy) {
     if (!ran.heldBy.permanent) await noteHeldBack(job, line, ran.heldBy.message);
@@ -146,10 +149,13 @@ async function advanceWithRetries(
     });
   if ('later' in ran) {
     if (place.found) await endLockWaitIfRunning(job, line, place.found);
+    await announceProgress(job, line, ran.later);
     return ran;
   }
   const { record } = ran;
   if (record) await storeUnsavedState({ ...job.ports, objects: tools.objects }, line.spec.id, record, ran);
+  if ('outcome' in ran) await dropProgress(job, line);
+  const hasOutput = record && 'lost' in ran && ran.lost !== 'not-begun' && (await keepProgress(job, line, record));
   const now = job.ports.clock.now();
   const crashed = (before?.crashed || ('lost' in ran && ran.lost === 'gone')) && { crashed: true as const };
   const busy = lockedOut(ran);
@@ -162,7 +168,13 @@ async function advanceWithRetries(
       ? { summary: refusal.message }
       : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
     await endLockWait(job, line);
-    return { ...ran, ...report, roleLimited: request.roleLimited, ...(before ? { waited: before } : {}) };
+    return {
+      ...ran,
+      ...report,
+      roleLimited: request.roleLimited,
+      ...(before ? { waited: before } : {}),
+      ...(hasOutput && { hasOutput }),
+    };
   }
   if (busy) await noteLockWait(job, line, record, busy, behind);
   await again(record, retried);

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import type { JobProgress } from '../../model/iac/job-progress.ts';
 import type { JobOutcome, JobWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
@@ -21,6 +22,8 @@ export interface JobMailbox {
   /** Closes the input. If work arrived first, returns that work, and the job must run it. */
   giveUp(): Promise<JobWork | 'closed'>;
   isCancelled(): Promise<boolean>;
+  /** Replaces the encrypted progress report. Call it once at a time. @throws if the report may not have been stored. */
+  sendProgress(progress: JobProgress): Promise<void>;
   /** Writes the encrypted outcome. Call it only after the tool has exited. */
   sendOutcome(outcome: JobOutcome): Promise<void>;
 }
@@ -63,6 +66,13 @@ export async function openJobMailbox(
     ) as JobWork;
   }
 
+  function seal(slot: 'result' | 'progress', message: unknown): string {
+    if (worker === undefined) throw new Error('cannot send an outcome before receiving input');
+    const key = deriveMessageKey(mailbox, slot, privateKey, worker, nonce);
+    return JSON.stringify({ format: 1, sealed: encrypt(key, JSON.stringify(message), mailboxKey(mailbox, slot)) });
+  }
+
+  let etag: string | undefined;
   return {
     input: read,
     async giveUp() {
@@ -70,15 +80,16 @@ export async function openJobMailbox(
       return (await read()) ?? 'closed';
     },
     isCancelled: async () => (await objects.get(mailboxKey(mailbox, 'cancel'))) !== undefined,
+    async sendProgress(progress) {
+      const name = mailboxKey(mailbox, 'progress');
+      const put = await objects.put(name, seal('progress', progress), etag ? { ifMatch: etag } : { ifAbsent: true });
+      // An earlier write whose response was lost has changed the ETag.
+      etag = put.stored ? put.etag : (await objects.get(name))?.etag;
+      if (!put.stored) throw new Error('the progress report was not stored');
+    },
     async sendOutcome(outcome) {
-      if (worker === undefined) throw new Error('cannot send an outcome before receiving input');
-      const objectKey = mailboxKey(mailbox, 'result');
-      const sealed = encrypt(
-        deriveMessageKey(mailbox, 'result', privateKey, worker, nonce),
-        JSON.stringify(outcomeCodec.encode(outcome)),
-        objectKey,
-      );
-      await objects.put(objectKey, JSON.stringify({ format: 1, sealed }), { ifAbsent: true });
+      const body = seal('result', outcomeCodec.encode(outcome));
+      await objects.put(mailboxKey(mailbox, 'result'), body, { ifAbsent: true });
     },
   };
 }

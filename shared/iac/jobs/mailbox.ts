@@ -2,7 +2,7 @@
  * A tool job and its line worker communicate through write-once objects (P9). The job writes `hello` to claim the token and publish its
  * key. The worker writes the encrypted `input` and, to stop the tool, `cancel`. The job writes the encrypted `result`.
  * To stop a job early, a worker writes "closed" as `hello` or `input`. A late process or stalled worker then finds the slot taken, so only a
- * job that has `input` must be stopped and waited for.
+ * job that has `input` must be stopped and waited for. Only `progress` is written more than once: see progress-report.ts.
  */
 import { createHmac, createPrivateKey, createPublicKey, diffieHellman, hkdfSync, type KeyObject } from 'node:crypto';
 import { z } from 'zod';
@@ -11,7 +11,16 @@ import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
 
 /** `exit` and `job-<place>` exist only for shared builds: see build-list.ts. */
-export type MailboxSlot = 'hello' | 'input' | 'cancel' | 'result' | 'state' | 'answer' | 'exit' | `job-${number}`;
+export type MailboxSlot =
+  | 'hello'
+  | 'input'
+  | 'cancel'
+  | 'result'
+  | 'progress'
+  | 'state'
+  | 'answer'
+  | 'exit'
+  | `job-${number}`;
 
 /** Identifies a job's mailbox. A job's IAM role can only access mailboxes with the same purpose. */
 export interface Mailbox {
@@ -58,7 +67,7 @@ export const workerKey = (sealing: EncryptionKey, token: string): KeyObject =>
 /** Derives a message's encryption key with X25519 and HKDF. Both sides get the same key. */
 export function deriveMessageKey(
   mailbox: Mailbox,
-  slot: 'input' | 'result',
+  slot: 'input' | 'result' | 'progress',
   own: KeyObject,
   other: PublicKey,
   nonce: () => Uint8Array,

@@ -35,6 +35,8 @@ export interface ToolRequest<R = JobResult> {
   readonly ends?: boolean;
   /** Asked after the record is saved and before each start, so that a job which looks for this record cannot miss it. */
   readonly obstacle?: (() => Promise<StartRefusal | undefined>) | undefined;
+  /** Called by each poll that finds the job at work on an input from an earlier poll. */
+  readonly whileWorking?: (record: ToolRecord) => Promise<void>;
 }
 
 /** Stores a job's record: on the ledger line for an apply, or on the run line for a plan. */
@@ -194,8 +196,10 @@ async function poll<R extends JobResult>(
   if (process === undefined) return awaitHello(ports, store, record, request);
   const job = process.job || record.job;
   if (job === undefined) return { later: pollDelay(ports, record) };
-  if ((await readInput(ports, record)) === undefined) await sendWork(ports, record, { ...process, job }, request);
+  const input = await readInput(ports, record);
+  if (input === undefined) await sendWork(ports, record, { ...process, job }, request);
   const ended = await pollJobResult(ports, record, job, request.result);
+  if (ended === undefined && input === 'given') await request.whileWorking?.(record);
   if (ended === undefined) return { later: pollDelay(ports, record) };
   const worked = 'outcome' in ended || (await readInput(ports, record)) === 'given';
   return worked ? { ...ended, record } : { lost: 'not-begun', record };

@@ -27,7 +27,13 @@ const readOnlyOps: ReadonlySet<string> = new Set(['same', 'read', 'read-replacem
 /** Further errors and warnings appear only in the tool output. */
 const maxMessages = 1000;
 
-export function createUpdateReader(onMessage: (message: PulumiMessage) => void): UpdateReader {
+/** Told when a step that writes has begun, ended or failed. */
+export type OnStep = (
+  step: Pick<PulumiStep, 'urn'> & { readonly op?: string },
+  event: 'begun' | 'done' | 'failed',
+) => void;
+
+export function createUpdateReader(onMessage: (message: PulumiMessage) => void, onStep?: OnStep): UpdateReader {
   const done: PulumiStep[] = [];
   const refreshed: PulumiStep[] = [];
   const open = new Map<string, PulumiStep>();
@@ -43,16 +49,21 @@ export function createUpdateReader(onMessage: (message: PulumiMessage) => void):
     else if (event.kind === 'begun') {
       open.set(keyOf(event.step), event.step);
       wrote ||= !readOnlyOps.has(event.step.op);
+      if (!readOnlyOps.has(event.step.op)) onStep?.(event.step, 'begun');
     } else if (event.kind === 'ended') {
       if (open.has(`refresh ${event.step.urn}`) && !open.has(keyOf(event.step))) {
         open.delete(`refresh ${event.step.urn}`);
         refreshed.push(event.step);
       } else {
         open.delete(keyOf(event.step));
-        if (!readOnlyOps.has(event.step.op)) done.push(event.step);
+        if (readOnlyOps.has(event.step.op)) return;
+        done.push(event.step);
+        onStep?.(event.step, 'done');
       }
-    } else if (event.kind === 'failed') failed.add(event.urn);
-    else if (event.kind === 'summary') summary = event.summary;
+    } else if (event.kind === 'failed') {
+      failed.add(event.urn);
+      onStep?.(event, 'failed');
+    } else if (event.kind === 'summary') summary = event.summary;
   });
 
   function addMessage(one: PulumiMessage): void {

@@ -1,6 +1,6 @@
 import type { Run } from '../../model/run/run.ts';
 import { type RunLine, usesToolJob } from '../../model/run/run-line.ts';
-import { publishLockWaits } from '../../reporting/publish/publish.ts';
+import { publishProgress } from '../../reporting/publish/progress-check.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { completeLine, type OpenWork, queueLines } from '../../store/runs/phase.ts';
 import { readIntactLinesOfRound } from '../../store/runs/run-store.ts';
@@ -13,7 +13,7 @@ const latePollMs = 60_000;
 export async function requeueOpenWork(ports: Ports, run: Run, stored: readonly OpenWork[]): Promise<void> {
   const lines = (await readIntactLinesOfRound(ports.table, run)).filter((line) => line.phase === run.phase);
   const open = await repairOpenWork(ports, run, stored, lines);
-  await publishLockWaits(ports, run, lines);
+  await publishProgress(ports, run, lines);
   const finished = lines.filter((line) => line.result !== undefined);
   const holding = new Set(open.flatMap((work) => [work.line, ...work.after]));
   const intact = new Set(lines.map((line) => line.spec.id));

@@ -13,6 +13,10 @@ export function jobOutputsOf(line: RunLine): readonly EncryptedObjectRef[] {
   return !own || jobOutputs.some(({ object }) => object === own.object) ? jobOutputs : withJobOutput(jobOutputs, own);
 }
 
+/** Adds what a job has reported that still runs, or whose end no worker saw. */
+export const outputsSoFar = (line: RunLine): readonly EncryptedObjectRef[] =>
+  line.progress?.output ? withJobOutput(jobOutputsOf(line), line.progress.output) : jobOutputsOf(line);
+
 /** A repeated step stores the same text again, which then replaces the first copy. */
 export const withJobOutput = (
   earlier: readonly EncryptedObjectRef[],

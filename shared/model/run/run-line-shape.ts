@@ -128,6 +128,7 @@ const line: Shape = record(
     result,
     applied: result,
     jobOutputs: listOf(encrypted),
+    progress: record({}, { resources: record({ addresses: texts }), output: encrypted }),
     sealed: text,
     pollingSince: number,
     deferredSince: number,

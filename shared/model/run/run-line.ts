@@ -9,6 +9,7 @@ import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../c
 import type { CommandsPolicy } from '../config/policy.ts';
 import type { HookChange } from '../iac/cluster-work.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
+import type { LineProgress } from '../iac/job-progress.ts';
 import type { StateFacts } from '../iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef, Targeting } from '../iac/tool-work.ts';
@@ -303,6 +304,8 @@ export interface RunLine {
   readonly applied?: LineResult;
   /** Logs of the line's earlier jobs in this run, and of a stack's destroy or restore. `jobOutputsOf` adds the result's log. */
   readonly jobOutputs?: readonly EncryptedObjectRef[];
+  /** What the line's running job has reported. */
+  readonly progress?: LineProgress;
   /** Sensitive outputs, encrypted with the run's key, which is deleted when the round ends. */
   readonly sealed?: string;
   /** When a provisioning poll began, epoch ms. */

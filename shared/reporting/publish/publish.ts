@@ -173,16 +173,25 @@ export async function publishCheckWait(ports: Ports, run: Run, wait: CheckWait):
   await showOnCheck(ports, run, { title, summary, status: 'queued' }, originOf(run, ports.clock.now()));
 }
 
-/** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. */
-export async function publishLockWaits(ports: OutboxPorts, run: Run, lines: readonly RunLine[]): Promise<void> {
-  if (!isPublished(ports, run) || hasOwnCheck(run) || !lines.some(({ lockWait }) => lockWait)) return;
+/** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. `progress` is added. */
+export async function publishLockWaits(
+  ports: OutboxPorts,
+  run: Run,
+  lines: readonly RunLine[],
+  progress?: Pick<ShownCheck, 'title' | 'summary'>,
+): Promise<void> {
+  if (!isPublished(ports, run) || hasOwnCheck(run) || !(progress || lines.some(({ lockWait }) => lockWait))) return;
   const items = lockWaits(lines)
     .slice(0, 20)
     .map((text) => `${prose(text)}\n`);
   const note = shorten([{ head: '', items, tail: '', left: String, rank: 0 }], MAX_CHECK_TEXT_BYTES).text;
   const isLocked = lines.some(({ spec, lockWait }) => lockWait?.holder !== undefined && !spec.command);
   const title = isLocked ? 'Waiting for a state lock' : 'Waiting for a removal';
-  const shown = note === '' ? inProgress(run) : { ...withNote(inProgress(run), note), title };
+  const start = inProgress(run);
+  const working = progress
+    ? { ...start, title: `${start.title} ${progress.title}`, summary: `${start.summary}\n\n${progress.summary}` }
+    : start;
+  const shown = note === '' ? working : { ...withNote(working, note), title };
   // A destroy opens no check at its start. For any other run, another run's check means that a newer one has taken over.
   const isOwn = (writer: string | undefined): boolean =>
     writer === undefined || writer === run.id || run.kind === 'destroy';

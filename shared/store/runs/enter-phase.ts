@@ -1,7 +1,7 @@
 import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
-import { jobOutputsOf } from '../../model/run/job-outputs.ts';
+import { outputsSoFar } from '../../model/run/job-outputs.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -140,7 +140,7 @@ async function putLine(
     phase === 'rolling-back' && known.result && known.round === round
       ? { applied: withAccount(known, known.result) }
       : {};
-  const jobOutputs = jobOutputsOf(known);
+  const jobOutputs = outputsSoFar(known);
   const remove = [
     ...(result ? [] : ['result']),
     'pollingSince',
@@ -151,6 +151,7 @@ async function putLine(
     'again',
     'tries',
     'lockWait',
+    'progress',
     ...(phase === 'rolling-back' ? [] : ['applied']),
   ];
   // mutation-point: phase.reset-line

@@ -22,7 +22,7 @@ interface RecordStorePorts extends Writer {
 /** The lease and the ledger line, as last read, under which an apply job runs. */
 export interface LeasedLine {
   readonly scope: string;
-  readonly line: Pick<RunLine, 'run' | 'round' | 'phase' | 'spec' | 'lockWait'>;
+  readonly line: RunLine;
   readonly lease: HeldLease;
   readonly guard: WriteGuard;
   readonly ledger: LedgerLine;

@@ -10,6 +10,7 @@ import { localTiming } from '../../../infra/constructs/timing.ts';
 import { startSim } from '../../../infra/simulator/sim.ts';
 import { runAwaitingApproval } from '../../support/harness/approvals.ts';
 import { createHarness } from '../../support/harness/harness.ts';
+import { reportingRun } from '../../support/harness/progress.ts';
 import { launchBrowser } from '../../support/ui/browser.ts';
 import { serveUi } from '../../support/ui/serve.ts';
 import { caller, type Running } from '../cli-caller.ts';
@@ -240,4 +241,34 @@ test('a run of 1,000 lines opens at a linked line, updates live and can be filte
   await page.getByTitle('l999: queued').click();
   await press('link', 'l249');
   await see('Line l249');
+});
+
+test('a running line shows its progress and follows its output, and a failed one opens at its error', async () => {
+  const { harness, id, report, wait, crash } = await reportingRun('stack');
+  const rows = Array.from({ length: 200 }, (_, at) => `module.net.aws_subnet.private[${at}]: create done\n`).join('');
+  const addresses = ['module.database.aws_rds_cluster_instance.replicas["eu-central-1-read-only-reporting"]'];
+  await report(rows, { done: 3, total: 12, active: 2, addresses });
+  await page.goto((await serveUi(harness)).url.replace('#/', `#/runs/${id}`));
+  await see('private[199]');
+  await audit('3 of 12 resources done');
+  await page.screenshot({ path: '/tmp/lk/live-a.png', fullPage: true });
+  const isAtEnd = () =>
+    page
+      .locator('.output-end')
+      .evaluate((box) => box.scrollTop > 0 && box.scrollHeight - box.scrollTop - box.clientHeight < 2);
+  await report(`${rows}Error: relation "users" does not exist\n`);
+  await see('relation "users"');
+  expect(await isAtEnd()).toBe(true);
+
+  crash();
+  await wait(60_000);
+  await page.getByRole('region', { name: 'Running' }).waitFor({ state: 'detached' });
+  await audit('relation "users"');
+  await page.screenshot({ path: '/tmp/lk/live-b.png', fullPage: true });
+  expect(await isAtEnd()).toBe(true);
+
+  const refusal = { code: 'FORBIDDEN', message: 'Tool output needs push access.' };
+  await page.route('**/api/tool-output?*', (route) => route.fulfill({ status: 403, json: refusal }));
+  await page.reload();
+  await page.getByRole('region', { name: 'Output of slow' }).getByText(refusal.message).waitFor();
 });

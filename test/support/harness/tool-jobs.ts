@@ -122,7 +122,14 @@ export function createToolJobFixture(): ToolJobFixture {
     if (!entry.ours) return 'lock lost';
     const ledger = await readLedgerLine(here.table, jobScope, 'vpc');
     if (!ledger) throw new Error('there is no ledger line');
-    const line = { run, round, phase: 'applying' as const, spec: { id: 'vpc', order: 0 } as LineSpec };
+    const line = {
+      run,
+      round,
+      phase: 'applying' as const,
+      spec: { id: 'vpc', order: 0 } as LineSpec,
+      attempt: 1,
+      until: 0,
+    };
     const place = ledgerRecordStore(here, {
       scope: jobScope,
       line,

@@ -14,7 +14,12 @@ import { type BuildMachine, endBuild, type MemoryBuild, newBuild, stepBuild } fr
 /** `dies`: the process crashes. `works`: the tool is called again at the next step. */
 type FakeTool = (
   work: ToolWork,
-  at: { readonly job: string; readonly token: string; readonly step: number },
+  at: {
+    readonly job: string;
+    readonly token: string;
+    readonly step: number;
+    readonly report?: JobMailbox['sendProgress'];
+  },
 ) => ToolEnd | Promise<ToolEnd>;
 type ToolEnd = ToolOutcome | 'dies' | 'works';
 
@@ -136,7 +141,12 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
     const outcome =
       !runner.deaf && (await box.isCancelled())
         ? stopped(given)
-        : await runner.tool(given, { job: process.job, token: process.token, step: process.steps++ });
+        : await runner.tool(given, {
+            job: process.job,
+            token: process.token,
+            step: process.steps++,
+            report: box.sendProgress,
+          });
     if (outcome === 'works') return;
     if (outcome === 'dies') return end(process, 'failed');
     if (await awaitsAnswer(process, given, outcome)) return;

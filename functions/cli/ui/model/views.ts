@@ -142,6 +142,17 @@ export interface LineView {
   readonly details: readonly Pair[];
   readonly problem: ProblemView | undefined;
   readonly hasToolOutput: boolean;
+  /** Only while a stack or command runs. */
+  readonly progress?: ProgressView | undefined;
+}
+
+/** Holds no output, so every reader of the run may see it. */
+export interface ProgressView {
+  readonly startedAt: string;
+  /** Only while a stack is applied or destroyed. `addresses` names the first of the `active` resources. */
+  readonly resources?:
+    | { readonly done: number; readonly total: number; readonly active: number; readonly addresses: readonly string[] }
+    | undefined;
 }
 
 export interface RunView extends RunSummary {

@@ -1,6 +1,7 @@
 import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
 import { everyProblem } from '../../../../shared/errors/details.ts';
 import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
+import { runningLine } from '../../../../shared/model/run/line-progress.ts';
 import { selectionOf } from '../../../../shared/model/run/purpose.ts';
 import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
@@ -21,6 +22,7 @@ import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
 import { readLinesOfRound } from '../../../../shared/store/runs/run-store.ts';
+import { isoTime } from '../../../../shared/time/timestamps.ts';
 import { Interrupted, interruptedProblem } from '../../model/interrupted.ts';
 import { reportWithFlags, withFlags } from '../../output/next-command.ts';
 import type { View } from '../../queries/view.ts';
@@ -98,7 +100,7 @@ const dependenciesOf = (line: RunLine, kind: RunKind | undefined): readonly stri
   isRollingBack(line) || isRemoval(kind) ? line.spec.dependants : line.spec.needs;
 
 const hasToolOutput = (line: RunLine | undefined): boolean =>
-  line !== undefined && (storedToolOutput(line) ?? line.jobOutputs) !== undefined;
+  line !== undefined && (storedToolOutput(line) ?? line.jobOutputs ?? line.progress?.output) !== undefined;
 
 /** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
 function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): LineView[] {
@@ -112,6 +114,7 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
     const { spec, result, applied } = line;
     const code = (result?.problem ?? applied?.problem)?.code;
     const status = applied?.problem ? applied.status : result?.status;
+    const running = hasWorkers && line.phase === run.phase ? runningLine(line) : undefined;
     return {
       line: spec.id,
       type: `${spec.adapter}.${spec.op}`,
@@ -120,7 +123,8 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
       changes: [],
       details: [],
       problem: code && problemView({ code, message: 'Details appear when the run pauses or finishes.' }),
-      hasToolOutput: hasToolOutput(line),
+      hasToolOutput: running !== undefined || hasToolOutput(line),
+      progress: running && { startedAt: isoTime(running.since), resources: running.resources },
     };
   });
 }

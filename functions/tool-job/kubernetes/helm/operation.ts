@@ -1,4 +1,5 @@
 /** What an upgrade, a rollback and an uninstall share. */
+
 import { type KubeObject, refOf, serializeObjects } from '../../../../shared/iac/kubernetes/object.ts';
 import { hasGeneratedName } from '../../../../shared/iac/kubernetes/parse-objects.ts';
 import { whyUnready } from '../../../../shared/iac/kubernetes/rollout/readiness.ts';
@@ -12,6 +13,7 @@ import { readObjects } from '../objects/read-objects.ts';
 import { notReady } from '../rollout/not-ready.ts';
 import { protectKept, type Removal } from '../rollout/removal.ts';
 import { isRollback } from '../rollout/rollback.ts';
+import { showWaiting } from '../rollout/show-waiting.ts';
 import { overtaken, rejectOverwritten } from '../rollout/still-applied.ts';
 import { waitUntilReady } from '../rollout/wait.ts';
 import { errorsOf, failedHookEvent, helmFailed } from './call.ts';
@@ -66,11 +68,12 @@ export async function rollOut(
   const declarations = { desired: declared('desired'), previous: declared('previous'), manager: 'helm' };
   await undoConflictingEdits(release.job, release.kubectl, declarations);
   const revision = ((await release.revisions()).at(-1)?.record.version ?? 0) + 1;
+  const { objects } = compared.contents;
+  showWaiting(release, objects, objects);
   const end = await sparing(release, compared.removal, () =>
     run({ program: 'helm', args: [...args, ...flags, ...hooks, ...waiting] }),
   );
   release.forgetRevisions();
-  const { objects } = compared.contents;
   async function settle(): Promise<Record<string, StackOutput>> {
     // Helm asks less of an object than we do.
     const outputs = await waitUntilReady(release, objects).finally(() => rejectOvertaken(release, revision));

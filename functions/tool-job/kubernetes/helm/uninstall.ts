@@ -9,6 +9,7 @@ import { isNamespace } from '../../../../shared/iac/kubernetes/rollout/retention
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult } from '../../stack/driver.ts';
 import { deleteObjects, protectKept, removeNamespaces } from '../rollout/removal.ts';
+import { showWaiting } from '../rollout/show-waiting.ts';
 import { helmOutput } from './call.ts';
 import type { Compared } from './compare.ts';
 import { installation, operationLabels, uninstallOf } from './history.ts';
@@ -34,6 +35,7 @@ export function uninstallRelease(
     await protectKept(release, removal);
     if (latest && latest.record.info.status !== 'uninstalled') {
       await announce(release, latest, objects);
+      showWaiting(release, objects, objects);
       await helmOutput(release, ['uninstall', cluster.name, '--keep-history', timeoutArg(release)], 'apply-failed');
     }
     await deleteObjects(release, objects);

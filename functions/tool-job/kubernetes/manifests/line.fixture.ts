@@ -4,12 +4,13 @@ import { stringify } from 'yaml';
 import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StackPlan, ToolOutcome, ToolWork } from '../../../../shared/model/iac/tool-work.ts';
 import { type Cluster, testCluster, uniqueName } from '../../../../test/support/kubernetes/cluster.ts';
-import { openJobFixture, workOn } from '../../job.fixture.ts';
+import { type JobFixture, openJobFixture, workOn } from '../../job.fixture.ts';
 
 interface Options {
   readonly files?: Readonly<Record<string, string>>;
   readonly line?: Partial<ClusterWork>;
   readonly work?: Partial<ToolWork>;
+  readonly meanwhile?: Parameters<JobFixture['job']>[1];
   /** The job loses the answer to this write, counted from 1, and reaches the cluster no more. */
   readonly diesAtWrite?: number;
 }
@@ -77,7 +78,7 @@ export async function openLineFixture(): Promise<LineFixture> {
     return folder;
   }
 
-  const run: LineFixture['run'] = async (objects, { files, line, work, diesAtWrite } = {}) => {
+  const run: LineFixture['run'] = async (objects, { files, line, work, meanwhile, diesAtWrite } = {}) => {
     const source = await jobs.source(files ?? { 'k8s/all.yaml': objects.map((one) => stringify(one)).join('---\n') });
     const own: ClusterWork = {
       ...{ access: { kubeconfig: cluster.kubeconfig }, namespace, name: 'shop', manifests: 'k8s' },
@@ -86,7 +87,7 @@ export async function openLineFixture(): Promise<LineFixture> {
     };
     const root = { path: '.', name: `${own.namespace}/${own.name}`, varFiles: [] };
     const all = workOn(source, { tool: 'kubectl', do: 'plan-and-apply', root, cluster: own, ...work });
-    return jobs.job(all, undefined, { programs: diesAtWrite === undefined ? [] : [dyingAt(diesAtWrite)] });
+    return jobs.job(all, meanwhile, { programs: diesAtWrite === undefined ? [] : [dyingAt(diesAtWrite)] });
   };
 
   async function ending<Did>(did: Did, ...job: Parameters<typeof run>): Promise<Outcome<Did>> {

@@ -5,6 +5,7 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { notReady, timeoutText } from './not-ready.ts';
 import { pollUntil, type Rollout } from './rollout.ts';
+import { showWaiting } from './show-waiting.ts';
 
 /** Those of the live objects that still exist, as they are now. Another object of the same name does not count. */
 export async function stillThere({ kubectl }: Rollout, objects: readonly KubeObject[]): Promise<KubeObject[]> {
@@ -39,6 +40,7 @@ export async function waitUntilGone(rollout: Rollout, deleted: readonly KubeObje
   let left = deleted;
   const isGone = await pollUntil(rollout, async () => {
     left = await stillThere(rollout, left);
+    showWaiting(rollout, deleted, left);
     return left.length === 0;
   });
   if (isGone) return;

@@ -18,6 +18,7 @@ import { type Mover, passedOn } from './hand-over.ts';
 import { holdsText, type IsRecord, readNamespace, reasonToKeepNamespace } from './namespaces.ts';
 import { reasonToLeave } from './rollback.ts';
 import type { Rollout } from './rollout.ts';
+import { showWaiting } from './show-waiting.ts';
 
 export interface Removal {
   /** Live objects. */
@@ -123,6 +124,7 @@ export async function deleteObjects(rollout: Rollout, objects: readonly KubeObje
 async function deleteAndWait(rollout: Rollout, objects: readonly KubeObject[]): Promise<void> {
   const { kubectl, job } = rollout;
   const present = await stillThere(rollout, objects);
+  showWaiting(rollout, objects, present);
   if (present.length === 0) return;
   const args = ['delete', '--filename=-', '--ignore-not-found', '--wait=false', '--cascade=background'];
   const output = await kubectl.call(args, { input: serializeObjects(present.map(refOf)) });

@@ -14,6 +14,7 @@ import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
 import { notReady, timeoutText } from './not-ready.ts';
 import { type Outputs, readOutputs, usedSources } from './outputs.ts';
 import { pollUntil, type Rollout } from './rollout.ts';
+import { showWaiting } from './show-waiting.ts';
 import { type SeenJobs, unreadyAmong, type Waiting } from './unready.ts';
 
 /**
@@ -40,7 +41,13 @@ export async function waitUntilReady(
     const unaddressed = [...used]
       .filter(([name]) => !(name in outputs))
       .map(([, one]) => ({ object: found.live.get(addressOf(one)) ?? one, reason: 'it has no address yet' }));
-    return [...new Map([...unaddressed, ...unready].map((one) => [addressOf(one.object), one])).values()];
+    const waiting = [...new Map([...unaddressed, ...unready].map((one) => [addressOf(one.object), one])).values()];
+    showWaiting(
+      rollout,
+      objects,
+      waiting.map(({ object }) => object),
+    );
+    return waiting;
   });
   return outputs;
 }

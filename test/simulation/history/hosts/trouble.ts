@@ -49,7 +49,11 @@ export function installTroubles(
       ends.set(at.token, now() + slowMinutes * minute);
       struck('slow');
     }
-    if (now() < (ends.get(at.token) ?? 0)) return 'works';
+    if (now() < (ends.get(at.token) ?? 0)) {
+      const output = { text: 'working\n', isCut: false };
+      if (at.step === 0) await at.report?.({ output }).catch(() => undefined);
+      return 'works';
+    }
     const outcome = await tool(work, at);
     if (typeof outcome === 'string' || outcome.did !== 'applied' || isRemoval(work) || !fails()) return outcome;
     const { format, toolOutput, observed, state, changes, plan, outputs } = outcome;

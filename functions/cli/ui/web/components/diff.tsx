@@ -59,12 +59,14 @@ const rowTone = (row: string): string | undefined =>
 /** A tool's output, with errors and the rows of a diff colored. */
 export const ToolText = ({ text }: { text: string }): VNode => (
   <Paged items={text.trimEnd().split('\n')} size={500}>
-    {(rows) => (
-      <pre>
-        {rows.map((row, at) => (
-          <span key={at} class={rowTone(row)}>{`${row}\n`}</span>
-        ))}
-      </pre>
-    )}
+    {(rows) => <ToolRows rows={rows} />}
   </Paged>
+);
+
+export const ToolRows = ({ rows }: { rows: readonly string[] }): VNode => (
+  <pre>
+    {rows.map((row, at) => (
+      <span key={at} class={rowTone(row)}>{`${row}\n`}</span>
+    ))}
+  </pre>
 );

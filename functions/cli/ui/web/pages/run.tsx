@@ -1,12 +1,14 @@
 import type { VNode } from 'preact';
 import type { LineView, RunView } from '../../model/views.ts';
 import { DependencyGraph } from '../components/dependency-graph.tsx';
-import { Changes, ToolText } from '../components/diff.tsx';
+import { Changes } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
+import { LineOutput } from '../components/line-output.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { RollbackButton } from '../components/rollback-button.tsx';
 import { RunMap } from '../components/run-map.tsx';
+import { RunningLines } from '../components/running-lines.tsx';
 import { Age, Commit, capitalize, ExternalLinks, placeText, Status, short } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 import { useParam, withParam } from '../lib/router.ts';
@@ -30,7 +32,10 @@ function Run(view: RunView): VNode {
   const { run, lines, digest, activity } = view;
   const [wanted] = useParam('line');
   const failed = lines.filter(({ badge }) => badge.tone === 'bad');
-  const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? lines[0];
+  const running = lines.filter(({ progress }) => progress);
+  const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? running[0] ?? lines[0];
+  // What a visitor came for stands above the graph.
+  const featured = running.find(({ line }) => line === wanted) ?? failed.find((one) => one.hasToolOutput) ?? running[0];
   const planLink = digest && (
     <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
       {activity === 'paused' ? 'Review plan' : 'View plan'}
@@ -81,6 +86,12 @@ function Run(view: RunView): VNode {
           )
         }
       </Paged>
+      {running.length > 0 && <RunningLines lines={running} />}
+      {featured && (
+        <Panel title={`Output of ${featured.line}`}>
+          <LineOutput run={run} line={featured} />
+        </Panel>
+      )}
       <Warnings texts={view.notes} />
       {selected ? (
         <>
@@ -89,7 +100,7 @@ function Run(view: RunView): VNode {
           <div class="columns list-first">
             <Lines lines={lines} selected={selected} />
             <div id="line-details" tabIndex={-1}>
-              <LineDetails key={selected.line} view={view} line={selected} />
+              <LineDetails key={selected.line} view={view} line={selected} isFeatured={selected === featured} />
             </div>
           </div>
         </>
@@ -137,7 +148,9 @@ const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: Line
   </Panel>
 );
 
-function LineDetails({ view, line: selected }: { view: RunView; line: LineView }): VNode {
+type DetailsProps = { view: RunView; line: LineView; isFeatured: boolean };
+
+function LineDetails({ view, line: selected, isFeatured }: DetailsProps): VNode {
   const { line, type, needs, badge, problem, changes, details, hasToolOutput } = selected;
   const dependents = view.lines.filter((other) => other.needs.includes(line)).map((other) => other.line);
   return (
@@ -155,7 +168,14 @@ function LineDetails({ view, line: selected }: { view: RunView; line: LineView }
       <Paged items={changes} size={20}>
         {(page) => <Changes changes={page} />}
       </Paged>
-      {hasToolOutput && <ToolOutput key={badge.text} run={view.run} line={line} />}
+      {hasToolOutput && !isFeatured && (
+        <>
+          <header>
+            <h3>Tool output</h3>
+          </header>
+          <LineOutput run={view.run} line={selected} />
+        </>
+      )}
     </Panel>
   );
 }
@@ -172,15 +192,6 @@ const LineLinks = ({ lines }: { lines: readonly string[] }): VNode => (
       </div>
     )}
   </Paged>
-);
-
-const ToolOutput = (params: { run: string; line: string }): VNode => (
-  <>
-    <header>
-      <h3>Tool output</h3>
-    </header>
-    <Loaded result={useQuery('tool-output', params)}>{(text) => <ToolText text={text} />}</Loaded>
-  </>
 );
 
 function elapsed(from: string, to: string): string {
