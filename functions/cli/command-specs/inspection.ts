@@ -6,7 +6,7 @@ const group = 'Inspection:';
 const toolOutput = {
   group,
   summary: 'Show what a tool such as Terraform printed in a run',
-  details: 'Known secrets are masked.',
+  details: 'Known secrets are masked. For a running line, shows the output so far.',
   arguments: [run, { ...line, field: 'other' }],
   examples: ['5d41402abc4b network'],
   access: 'read',

@@ -1,7 +1,11 @@
 /** A running job's progress, from its mailbox to the run view, `tool-output` and the check. */
+
 import { describe, expect, test } from 'vitest';
 import { codedError } from '../../../shared/errors/error.ts';
+import { originOfProgress } from '../../../shared/reporting/publish/origin.ts';
+import { showOnCheck } from '../../../shared/reporting/publish/run-check.ts';
 import { queueLines, queueStep } from '../../../shared/store/runs/phase.ts';
+import { isoNow } from '../../../shared/time/timestamps.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { repository } from '../../../test/support/harness/harness.ts';
 import { otherSecret, type ReportingRun, reportingRun } from '../../../test/support/harness/progress.ts';
@@ -82,7 +86,7 @@ test.each(['stack', 'command'] as const)('a %s whose job is killed keeps its las
   run.crash('first\nlast words\n');
   await run.harness.quiet();
   expect(await outputOf(run)).toEqual({ run: run.id, line: 'slow', toolOutput: 'first\nlast words\n' });
-  expect(await lineOf(run)).toMatchObject({ problem: {}, hasToolOutput: true });
+  expect(await lineOf(run)).toMatchObject({ problem: { code: expect.any(String) }, hasToolOutput: true });
 });
 
 test('a report is stored once, however often the line is polled', async () => {
@@ -148,4 +152,15 @@ test('the check shows progress about 30 times in 50 minutes, and then keeps its 
   await wake();
   await harness.quiet();
   expect(checkOf(run)).toMatchObject({ conclusion: 'success', summary: expect.not.stringContaining('Running') });
+});
+
+test('progress leaves the result of a later run on the check', async () => {
+  const run = await reportingRun('stack');
+  const ports = run.harness.world();
+  const stored = await run.harness.run(run.id);
+  const later = { ...stored, id: 'f'.repeat(32), request: { ...stored.request, startedAt: isoNow(ports.clock) } };
+  const result = { status: 'completed', conclusion: 'failure', title: 'Later', summary: 'Later' } as const;
+  await showOnCheck(ports, later, result, originOfProgress(later, ports.clock.now()));
+  await run.wait(3 * minute);
+  expect([...run.harness.code.checks.values()].filter(({ status }) => status !== 'completed')).toEqual([]);
 });

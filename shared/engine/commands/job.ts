@@ -14,7 +14,6 @@ import type { CommandSpec, EncryptedArtifact, LineResult } from '../../model/run
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { deriveCacheKey } from '../stacks/cache-key.ts';
-import { toolOutputAdvice } from '../stacks/diagnostics.ts';
 import type { StackContext, StackRequest } from '../stacks/job.ts';
 import { storeToolOutput } from '../stacks/result.ts';
 import { assumeRole } from '../stacks/role-access.ts';
@@ -158,7 +157,7 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
   const problem: Problem = {
     code: cause === 'source-unusable' ? 'SOURCE_UNUSABLE' : 'COMMAND_FAILED',
     message: ports.redactor.mask(message),
-    ...definedFields({ hint: offer?.hint ?? (ran.hasOutput && toolOutputAdvice(run.id, line.spec.id)) }),
+    ...(offer && { hint: offer.hint }),
     details: { cause },
   };
   return {

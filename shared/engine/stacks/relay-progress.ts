@@ -44,15 +44,13 @@ export async function dropProgress(job: StackContext, line: RunLine): Promise<vo
   if (line.progress) await attempt(job, line, () => save(job, line, { set: {}, remove: ['progress'] }));
 }
 
-/** For a job that ended without an outcome: keeps its last report as its output. Returns whether there was one. */
-export async function keepProgress(job: StackContext, line: RunLine, record: ToolRecord): Promise<boolean> {
-  const output = await attempt(job, line, async () => {
+/** For a job that ended without an outcome: keeps its last report as its output. */
+export async function keepProgress(job: StackContext, line: RunLine, record: ToolRecord): Promise<void> {
+  await attempt(job, line, async () => {
     const last = ((await storeLatest(job, line, record)) ?? line.progress)?.output;
     if (last)
       await save(job, line, { set: { jobOutputs: withJobOutput(jobOutputsOf(line), last) }, remove: ['progress'] });
-    return last;
   });
-  return output !== undefined;
 }
 
 /** Wakes the controller, which alone can write to GitHub, if an update of the check has fallen due since the line's last poll. */

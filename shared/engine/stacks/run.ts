@@ -23,11 +23,10 @@ import { requireToolPorts, type StackContext, type StackRequest } from './job.ts
 import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait } from './lock-wait.ts';
 import { announceProgress, dropProgress, keepProgress, relayProgress } from './relay-progress.ts';
 
-/** Either the seconds until the next poll (`later`), or the outcome of the last job. `hasOutput`: a job without one had reported output. */
+/** Either the seconds until the next poll (`later`), or the outcome of the last job. */
 export type ToolRunStatus =
   | { readonly later: number }
-  | (ToolJobResult &
-      RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory; readonly hasOutput?: true });
+  | (ToolJobResult & RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory });
 
 /** Stores job records for a tool request that may need several attempts. */
 interface JobRecordStore {
@@ -155,7 +154,7 @@ async function advanceWithRetries(
   const { record } = ran;
   if (record) await storeUnsavedState({ ...job.ports, objects: tools.objects }, line.spec.id, record, ran);
   if ('outcome' in ran) await dropProgress(job, line);
-  const hasOutput = record && 'lost' in ran && ran.lost !== 'not-begun' && (await keepProgress(job, line, record));
+  else if (record && ran.lost !== 'not-begun') await keepProgress(job, line, record);
   const now = job.ports.clock.now();
   const crashed = (before?.crashed || ('lost' in ran && ran.lost === 'gone')) && { crashed: true as const };
   const busy = lockedOut(ran);
@@ -168,13 +167,7 @@ async function advanceWithRetries(
       ? { summary: refusal.message }
       : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
     await endLockWait(job, line);
-    return {
-      ...ran,
-      ...report,
-      roleLimited: request.roleLimited,
-      ...(before ? { waited: before } : {}),
-      ...(hasOutput && { hasOutput }),
-    };
+    return { ...ran, ...report, roleLimited: request.roleLimited, ...(before ? { waited: before } : {}) };
   }
   if (busy) await noteLockWait(job, line, record, busy, behind);
   await again(record, retried);

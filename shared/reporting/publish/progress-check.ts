@@ -22,10 +22,10 @@ export async function publishProgress(ports: OutboxPorts, run: Run, lines: reado
   // The check of a cancelled run says so.
   if (age < firstCheckUpdateMs || isCancelled(run) || !isPublished(ports, run) || hasOwnCheck(run))
     return publishLockWaits(ports, run, lines);
-  const isRecent = (await readChecksOf(ports, run.repository.id, run.commit, run.id)).some(
-    ({ check, changedAt }) =>
-      check.summary.includes(progressHeading) && now - changedAt < leastPause * checkPauseMs(age),
-  );
+  // Progress opens no check, and takes none back from another run.
+  const [own] = await readChecksOf(ports, run.repository.id, run.commit, run.id);
+  if (!own) return publishLockWaits(ports, run, lines);
+  const isRecent = own.check.summary.includes(progressHeading) && now - own.changedAt < leastPause * checkPauseMs(age);
   if (!isRecent || lines.some(({ lockWait }) => lockWait))
     await publishLockWaits(ports, run, lines, renderProgress(running, now));
 }

@@ -11,13 +11,17 @@ const endMargin = 40;
 /** A browser slows down on more rows. */
 const maxRows = 2000;
 
+/** An interrupted command waits, with a problem. */
+export const endedBadly = ({ hasToolOutput, badge, problem }: LineView): boolean =>
+  hasToolOutput && (badge.tone === 'bad' || problem !== undefined);
+
 /** A line's tool output, or why the viewer may not read it. It is loaded again when the line's state changes. */
-export const LineOutput = ({ run, line: { line, badge, progress } }: { run: string; line: LineView }): VNode => (
+export const LineOutput = ({ run, line }: { run: string; line: LineView }): VNode => (
   <Output
-    key={`${line} ${badge.text} ${progress?.startedAt}`}
+    key={`${line.line} ${line.badge.text} ${line.progress?.startedAt}`}
     run={run}
-    line={line}
-    state={progress ? 'running' : badge.tone === 'bad' ? 'failed' : 'ended'}
+    line={line.line}
+    state={line.progress ? 'running' : endedBadly(line) ? 'failed' : 'ended'}
   />
 );
 

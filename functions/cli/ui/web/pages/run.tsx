@@ -4,7 +4,7 @@ import { DependencyGraph } from '../components/dependency-graph.tsx';
 import { Changes } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
-import { LineOutput } from '../components/line-output.tsx';
+import { endedBadly, LineOutput } from '../components/line-output.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { RollbackButton } from '../components/rollback-button.tsx';
 import { RunMap } from '../components/run-map.tsx';
@@ -35,7 +35,7 @@ function Run(view: RunView): VNode {
   const running = lines.filter(({ progress }) => progress);
   const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? running[0] ?? lines[0];
   // What a visitor came for stands above the graph.
-  const featured = running.find(({ line }) => line === wanted) ?? failed.find((one) => one.hasToolOutput) ?? running[0];
+  const featured = running.find(({ line }) => line === wanted) ?? lines.find(endedBadly) ?? running[0];
   const planLink = digest && (
     <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
       {activity === 'paused' ? 'Review plan' : 'View plan'}
