@@ -251,7 +251,6 @@ test('a running line shows its progress and follows its output, and a failed one
   await page.goto((await serveUi(harness)).url.replace('#/', `#/runs/${id}`));
   await see('private[199]');
   await audit('3 of 12 resources done');
-  await page.screenshot({ path: '/tmp/lk/live-a.png', fullPage: true });
   const isAtEnd = () =>
     page
       .locator('.output-end')
@@ -264,7 +263,6 @@ test('a running line shows its progress and follows its output, and a failed one
   await wait(60_000);
   await page.getByRole('region', { name: 'Running' }).waitFor({ state: 'detached' });
   await audit('relation "users"');
-  await page.screenshot({ path: '/tmp/lk/live-b.png', fullPage: true });
   expect(await isAtEnd()).toBe(true);
 
   const refusal = { code: 'FORBIDDEN', message: 'Tool output needs push access.' };
