@@ -21,6 +21,7 @@ import { secondsUntil } from '../../time/timestamps.ts';
 import { applyAhead } from './apply-ahead.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
 import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait } from './lock-wait.ts';
+import { announceProgress, dropProgress, keepProgress, relayProgress } from './relay-progress.ts';
 
 /** Either the seconds until the next poll (`later`), or the outcome of the last job. */
 export type ToolRunStatus =
@@ -135,6 +136,7 @@ async function advanceWithRetries(
     ...request,
     environment: job.run.environment,
     result: stackResult,
+    whileWorking: (record) => relayProgress(job, line, record),
   });
   if ('later' in ran && ran.heldBy) {
     if (!ran.heldBy.permanent) await noteHeldBack(job, line, ran.heldBy.message);
@@ -146,10 +148,13 @@ async function advanceWithRetries(
     });
   if ('later' in ran) {
     if (place.found) await endLockWaitIfRunning(job, line, place.found);
+    await announceProgress(job, line, ran.later);
     return ran;
   }
   const { record } = ran;
   if (record) await storeUnsavedState({ ...job.ports, objects: tools.objects }, line.spec.id, record, ran);
+  if ('outcome' in ran) await dropProgress(job, line);
+  else if (record && ran.lost !== 'not-begun') await keepProgress(job, line, record);
   const now = job.ports.clock.now();
   const crashed = (before?.crashed || ('lost' in ran && ran.lost === 'gone')) && { crashed: true as const };
   const busy = lockedOut(ran);
