@@ -251,6 +251,8 @@ export interface CheckRun {
   readonly title: string;
   readonly summary: string;
   readonly text?: string;
+  /** Where **Details** leads. Default: the App's home page. */
+  readonly detailsUrl?: string;
   /** Up to three buttons. */
   readonly actions?: readonly CheckAction[];
 }

@@ -9,6 +9,7 @@ import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
+import { inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { findRun } from '../../store/runs/find-run.ts';
@@ -33,7 +34,7 @@ export async function handleHotfixComment(
   const hotfix = { person, reason: posted.reason ?? '', skip, at: event.receivedAt, start: event.id };
   const started = [];
   for (const run of runs) started.push({ id: await recordHotfix(ports, policy, run, hotfix), run });
-  return startedText(event, started);
+  return startedText(event, started, inConsole(ports, repository));
 }
 
 /** @throws LockkeeperError USAGE unless the commit waits in exactly one environment. */

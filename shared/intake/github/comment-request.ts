@@ -1,10 +1,12 @@
 /** What the handlers of comment commands share. Each returns the text of its reply, if it needs one, or throws the reason for a refusal. */
+
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandContext } from '../../model/run/complete-commands.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { commandName } from '../../render/github/comment-reply.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
+import type { InConsole } from '../../render/text/console-page.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -12,7 +14,7 @@ import { unlessTransient } from '../requests/transient.ts';
 import type { VerifiedComment } from '../requests/verify-comment.ts';
 
 /** A comment command that GitHub has confirmed. */
-export interface CommentRequest {
+export interface CommentRequest extends InConsole {
   readonly event: InboundEventOf<'issue_comment'>;
   readonly repository: Repository;
   readonly posted: VerifiedComment;

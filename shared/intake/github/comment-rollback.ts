@@ -2,6 +2,7 @@ import type { CommentCommand } from '../../../events/comment-commands.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
+import { inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
@@ -40,7 +41,11 @@ export async function handleRollbackComment(
     replyTo: event.comment.pullRequest,
     check: (run: NewRun) => checkRun(ports, request, run, flags.to === undefined ? merge : undefined),
   } as const;
-  return startedText(event, [await startRollback(ports, place, origin, { ...flags, plan })]);
+  return startedText(
+    event,
+    [await startRollback(ports, place, origin, { ...flags, plan })],
+    inConsole(ports, repository),
+  );
 }
 
 const refused = (message: string): LockkeeperError => codedError('ROLLBACK_REFUSED', message, chooseRelease);

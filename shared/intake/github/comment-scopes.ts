@@ -51,12 +51,12 @@ export const closedError = (): Error =>
 
 /** Runs of the default branch do not report on this pull request, so the reply names them before the refusals. */
 export function replyOf(
-  { event }: CommentRequest,
+  request: CommentRequest,
   { tip }: CommentTarget,
   started: StartedRuns,
   refusals: string[] = [],
 ): string | undefined {
-  const announced = tip !== undefined && started.length > 0 ? [startedText(event, started)] : [];
+  const announced = tip !== undefined && started.length > 0 ? [startedText(request.event, started, request)] : [];
   return [...announced, ...refusals].join('\n') || undefined;
 }
 

@@ -5,6 +5,8 @@ import { type Problem, problemOf } from '../../errors/error.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { hasWriteAccess, type Repository } from '../../ports/code-host.ts';
 import { editedText, onlyFirstText, renderReply, unclearText } from '../../render/github/comment-reply.ts';
+import { linkedComment } from '../../render/github/console-links.ts';
+import { inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { verifyComment } from '../requests/verify-comment.ts';
@@ -35,7 +37,10 @@ export async function handleComment(
   const parts =
     posted === 'edited'
       ? [editedText(sender.login)]
-      : [await answer(ports, { event, repository, posted, canPush }), posted.more ? onlyFirstText : undefined];
+      : [
+          await answer(ports, { event, repository, posted, canPush, consoleUrl: ports.consoleUrl }),
+          posted.more ? onlyFirstText : undefined,
+        ];
   const texts = parts.filter((part) => part !== undefined);
   if (texts.length === 0) return;
   if (!canPush && !(await isApprover(ports, repository, sender.login)))
@@ -44,7 +49,8 @@ export async function handleComment(
     });
   // Each edit is a new event, but all share one reply.
   const { marker, body } = renderReply(posted === 'edited' ? `comment ${comment.id}` : id, texts);
-  await ports.codeHost.channels?.upsertComment(repository, comment.pullRequest, marker, body);
+  const reply = linkedComment(body, inConsole(ports, repository));
+  await ports.codeHost.channels?.upsertComment(repository, comment.pullRequest, marker, reply);
 }
 
 /** Returns the reply, if the command needs one. */
@@ -66,7 +72,7 @@ async function execute(ports: Ports, request: CommentRequest): Promise<string | 
     answered?.digest === noDigest ? ({ why: 'argument', verb: answered.verdict } as const) : comment.unclear;
   if (unclear) {
     const choices = unclear.why === 'argument' ? await listChoices(ports, request, unclear.verb) : undefined;
-    return unclearText(sender.login, unclear, choices);
+    return unclearText(sender.login, unclear, choices, request);
   }
   if (answered) return handleDecisionComment(ports, request, answered);
   if (runCommand) return handleRunComment(ports, request, runCommand);

@@ -24,23 +24,33 @@ export interface ClickOrigin extends Omit<HeldPlace, 'environment'> {
   readonly person: Person;
 }
 
-/** Identifies the user, acts, and answers with the plain sentences that `act` returns or with its refusal. */
+export interface ClickResult {
+  /** Plain sentences. */
+  readonly texts: readonly string[];
+  /** The run that the click started. */
+  readonly run?: string;
+}
+
+/** Identifies the user, acts, and answers with the result or the refusal. */
 export async function answerClick(
   ports: Ports,
   chat: Chat,
   click: Click,
-  act: (origin: ClickOrigin) => Promise<readonly string[]>,
+  act: (origin: ClickOrigin) => Promise<ClickResult>,
 ): Promise<void> {
   const complete = (text: string): string => completeCommands(text, { installation: ports.installation });
   let text: string;
+  let run: string | undefined;
   try {
-    text = holdRecordedText((await act(await identify(ports, chat, click))).map(complete));
+    const result = await act(await identify(ports, chat, click));
+    text = holdRecordedText(result.texts.map(complete));
+    run = result.run;
   } catch (error) {
     const { code, message, hint = '' } = maskProblem(ports, unlessTransient(error));
     ports.log.info('refused a Slack click', { delivery: click.id, code });
     text = refusalText(code === 'ROLLBACK_REFUSED' ? `${message} ${complete(hint)}` : message);
   }
-  await replyToClick(ports, chat, click, text);
+  await replyToClick(ports, chat, click, text, run);
 }
 
 async function identify(ports: Ports, chat: Chat, click: Click): Promise<ClickOrigin> {

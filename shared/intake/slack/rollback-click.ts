@@ -15,10 +15,11 @@ export function handleRollbackClick(ports: Ports, chat: Chat, click: RollbackCli
       { person, start: click.id },
       flags,
     );
-    return [
+    const texts = [
       `The rollback of ${environment} to commit ${run.commit.slice(0, 7)} has started.`,
       ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
       `To follow it, run \`lockkeeper log ${id.slice(0, 12)}\`.`,
     ];
+    return { texts, run: id };
   });
 }

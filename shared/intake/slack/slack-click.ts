@@ -58,7 +58,7 @@ async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void
   const text = refusal
     ? refusalText(maskProblem(ports, refusal).message)
     : decisionRecordedText(click.verdict, click.approvalRequest.digest);
-  await replyToClick(ports, chat, click, text);
+  await replyToClick(ports, chat, click, text, click.approvalRequest.run);
 }
 
 /** Records the decision. Returns the reason if it is refused or does not count. */

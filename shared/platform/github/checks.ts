@@ -54,9 +54,10 @@ async function newestCheck(api: RepositoryApi, check: CheckRun, known?: number):
  * https://docs.github.com/en/rest/checks/runs#create-a-check-run
  */
 function contentOf(check: CheckRun): Record<string, unknown> {
-  const { name, externalId, status, conclusion = 'neutral', title, summary, text, actions = [] } = check;
+  const { name, externalId, status, conclusion = 'neutral', title, summary, text, detailsUrl, actions = [] } = check;
   const output = { title, summary, ...(text === undefined ? {} : { text }) };
-  return { name, external_id: externalId, status, ...(status === 'completed' && { conclusion }), output, actions };
+  const optional = { ...(status === 'completed' && { conclusion }), ...(detailsUrl && { details_url: detailsUrl }) };
+  return { name, external_id: externalId, status, ...optional, output, actions };
 }
 
 export const checkUrl = (apiUrl: string, repository: Repository, id: number): string =>

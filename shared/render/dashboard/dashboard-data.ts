@@ -2,6 +2,7 @@ import type { Freeze } from '../../model/approval/freeze.ts';
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
 import type { Row } from '../../store/dashboard/row.ts';
+import type { InConsole } from '../text/console-page.ts';
 
 /** The input for rendering the dashboard. */
 export interface DashboardData {
@@ -31,6 +32,8 @@ export interface DashboardData {
 export interface CommandTarget {
   readonly branch: string;
   readonly installation?: string;
+  /** For links. Absent without a console. */
+  readonly console?: InConsole;
   /** The policy's plans, for `--plan`. */
   readonly plans?: readonly { readonly name: string; readonly path: string }[];
 }

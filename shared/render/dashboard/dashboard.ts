@@ -7,6 +7,7 @@ import type { RunKind } from '../../model/run/run-kind.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
 import { compareTexts } from '../../text/compare.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
+import { consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc, sentence } from '../text/labels.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
@@ -76,7 +77,7 @@ export function renderDashboard(data: DashboardData, longest = maxDashboardLengt
     ...caution(byState),
     ...environmentParts(data.environments ?? [], data.at, rank.environments),
     ...sections.flatMap(({ state, title, intro }) => section(state, title, intro, byState[state] ?? [], data)),
-    ...recent(rows),
+    ...recent(rows, data.at),
     fixedPart(`\n---\n<sub>${footer(data)}</sub>\n`, rank.head),
   ];
   const { text: placed, left } = fitParts(parts, longest - omissionNoteLength);
@@ -196,18 +197,19 @@ function fold(title: string, lines: readonly string[], share: number, more: true
 function headOf(row: Row, { at, environments }: DashboardData): string {
   const name = `**${rowName(row)}**`;
   const { open, failed, pending, drift, lastRead } = row;
-  const asOf = (commit: string | undefined): string => ` · as of commit ${commitLink(commit ?? '')}`;
+  const asOf = (read: { readonly commit: string; readonly run: string } | undefined): string =>
+    ` · as of commit ${commitLink(read?.commit ?? '')}${read && at.console ? ` · run ${runName(read.run, at)}` : ''}`;
   switch (rowState(row)) {
     case 'deploying':
-      return `${name} · ${openText(open as NonNullable<Row['open']>)}`;
+      return `${name} · ${openText(open as NonNullable<Row['open']>, at)}`;
     case 'preview-failed':
-      return `${name} · ${code(failed?.code ?? '')} at ${commitLink(failed?.commit ?? '')}: ${prose(sentence(failed?.message ?? ''), 300)}${nextOf(row, at)}`;
+      return `${name} · ${code(failed?.code ?? '')} at ${commitLink(failed?.commit ?? '')}: ${prose(sentence(failed?.message ?? ''), 300)}${nextOf(row, at)}${pageLink(consolePage(at.console, failed?.run, failed?.line ?? row.line), ' ')}`;
     case 'pending':
-      return `${name} · ${pendingText(pending?.counts ?? {})}${driftSuffix(row)}${asOf(pending?.commit)}${approvalNote(open, environments)}`;
+      return `${name} · ${pendingText(pending?.counts ?? {})}${driftSuffix(row)}${asOf(pending)}${approvalNote(open, at, environments)}`;
     case 'drift':
-      return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift?.commit)}`;
+      return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift)}`;
     case 'in-sync':
-      return `${name}${asOf(lastRead?.commit)}`;
+      return `${name}${asOf(lastRead)}`;
     case 'unknown':
       return row.unsure ? `${name} · not fully scanned since the last run` : name;
   }
@@ -232,17 +234,20 @@ const activityLabels: Readonly<Record<RunKind, (commit: string) => string>> = {
   drift: () => 'is scanning',
 };
 
-const openText = ({ run, kind, commit, by, box, rests, startedAt }: NonNullable<Row['open']>): string => {
+const openText = (
+  { run, kind, commit, by, box, rests, startedAt }: NonNullable<Row['open']>,
+  at: CommandTarget,
+): string => {
   const doing = box === 'repair' ? 'is repairing drift' : activityLabels[kind](commitLink(commit));
   const waits = rests === 'waiting' ? ' and waiting for an event' : '';
-  return `run ${runName(run)} ${doing}${waits} · since ${formatUtc(startedAt)}${byText(by)}`;
+  return `run ${runName(run, at)} ${doing}${waits} · since ${formatUtc(startedAt)}${byText(by)}`;
 };
 
-function approvalNote(open: Row['open'], environments: DashboardData['environments'] = []): string {
+function approvalNote(open: Row['open'], at: CommandTarget, environments: DashboardData['environments'] = []): string {
   if (open?.rests !== 'asking') return '';
   const known = environments.flatMap(({ next }) => next).find(({ run }) => run === open.run);
   const needsApproval = known?.waits.some(({ reason }) => reason === 'approval') ?? true;
-  return ` · run ${runName(open.run)} ${needsApproval ? 'is waiting for approval' : 'is open'}`;
+  return ` · run ${runName(open.run, at)} ${needsApproval ? 'is waiting for approval' : 'is open'}`;
 }
 
 const freezeLine = ({ environment, until, by, reason }: DashboardData['freezes'][number]): Part =>
@@ -292,19 +297,19 @@ function named(rows: readonly string[]): string {
 const maxRecent = 10;
 
 /** The latest deployments, newest first. */
-function recent(rows: readonly Row[]): Part[] {
+function recent(rows: readonly Row[], target: CommandTarget): Part[] {
   const applied = rows.flatMap((row) => (row.applied ? [{ row, ...row.applied }] : []));
   const newest = applied.toSorted((a, b) => compareTexts(b.at, a.at)).slice(0, maxRecent);
   if (newest.length === 0) return [];
   const lines = newest.map(
     ({ row, run, commit, at, by }) =>
-      `- ${formatUtc(at)} · ${rowName(row)} · commit ${commitLink(commit)} · run ${runName(run)}${byText(by)}\n`,
+      `- ${formatUtc(at)} · ${rowName(row)} · commit ${commitLink(commit)} · run ${runName(run, target)}${byText(by)}\n`,
   );
   return [fixedPart(`\n### Recently deployed\n\n${lines.join('')}`, rank.recent)];
 }
 
-const footer = ({ previews }: DashboardData): string =>
-  `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.`;
+const footer = ({ previews, at }: DashboardData): string =>
+  `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.${pageLink(consolePage(at.console), ' ')}`;
 
 /** Replaces a disabled dashboard's body, so that no stale data or dead checkboxes remain. @param at when the change was detected, ISO 8601. */
 export const renderDisabledDashboard = ({

@@ -1,5 +1,6 @@
 import { completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import { approvalPage, consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { type StatusRow, statusRows, statusTitle } from '../text/status-rows.ts';
@@ -42,8 +43,10 @@ export function environmentParts(statuses: readonly EnvironmentStatus[], at: Com
   return [heading, { rank, share: 0.5, under: heading, render, instead: omitted(blocks.length) }];
 }
 
-function tableRow(title: string, row: StatusRow, { installation }: CommandTarget): string {
-  const { label, kind, commit, text, command } = row;
+function tableRow(title: string, row: StatusRow, at: CommandTarget): string {
+  const { installation } = at;
+  const { label, kind, commit, text, command, run, digest } = row;
+  const page = digest ? approvalPage(at.console, digest) : run ? consolePage(at.console, run) : undefined;
   const details = command === undefined ? '' : ` Details: ${code(completeCommand(command, { installation }))}`;
-  return `| ${title} | ${glyphs[kind]}&nbsp;${label} | ${commit ? commitLink(commit) : ''} | ${message(completeCommands(text, { installation }))}${details} |\n`;
+  return `| ${title} | ${glyphs[kind]}&nbsp;${label} | ${commit ? commitLink(commit) : ''} | ${message(completeCommands(text, { installation }))}${details}${pageLink(page, ' ')} |\n`;
 }

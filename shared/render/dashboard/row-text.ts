@@ -1,6 +1,7 @@
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
+import { consolePage, linked } from '../text/console-page.ts';
 import { code, message } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count, formatUtc } from '../text/labels.ts';
@@ -16,7 +17,8 @@ export const rowName = ({ plan, environment, line }: Pick<Row, 'plan' | 'environ
 export const commitLink = (commit: string): string =>
   /^[0-9a-f]{40,64}$/.test(commit) ? `[${code(commit.slice(0, 7))}](../commit/${commit})` : code(commit.slice(0, 12));
 
-export const runName = (run: string): string => code(run.slice(0, 12));
+export const runName = (run: string, at?: CommandTarget): string =>
+  linked(code(run.slice(0, 12)), consolePage(at?.console, run));
 
 export const driftedLabels: Readonly<Record<DriftedResource['kind'], string>> = {
   changed: 'changed outside Lockkeeper',
@@ -79,11 +81,13 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   }
   if (drift?.resources.some(({ hasParts }) => hasParts)) notes.push(`✋ ${partsAdvice}`);
   if (repaired && !(applied && applied.at > repaired.at))
-    notes.push(`🔧 Drift repaired${byText(repaired.by)} in run ${runName(repaired.run)} on ${formatUtc(repaired.at)}.`);
+    notes.push(
+      `🔧 Drift repaired${byText(repaired.by)} in run ${runName(repaired.run, at)} on ${formatUtc(repaired.at)}.`,
+    );
   if (lastFailed) {
     const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(
-      `❌ The last run, ${runName(lastFailed.run)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${installationFlag(at)}`)}`,
+      `❌ The last run, ${runName(lastFailed.run, at)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${installationFlag(at)}`)}`,
     );
   }
   if (check) {

@@ -15,6 +15,7 @@ import {
   stopText,
   windowTitle,
 } from '../text/approval-text.ts';
+import { pageLink, requestPage } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count, formatUtc } from '../text/labels.ts';
@@ -35,8 +36,10 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
   const request = report.status === 'awaiting' ? report.approvalRequest : undefined;
   const approved = request && approvalsText(request);
   const unreleased = unreleasedText(request);
+  const page = requestPage(report);
   const items = request
     ? [
+        ...(page ? [pageLink(page, '- ')] : []),
         ...carriedTexts(report).map(
           (text, at) => `- ${at === 0 ? message(qualifyCommands(text, placeOf(report))) : prose(text)}`,
         ),

@@ -1,7 +1,9 @@
 /** Replies to `/lockkeeper` comments. They never repeat the comment's free text, except as a hold's reason. */
+
 import { type CommentCommand, noDigest, type Unclear } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Run } from '../../model/run/run.ts';
+import { approvalPage, type ConsolePage, consolePage, type InConsole, linked } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
 import type { Comment } from './comment.ts';
@@ -84,25 +86,26 @@ const explanations: Readonly<Record<Exclude<Unclear['why'], 'help'>, string>> = 
 
 const holdInstead = 'To stop a merged commit that is soaking or waiting, comment `/lockkeeper hold REASON`.';
 
-export function unclearText(author: string, { why, verb }: Unclear, choices?: Choices): string {
+export function unclearText(author: string, { why, verb }: Unclear, choices?: Choices, at?: InConsole): string {
   if (why === 'help') return help;
   const head = `⛔ ${prose(author)}’s ${verb === undefined ? 'command' : code(verb)} was not accepted.`;
   const stop = choices && (verb === 'reject' || verb === 'cancel') ? `\n\n${holdInstead}` : '';
-  const reason = choices ? choicesText(choices) + stop : explanations[why];
+  const reason = choices ? choicesText(choices, at) + stop : explanations[why];
   return `${head}\n\n**USAGE**: ${reason}\n\n<details><summary>Commands</summary>\n\n${help}\n</details>\n`;
 }
 
-function choicesText({ of, items }: Choices): string {
+function choicesText({ of, items }: Choices, at: InConsole | undefined): string {
+  const pageOf = (id: string) => (of === 'digest' ? approvalPage(at, id) : consolePage(at, id));
   const needs = of === 'digest' ? 'It needs a plan digest, at least the first 12 digits' : 'It needs a run id';
-  if (items.length > 0) return `${needs}. Post it again with one of these:\n\n${runList(items)}`;
+  if (items.length > 0) return `${needs}. Post it again with one of these:\n\n${runList(items, pageOf)}`;
   return `${needs}, but this pull request and the default branch have no ${of === 'digest' ? 'plan waiting for approval' : 'run that it applies to'}.`;
 }
 
-const runList = (runs: readonly NamedRun[]): string =>
+const runList = (runs: readonly NamedRun[], pageOf: (id: string) => ConsolePage | undefined): string =>
   runs
     .map(
       ({ id, run }) =>
-        `- ${code(id.slice(0, 12))}: plan ${code(run.plan.name)} in ${code(run.environment)}, commit ${run.commit.slice(0, 7)}`,
+        `- ${linked(code(id.slice(0, 12)), pageOf(id))}: plan ${code(run.plan.name)} in ${code(run.environment)}, commit ${run.commit.slice(0, 7)}`,
     )
     .join('\n');
 
@@ -123,9 +126,13 @@ export function holdReplyText(
 }
 
 /** On a merged pull request the result may appear elsewhere, so the reply names the runs. */
-export function startedText({ sender, comment }: InboundEventOf<'issue_comment'>, runs: readonly NamedRun[]): string {
+export function startedText(
+  { sender, comment }: InboundEventOf<'issue_comment'>,
+  runs: readonly NamedRun[],
+  at: InConsole,
+): string {
   const where =
     (comment.release ?? comment.rollback) ? 'below' : 'on each run’s commit or on the pull request that merged it';
   const accepted = `${prose(sender.login)}’s ${code(commandName(comment))} was accepted.`;
-  return `${accepted} Results and approval requests appear ${where}.\n\n${runList(runs)}\n`;
+  return `${accepted} Results and approval requests appear ${where}.\n\n${runList(runs, (id) => consolePage(at, id))}\n`;
 }

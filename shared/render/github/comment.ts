@@ -1,6 +1,6 @@
 import { isWithheld } from '../../model/run/preview-state.ts';
-import type { RunReport } from '../../model/run/report.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
+import { consolePage, linked, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { manualStepsSection } from '../text/manual-steps.ts';
@@ -85,7 +85,11 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
   ];
   const { text, left } = shorten(
     blocks,
-    (options.longest ?? MAX_COMMENT_LENGTH) - head.length - foot.length - OMISSION_NOTE_LENGTH,
+    (options.longest ?? MAX_COMMENT_LENGTH) -
+      head.length -
+      foot.length -
+      OMISSION_NOTE_LENGTH -
+      pageLink(consolePage(report, report.run)).length,
     (part) => part.length,
   );
   return { marker, body: head + text + omissionNote(left, report) + foot };
@@ -114,12 +118,15 @@ function pair(plan: string, environment: string): string {
 /** Says what was omitted and where to find it. Empty if everything fits. */
 export function omissionNote(
   left: readonly string[],
-  { run, installation }: Pick<ShownReport, 'run' | 'installation'>,
+  report: Pick<ShownReport, 'run' | 'installation' | 'consoleUrl' | 'repository'>,
 ): string {
   if (left.length === 0) return '';
+  const { run, installation } = report;
+  const page = consolePage(report, run);
+  const open = page ? `${linked('open the run in the console', page)} or ` : '';
   const suggested = `\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``;
   const commands = qualifyCommands(suggested, { installation });
-  return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
+  return `\nOmitted for length: ${left.join(', ')}. For the full output, ${open}run ${message(commands)}.\n`;
 }
 
 function headline(report: ShownReport): string {
@@ -128,12 +135,12 @@ function headline(report: ShownReport): string {
   return `### ${glyph} Lockkeeper, ${code(report.environment, 60)}${plan}: ${prose(title)}.`;
 }
 
-function footer(report: RunReport): string {
+function footer(report: ShownReport): string {
   const took =
     report.tookOver === undefined
       ? ''
       : ` It took over the lease of run ${code(report.tookOver, 40)}, which had stopped.`;
   const run = `Commit ${code(report.commit.slice(0, 7))} · run ${code(report.run, 40)}`;
   const managed = isReadOnly(report.kind) ? 'scope' : `${count(report.managed, 'resource')} managed in`;
-  return `<sub>${run} · ${managed} ${code(report.scope, 100)}.${took}</sub>`;
+  return `<sub>${run} · ${managed} ${code(report.scope, 100)}.${took}${pageLink(consolePage(report, report.run), ' ')}</sub>`;
 }

@@ -1,5 +1,7 @@
 /** The one comment in which all plans of an environment report on a pull request. */
+import { definedFields } from '../../json/defined-fields.ts';
 import { isLinkable } from '../../plan/preview-address.ts';
+import { type ConsolePage, consolePage, linked } from '../text/console-page.ts';
 import { code, htmlCode, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { outcomeOf } from '../text/outcome.ts';
@@ -25,6 +27,8 @@ export interface PlanSection {
   readonly title: string;
   /** The preview's addresses, if it has any. */
   readonly urls?: readonly string[];
+  /** The run's page, if the installation had a console when `texts` were rendered. */
+  readonly page?: ConsolePage;
   /** The plan's report at several lengths, longest first. Empty once a former plan has left the comment. */
   readonly texts: readonly string[];
 }
@@ -53,7 +57,8 @@ export function renderPlanSection(topic: CommentTopic, report: ShownReport, note
   }
   const { glyph, title } = outcomeOf(report);
   const urls = report.previews && { urls: report.previews.map(({ url }) => url).filter(isLinkable) };
-  return { plan: report.plan.name, commit: report.commit, glyph, title: prose(title), ...urls, texts };
+  const page = definedFields({ page: consolePage(report, report.run) });
+  return { plan: report.plan.name, commit: report.commit, glyph, title: prose(title), ...urls, ...page, texts };
 }
 
 /** Reads a comment that an older version wrote for one plan of this topic and environment. */
@@ -111,8 +116,8 @@ function headline(environment: string, sections: readonly PlanSection[]): string
   return `### ${glyph} Lockkeeper, ${code(environment, 60)}: ${count(sections.length, 'plan')}${counts.join('')}.`;
 }
 
-const rowOf = ({ glyph, plan, title, commit }: PlanSection): string =>
-  `| ${glyph} | ${code(plan, 60)} | ${title} | ${code(commit.slice(0, 7))} |\n`;
+const rowOf = ({ glyph, plan, title, commit, page }: PlanSection): string =>
+  `| ${glyph} | ${linked(code(plan, 60), page)} | ${title} | ${code(commit.slice(0, 7))} |\n`;
 
 const linksOf = ({ plan, urls = [] }: PlanSection): string[] => urls.map((url) => `- ${code(plan, 60)}: <${url}>\n`);
 

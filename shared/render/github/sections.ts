@@ -13,6 +13,7 @@ import {
 } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { isLinkable } from '../../plan/preview-address.ts';
+import { consolePage, diffPage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { countOf, groupDrift } from '../text/group-changes.ts';
 import {
@@ -57,7 +58,8 @@ export function problemsSection(report: ShownReport): Block {
     : [];
   const format = (problem: Problem) => problemText(problem, placeOf(report));
   const ofLines = bad.map(
-    (line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`,
+    (line) =>
+      `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}${pageLink(consolePage(report, report.run, line.id), ' ')}`,
   );
   const hints = expiryHints(report).map((hint) => `- ${message(hint)}`);
   const items = [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines, ...hints];
@@ -173,7 +175,7 @@ export function detailsSection(report: RunReport): Block {
 
 /** Where to read the values that the details leave out. */
 export function valuesNote(report: ShownReport): Block {
-  const items = valuesHintSentences(report).map((text) => message(text));
+  const items = valuesHintSentences(report).map((text) => `${message(text)}${pageLink(diffPage(report), ' ')}`);
   return listBlock(items, 'hint', 1);
 }
 

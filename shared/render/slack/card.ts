@@ -16,6 +16,7 @@ import {
   stopText,
   windowTitle,
 } from '../text/approval-text.ts';
+import { diffPage, requestPage } from '../text/console-page.ts';
 import { plain } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { hotfixTexts } from '../text/hotfix-text.ts';
@@ -31,6 +32,7 @@ import type { ShownReport } from '../text/shown-report.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
 import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
+import { slackPageLink } from './console-links.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { holdButton } from './hold-notice.ts';
 import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
@@ -104,14 +106,16 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
     text: fallback(`${cardTitle(report, report.environment)} (${nameOf(report)}): ${counts.replaceAll('*', '')}.`),
     blocks: [
       section(
-        `${blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${cardTitle(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`}\n${sourceLine(report, card)}\n${counts}`,
+        `${blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${cardTitle(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`}\n${sourceLine(report, card)}\n${counts}${slackPageLink(requestPage(report), '\n')}`,
         card.id,
       ),
       ...releaseTexts(report).map((text) => context(mrkdwn(text, 500))),
       ...(leftOut === undefined ? [] : [section(`❌ *Some lines are left out.* ${mrkdwn(leftOut, 2500)}`)]),
       ...carriedBlocks(report),
       ...sections([...shown, ...more]),
-      ...valuesHintSentences(report).map((text) => context(message(text, 600))),
+      ...valuesHintSentences(report).map((text) =>
+        context(`${message(text, 600)}${slackPageLink(diffPage(report), ' ')}`),
+      ),
       ...rulingBlocks(report),
       ...guardBlocks(report),
       ...fieldWarningBlocks(report),

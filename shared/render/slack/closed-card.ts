@@ -8,6 +8,7 @@ import type { LineReport } from '../../model/run/report.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { decisionTexts } from '../text/approval-text.ts';
+import { consolePage } from '../text/console-page.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
@@ -25,6 +26,7 @@ import type { ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
 import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';
 import type { CardContext } from './card.ts';
+import { slackPageLink } from './console-links.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { code, link, message, mrkdwn } from './mrkdwn.ts';
 import { maxCardRows, rowsOf } from './rows.ts';
@@ -157,7 +159,10 @@ function problems(report: ShownReport): ChatBlock[] {
   const own = report.problem
     ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
     : [];
-  const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem)}`] : []));
+  const opens = (line: string): string => slackPageLink(consolePage(report, report.run, line), '\n');
+  const ofLines = bad.flatMap(({ id, problem }) =>
+    problem ? [`${code(id, 60)} ${problemText(problem)}${opens(id)}`] : [],
+  );
   const hints = expiryHints(report).map((hint) => message(hint));
   return problemSections([...own.map((problem) => problemText(problem)), ...ofLines, ...hints]);
 }

@@ -1,7 +1,11 @@
 /** The header and footer shared by all Slack cards. */
+
 import type { RunReport } from '../../model/run/report.ts';
 import { shortDigest } from '../text/approval-text.ts';
+import { consolePage } from '../text/console-page.ts';
+import type { ShownReport } from '../text/shown-report.ts';
 import type { CardContext } from './card.ts';
+import { slackPageLink } from './console-links.ts';
 import { code, link, mrkdwn } from './mrkdwn.ts';
 
 export const nameOf = ({ repository, plan }: RunReport): string =>
@@ -18,9 +22,9 @@ export function sourceLine(report: RunReport, { asker, repositoryUrl }: CardCont
 }
 
 /** Shows the short digest and run id, which all commands accept. */
-export function footer(report: RunReport, { checkUrl }: CardContext): string {
+export function footer(report: ShownReport, { checkUrl }: CardContext): string {
   const plan = report.approvalRequest ? `Plan ${code(shortDigest(report.approvalRequest.digest))} · ` : '';
-  return `${plan}run ${code(report.run.slice(0, 12))}${checkUrl === undefined ? '' : ` · ${link(checkUrl, 'check run')}`}`;
+  return `${plan}run ${code(report.run.slice(0, 12))}${checkUrl === undefined ? '' : ` · ${link(checkUrl, 'check run')}`}${slackPageLink(consolePage(report, report.run), ' · ')}`;
 }
 
 /** The notification text. Slack parses mrkdwn there too, so it is escaped. */

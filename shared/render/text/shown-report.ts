@@ -6,6 +6,8 @@ import type { RunReport } from '../../model/run/report.ts';
 export interface ShownReport extends RunReport {
   /** The installation name for suggested commands. A local run has none. */
   readonly installation?: string;
+  /** The address of the installation's console, if it has one now. Never stored. */
+  readonly consoleUrl?: string;
   /** Set for a run without an installation: the flags that select its state, for suggested commands. */
   readonly state?: Pick<CommandContext, 'sim' | 'local' | 'stateDir'>;
   /** Where the commit is in its chain now. */

@@ -6,6 +6,7 @@ import { runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
 import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
+import { inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import {
   currentCheckboxNumbers,
@@ -24,7 +25,7 @@ import { readStatus } from '../status/read-status.ts';
 
 /** Loads everything needed to render the dashboard. */
 export async function loadDashboard(
-  ports: Pick<Ports, 'installation' | 'table' | 'objects' | 'clock' | 'ids'>,
+  ports: Pick<Ports, 'installation' | 'consoleUrl' | 'table' | 'objects' | 'clock' | 'ids'>,
   repository: Repository,
   policy: Policy,
   requests: readonly DashboardRequest[],
@@ -52,6 +53,7 @@ export async function loadDashboard(
     at: {
       branch: repository.defaultBranch,
       plans: policy.plans,
+      ...(ports.consoleUrl === undefined ? {} : { console: inConsole(ports, repository) }),
       ...(ports.installation === undefined ? {} : { installation: ports.installation }),
     },
     ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),

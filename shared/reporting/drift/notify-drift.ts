@@ -2,6 +2,8 @@ import { problemOf } from '../../errors/error.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import type { Run } from '../../model/run/run.ts';
 import { renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
@@ -79,13 +81,15 @@ async function notifyUsers(
   if (chat && channel !== undefined) {
     await tryPublish(ports, run, async () => {
       const blockId = blockIdOf(run, purpose);
-      await postOnce(ports, chat, run, purpose, channel, slackDriftNotice(blockId, findings, newDrift, at));
+      const page = consolePage(inConsole(ports, run.repository), run.id);
+      const notice = linkedMessage(slackDriftNotice(blockId, findings, newDrift, at), page);
+      await postOnce(ports, chat, run, purpose, channel, notice);
       sent = true;
     });
     return sent;
   }
   const issue = issueItemOf(await ports.table.get(issueKey(run.repository.id)))?.number;
   if (issue === undefined || !ports.codeHost.channels) return undefined;
-  await postComment(ports, run.repository, issue, renderDriftNotice(findings, newDrift, at));
+  await postComment(ports, run.repository, issue, renderDriftNotice(findings, newDrift, at), run.id);
   return true;
 }

@@ -1,4 +1,5 @@
 /** Closes the check and the Slack card of a run whose own item is damaged. Such a run has no report, and any of its fields may be unusable. */
+
 import { isTemporary, type Problem, problemOf } from '../../errors/error.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { record, text } from '../../json/shape.ts';
@@ -7,6 +8,8 @@ import type { Repository } from '../../ports/code-host.ts';
 import type { Item } from '../../ports/table.ts';
 import { renderDamagedRun } from '../../render/github/check.ts';
 import { damagedRunCard } from '../../render/slack/closed-card.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { blockIdOf, cardPurpose, findPost, readPosted } from '../../store/runs/post-once.ts';
 import { isNumber, isText } from '../../table/damaged.ts';
@@ -41,10 +44,13 @@ const isUnfinished = ({ check, origin }: CheckItem): boolean =>
 
 async function findChecks(ports: Ports, item: Item): Promise<CheckItem[]> {
   if (!ports.codeHost.channels) return [];
-  const repository = [item['repo'], memberOf(item['repository'], 'id')].find(isText);
+  const repository = repositoryIdOf(item);
   const commit = isText(item['commit']) ? item['commit'] : await currentCommit(ports, item);
   return repository && commit ? readChecksOf(ports, repository, commit, runIdOfItem(item)) : [];
 }
+
+const repositoryIdOf = (item: Item): string | undefined =>
+  [item['repo'], memberOf(item['repository'], 'id')].find(isText);
 
 const isRepository = record({ id: text, owner: text, name: text });
 
@@ -65,7 +71,9 @@ async function closeCard(ports: Ports, item: Item, problem: Problem): Promise<vo
   const channel = [known?.channel, memberOf(item['slack'], 'channel')].find(isText);
   if (!chat || !known || known.passedTo !== undefined || channel === undefined) return;
   const place = await findPost(ports, chat, run, cardPurpose, known, channel);
-  if (place) await chat.update(place, damagedRunCard(blockIdOf(run, cardPurpose), problem));
+  const id = repositoryIdOf(item);
+  const page = id === undefined ? undefined : consolePage(inConsole(ports, { id }), run.id);
+  if (place) await chat.update(place, linkedMessage(damagedRunCard(blockIdOf(run, cardPurpose), problem), page));
 }
 
 const memberOf = (value: unknown, name: string): unknown => (isPlainMap(value) ? value[name] : undefined);

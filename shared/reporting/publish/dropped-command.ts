@@ -22,7 +22,7 @@ export async function showDroppedCommand(ports: Ports, run: Run, report: RunRepo
   const text = refusedCommandText({ author: request.triggeredBy, asked, problem, place: { plan, environment } }, true);
   const marker = `<!-- lockkeeper dropped command: ${run.id} -->`;
   return tryPublish(ports, run, () =>
-    postComment(ports, run.repository, pullRequest, { marker, body: `${marker}\n${text}` }),
+    postComment(ports, run.repository, pullRequest, { marker, body: `${marker}\n${text}` }, run.id),
   );
 }
 

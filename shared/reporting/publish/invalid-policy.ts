@@ -5,6 +5,8 @@ import type { Problem } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { renderInvalidPolicyComment } from '../../render/github/merged-notes.ts';
 import { invalidPolicyCard } from '../../render/slack/closed-card.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { blockIdOf, cardPurpose, postOnce } from '../../store/runs/post-once.ts';
@@ -43,7 +45,7 @@ export async function sendInvalidPolicy(ports: PolicyPorts, item: PolicyItem): P
 async function comment(ports: PolicyPorts, { repository, invalid: { commit, problem } }: PolicyItem): Promise<void> {
   const pullRequest = await ports.codeHost.mergedPullRequest(repository, commit);
   if (pullRequest !== undefined)
-    await postComment(ports, repository, pullRequest, renderInvalidPolicyComment(commit, problem));
+    await postComment(ports, repository, pullRequest, renderInvalidPolicyComment(commit, problem), undefined);
 }
 
 async function post(ports: PolicyPorts, { repository, invalid: { commit, problem } }: PolicyItem): Promise<void> {
@@ -55,7 +57,7 @@ async function post(ports: PolicyPorts, { repository, invalid: { commit, problem
     id: blockIdOf(owner, cardPurpose),
     repositoryUrl: ports.codeHost.channels?.repositoryUrl(repository) ?? '',
   };
-  await unlessSlackIsOff(ports, owner, () =>
-    postOnce(ports, chat, owner, cardPurpose, channel, invalidPolicyCard(repository, commit, problem, card)),
-  );
+  const page = consolePage(inConsole(ports, repository));
+  const message = linkedMessage(invalidPolicyCard(repository, commit, problem, card), page);
+  await unlessSlackIsOff(ports, owner, () => postOnce(ports, chat, owner, cardPurpose, channel, message));
 }

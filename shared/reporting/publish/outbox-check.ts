@@ -2,6 +2,8 @@ import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CheckRun, Repository } from '../../ports/code-host.ts';
 import { present } from '../../ports/condition.ts';
+import { linkedCheck } from '../../render/github/console-links.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import { checkOutboxKey, checkOutboxPrefix, commitChecks } from '../../table/outbox-keys.ts';
 import { write } from '../../table/write.ts';
 import type { Origin } from './origin.ts';
@@ -98,10 +100,11 @@ export async function resendCheck(ports: OutboxPorts, item: CheckItem): Promise<
   return item.hostId === undefined || reopens(item) ? {} : sendCheck(ports, item);
 }
 
-async function sendCheck({ codeHost }: OutboxPorts, item: CheckItem): Promise<Partial<CheckItem>> {
-  const { repository, check, unsure } = item;
+async function sendCheck(ports: OutboxPorts, item: CheckItem): Promise<Partial<CheckItem>> {
+  const { repository, check, unsure, origin } = item;
+  const shown = linkedCheck(check, consolePage(inConsole(ports, repository), origin?.run));
   const known = reopens(item) && !unsure ? undefined : item.hostId;
-  const hostId = await codeHost.channels?.upsertCheck(repository, check, known, { exact: !unsure });
+  const hostId = await ports.codeHost.channels?.upsertCheck(repository, shown, known, { exact: !unsure });
   return hostId === undefined ? {} : { hostId, sent: hashOf(check), completed: check.status === 'completed' };
 }
 

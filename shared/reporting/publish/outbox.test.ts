@@ -123,7 +123,7 @@ describe('the outbox', () => {
   test('gives up after thirty days', async () => {
     const harness = harnessWith();
     const recover = refuse(harness, { code: 'PROVIDER_NOT_FOUND', message: 'GitHub returned 404' });
-    await postComment(harness.world(), repository, 7, { marker: 'm', body: 'm' });
+    await postComment(harness.world(), repository, 7, { marker: 'm', body: 'm' }, undefined);
     await harness.sweep(31 * 24 * 60);
     recover();
     await harness.sweep();

@@ -16,7 +16,7 @@ import { claimMargin } from '../../store/runs/run-store.ts';
 import { write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
-export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation'>;
+export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation' | 'consoleUrl'>;
 
 /** What a writer asks for. Each type adds its content. */
 export interface OutboxRequest {

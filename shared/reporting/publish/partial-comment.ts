@@ -17,7 +17,7 @@ export function showPartialComment(ports: Ports, run: Run, report: RunReport): P
     const pullRequest = await pullRequestOfOwnComment(ports, run);
     if (pullRequest === undefined) return;
     const comment = renderComment(withInstallationName(ports, report), { marker: partialCommentMarker(run.id) });
-    await postComment(ports, run.repository, pullRequest, comment);
+    await postComment(ports, run.repository, pullRequest, comment, run.id);
   });
 }
 

@@ -6,6 +6,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { number, record, text, texts } from '../../json/shape.ts';
 import type { HostChannels, Repository } from '../../ports/code-host.ts';
 import type { Item, Key } from '../../ports/table.ts';
+import { linkedComment } from '../../render/github/console-links.ts';
 import {
   type CommentTopic,
   type PlanSection,
@@ -13,6 +14,7 @@ import {
   sectionOfComment,
   sharedMarker,
 } from '../../render/github/plans-comment.ts';
+import { inConsole } from '../../render/text/console-page.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
 import { unchangedSince } from '../../table/damaged.ts';
 import { commentOutboxKey, sectionKey, sectionPrefix } from '../../table/outbox-keys.ts';
@@ -139,7 +141,8 @@ async function sendSections(
       : { sections: stored, id: item.hostId, obsolete: [] };
   const shown = found.sections.filter(isShown);
   if (shown.length === 0) return {};
-  const { marker, body } = renderPlansComment(place.topic, place.environment, shown);
+  const { marker, body: joined } = renderPlansComment(place.topic, place.environment, shown);
+  const body = linkedComment(joined, inConsole(ports, repository));
   const sent = sha256(body);
   if (sent === item.sent && !item.unsure) return {};
   const hostId = await host.upsertComment(repository, place.pullRequest, marker, body, found.id, {

@@ -1,5 +1,6 @@
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -85,5 +86,8 @@ export async function unlessSlackIsOff(
 export const withChainState = async (ports: StatusPorts, run: Run, report: RunReport): Promise<ShownReport> =>
   withCurrentProblem(await withOutlook(ports, run, report));
 
-export const withInstallationName = ({ installation }: Pick<Ports, 'installation'>, report: RunReport): ShownReport =>
-  installation === undefined ? report : { ...report, installation: installation };
+/** Adds what messages need of the installation: its name for commands, and its console for links. */
+export const withInstallationName = (
+  { installation, consoleUrl }: Pick<Ports, 'installation' | 'consoleUrl'>,
+  report: RunReport,
+): ShownReport => ({ ...report, ...definedFields({ installation, consoleUrl }) });

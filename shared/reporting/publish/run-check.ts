@@ -10,7 +10,9 @@ import { isVerification } from '../../model/run/selection.ts';
 import type { CheckRun } from '../../ports/code-host.ts';
 import { afterMergeName, renderAfterMerge } from '../../render/github/after-merge.ts';
 import { checkName, renderCheck, slackFailureNote } from '../../render/github/check.ts';
+import { linkedCheck } from '../../render/github/console-links.ts';
 import { failedOutputSection } from '../../render/github/failed-output.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import { waitsForManualStep } from '../../render/text/outcome.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readShownOutputs } from '../../store/runs/shown-output.ts';
@@ -101,8 +103,9 @@ export async function noteOnFormerCheck(
   if (item?.origin === undefined || item.origin.run === run.id) return false;
   const content = checkOfReport(ports, run, report, note);
   const check = { ...content, name: checkNameOf(run), commit: run.commit, externalId: run.id };
+  const page = consolePage(inConsole(ports, run.repository), run.id);
   if (id !== item.hostId && check.status === 'completed')
-    await ports.codeHost.channels?.upsertCheck(run.repository, check, id, { exact: true });
+    await ports.codeHost.channels?.upsertCheck(run.repository, linkedCheck(check, page), id, { exact: true });
   return true;
 }
 

@@ -11,6 +11,8 @@ import type { Chat, ChatMessage, ChatMessageRef } from '../../ports/chat.ts';
 import { all, lacks, present } from '../../ports/condition.ts';
 import { type CardContext, openCard } from '../../render/slack/card.ts';
 import { approvedCard, duplicateCard, endedCard } from '../../render/slack/closed-card.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import {
@@ -118,9 +120,9 @@ export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMe
     if (known.passedTo !== undefined) await refreshNewOwnersCard(ports, known);
     return hasEnded(run) ? repairCard(ports, run) : undefined;
   }
-  await tryPublish(ports, run, () =>
-    unlessSlackIsOff(ports, run, () => chat.update(clicked, duplicateCard(blockIdOf(run, 'stray')))),
-  );
+  const page = consolePage(inConsole(ports, run.repository), run.id);
+  const message = linkedMessage(duplicateCard(blockIdOf(run, 'stray')), page);
+  await tryPublish(ports, run, () => unlessSlackIsOff(ports, run, () => chat.update(clicked, message)));
 }
 
 /** Posts or updates the card. Returns its location, or undefined if a newer run now owns it. */

@@ -11,7 +11,9 @@ import { mainScope } from '../../plan/scope.ts';
 import { channelsOf, environmentPolicy, isProtected, slackOf } from '../../policy/policy.ts';
 import { downstreamOf, isPushed, protectedFrom } from '../../policy/promotion.ts';
 import type { Repository } from '../../ports/code-host.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
 import { holdNotice, leadingHold, liftedNotice, type SoakNotice, soakNotice } from '../../render/slack/hold-notice.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import { holdEffectText, liftingText, liveText } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';
@@ -30,7 +32,11 @@ export interface HoldItem extends OutboxItem {
 }
 
 export interface SoakItem extends OutboxItem {
-  readonly soak: Pick<SoakNotice, 'candidate' | 'to' | 'hasButton'> & { readonly channel: string };
+  readonly soak: Pick<SoakNotice, 'candidate' | 'to' | 'hasButton'> & {
+    readonly channel: string;
+    /** The run that applied the commit. Older versions did not store it. */
+    readonly run?: string;
+  };
 }
 
 /** Stands for a run in the keys of the posted messages. */
@@ -87,11 +93,22 @@ export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Pr
     liftingText(policy, active ?? first),
   ];
   const text = completeCommands(texts.filter(Boolean).join(' '), { installation });
-  const shown = holdNotice(notice('set'), { text, hasButton: acceptsSlack(policy, environment) });
+  const { cause } = leadingHold([first, ...others]);
+  const page = consolePage(inConsole(ports, repository), 'run' in cause ? cause.run : undefined);
+  const shown = linkedMessage(holdNotice(notice('set'), { text, hasButton: acceptsSlack(policy, environment) }), page);
   await unlessSlackIsOff(ports, owner, async () => {
     const known = await readPosted(ports, owner, 'set');
     const thread = await threadOf(ports, first, channel);
-    if (!active) await postOnce(ports, chat, owner, 'lifted', channel, liftedNotice(notice('lifted')), thread);
+    if (!active)
+      await postOnce(
+        ports,
+        chat,
+        owner,
+        'lifted',
+        channel,
+        linkedMessage(liftedNotice(notice('lifted')), page),
+        thread,
+      );
     if (!active && !known) return;
     const place = await postOnce(ports, chat, owner, 'set', channel, shown, thread);
     if (known) await chat.update(place, shown).catch(unlessDeleted);
@@ -114,7 +131,7 @@ export async function showSoakNotices(
   ports: HoldNoticePorts & Pick<Ports, 'objects'>,
   repository: Repository,
   policy: Policy,
-  { plan, environment, commit, since, soakMs, state }: Candidate,
+  { plan, environment, commit, since, soakMs, state, run }: Candidate,
 ): Promise<void> {
   if (!ports.chat || !ports.codeHost.channels || state !== 'soaking' || soakMs === 0) return;
   const candidate = { plan: { name: plan.name, path: plan.path }, environment, commit, since, soakMs };
@@ -125,7 +142,7 @@ export async function showSoakNotices(
     // A hotfix may have taken it there already.
     if ((await unlessUnreadable(() => readLink(ports, { repository, plan, environment: to })))?.released === commit)
       continue;
-    const soak = { candidate, to, channel, hasButton: acceptsSlack(policy, to) };
+    const soak = { candidate, to, channel, run, hasButton: acceptsSlack(policy, to) };
     const request = { type: 'soak' as const, repository, soak };
     const key = noticeOutboxKey(repository.id, soakOwner(repository, soak).id);
     await submit<SoakItem>(
@@ -154,6 +171,7 @@ export async function sendSoakNotice(
     repositoryUrl: ports.codeHost.channels?.repositoryUrl(repository) ?? '',
     command: completeCommand(`lockkeeper hold ${shellQuote(soak.to)} --reason "why"`, { installation }),
   });
-  await unlessSlackIsOff(ports, owner, () => postOnce(ports, chat, owner, 'soak', soak.channel, notice));
+  const message = linkedMessage(notice, consolePage(inConsole(ports, repository), soak.run));
+  await unlessSlackIsOff(ports, owner, () => postOnce(ports, chat, owner, 'soak', soak.channel, message));
   return {};
 }

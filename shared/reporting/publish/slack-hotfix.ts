@@ -1,6 +1,8 @@
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import type { Run } from '../../model/run/run.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
 import { hotfixNotice } from '../../render/slack/hotfix-notice.ts';
+import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
 import { tryPublish, unlessSlackIsOff } from './published.ts';
@@ -19,7 +21,8 @@ export async function postHotfixNotice(ports: Ports, run: Run): Promise<boolean>
   return tryPublish(ports, run, async () => {
     const channel = run.settings.slack?.channel ?? (await failureChannel(ports, run.repository, run.environment));
     if (channel === undefined) return;
-    const notice = hotfixNotice(blockIdOf(run, purpose), run, hotfixes);
+    const page = consolePage(inConsole(ports, run.repository), run.id);
+    const notice = linkedMessage(hotfixNotice(blockIdOf(run, purpose), run, hotfixes), page);
     await unlessSlackIsOff(ports, run, () => postOnce(ports, chat, run, purpose, channel, notice));
   });
 }

@@ -2,7 +2,9 @@ import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { everyApprover } from '../../policy/every-approver.ts';
 import type { Chat, ChatMessageRef } from '../../ports/chat.ts';
+import { linkedMessage } from '../../render/slack/console-links.ts';
 import { reminder, stalePlanReply } from '../../render/slack/replies.ts';
+import { approvalPage, type ConsolePage, inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -12,7 +14,7 @@ import { blockIdOf, postOnce, readPosted } from '../../store/runs/post-once.ts';
 
 /** Tells the previous plan's approvers what changed, in the card's thread. */
 export async function postPlanChangedReply(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'clock' | 'ids' | 'timing'>,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'clock' | 'ids' | 'timing' | 'consoleUrl'>,
   chat: Chat,
   run: RunWithRequest,
   place: ChatMessageRef,
@@ -24,8 +26,11 @@ export async function postPlanChangedReply(
   if (q === 1 || !stop || (await readPosted(ports, run, purpose))?.ts !== undefined) return;
   const deciders = await previousDeciders(ports, run, stop.approved, q - 1);
   const reply = stalePlanReply(blockIdOf(run, purpose), stop, report, deciders);
-  await postOnce(ports, chat, run, purpose, place.channel, reply, place.ts);
+  await postOnce(ports, chat, run, purpose, place.channel, linkedMessage(reply, pageOf(ports, run)), place.ts);
 }
+
+const pageOf = (ports: Pick<Ports, 'consoleUrl'>, run: RunWithRequest): ConsolePage | undefined =>
+  approvalPage(inConsole(ports, run.repository), run.approval.request.digest, run.settings.channels);
 
 /** Returns Slack ids where policy maps them, otherwise GitHub logins. */
 async function previousDeciders(
@@ -52,7 +57,7 @@ const reminders = [
 ] as const;
 
 export async function postReminder(
-  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing' | 'consoleUrl'>,
   chat: Chat,
   run: RunWithRequest,
   place: ChatMessageRef,
@@ -69,5 +74,5 @@ export async function postReminder(
   if (!due) return;
   const purpose = `${due.purpose}-${q}`;
   const reply = reminder(blockIdOf(run, purpose), expiresAt, run.settings.slack?.mention);
-  await postOnce(ports, chat, run, purpose, place.channel, reply, place.ts);
+  await postOnce(ports, chat, run, purpose, place.channel, linkedMessage(reply, pageOf(ports, run)), place.ts);
 }

@@ -8,7 +8,7 @@ import type { DirectCloud } from './direct-cloud.ts';
 export interface CachedGitHub {
   readonly codeHost: CodeHost;
   /** What Lockkeeper has written. */
-  readonly written: Pick<FakeCodeHost, 'checks' | 'issues'>;
+  readonly written: Pick<FakeCodeHost, 'checks' | 'comments' | 'issues'>;
   /** Forgets the answers that a change to a repository can outdate. */
   changed(): void;
   /** Forgets every answer. */

@@ -22,6 +22,7 @@ import { stackAs } from '../../../support/harness/cli-api.ts';
 import { handlersOf, webhookSecret } from '../../../support/harness/handlers.ts';
 import { createHarness, type Harness } from '../../../support/harness/harness.ts';
 import { createPoller } from '../../../support/harness/poller.ts';
+import { consoleUrl, unlinkedMessages } from '../../../support/invariants/console-links.ts';
 import { fakeKubeconfig } from '../../../support/ports/fake-clusters.ts';
 import { manualClock } from '../../../support/ports/manual-clock.ts';
 import type { ReceivedMessage } from '../../../support/ports/redelivery.ts';
@@ -96,6 +97,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       objects: bucket.objects,
       codeHost: { ...github.codeHost, inventory: directInventory(() => cloud.state.github.repositories, clock.now) },
       serves: () => true,
+      consoleUrl,
       secrets: {
         resolve: async (...asked) => ({
           found: true,
@@ -383,6 +385,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
       lost += waiting.splice(before).length;
     },
     async converge(random) {
+      for (const message of unlinkedMessages(harness, github.written))
+        watcher.refused({ code: 'INTERNAL', message: `a message lacks its link to the console: ${message}` });
       if (lost === 0 && !repositories.some(({ previews }) => previews)) return;
       lost = 0;
       for (let sweeps = 0; sweeps < 2; sweeps += 1) {
