@@ -42,7 +42,7 @@ export const pullRequestPayload = z.object({
 
 export const deploymentStatusPayload = z.object({
   action: z.literal('created'),
-  deployment: z.object({ sha, environment: z.string().check(z.maxLength(512)) }),
+  deployment: z.object({ sha, environment: z.string().check(z.maxLength(512)), task: z.optional(z.unknown()) }),
   deployment_status: z.object({
     state: z.string().check(z.maxLength(64)),
     target_url: z.optional(z.nullable(z.string())),

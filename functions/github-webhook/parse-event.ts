@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod/mini';
 import { parseButtonId } from '../../events/check-button.ts';
 import { type CommentCommand, parseComment } from '../../events/comment-commands.ts';
+import { ownDeploymentTask } from '../../events/deployment-task.ts';
 import {
   type CommonPayload,
   checkRunPayload,
@@ -83,8 +84,12 @@ function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEve
   return changes?.base === undefined ? 'nothing' : { format: 6, ...what, action };
 }
 
-function fromDeployment(payload: z.infer<typeof deploymentStatusPayload>): ParsedEventOf<'deployment_status'> {
+/** Lockkeeper's own records say nothing about a provider's build. */
+function fromDeployment(
+  payload: z.infer<typeof deploymentStatusPayload>,
+): ParsedEventOf<'deployment_status'> | 'nothing' {
   const { action, deployment, deployment_status: status } = payload;
+  if (deployment.task === ownDeploymentTask) return 'nothing';
   const targetUrl = sanitizeUrl(status.target_url);
   const happened = {
     sha: deployment.sha,

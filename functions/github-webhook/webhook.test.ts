@@ -142,6 +142,15 @@ describe('an accepted delivery', () => {
     });
   });
 
+  it('[SEC-1021] stores nothing for the status of a deployment that Lockkeeper recorded', async () => {
+    const payload = JSON.parse(sample('github-deployment-status'));
+    payload.deployment.task = 'deploy:lockkeeper';
+
+    const { statusCode } = await send({ body: JSON.stringify(payload), event: 'deployment_status' });
+
+    expect([statusCode, table.items()]).toEqual([204, []]);
+  });
+
   it('stores a base branch change in a newer format', async () => {
     expect((await send({ body: sample('github-pull-request-edited') })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();

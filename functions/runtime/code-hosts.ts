@@ -58,6 +58,12 @@ export function createCodeHost(environment: Environment): CodeHost {
       checkUrl: (repository, id) => checkUrl(apiUrlOf(environment), repository, id),
       repositoryUrl: (repository) => repositoryUrl(apiUrlOf(environment), repository),
     },
+    deployments: {
+      find: async (...args) => deploymentsOf(await host()).find(...args),
+      create: async (...args) => deploymentsOf(await host()).create(...args),
+      latestStatus: async (...args) => deploymentsOf(await host()).latestStatus(...args),
+      addStatus: async (...args) => deploymentsOf(await host()).addStatus(...args),
+    },
     inventory: {
       repositories: async (...args) => inventoryOf(await host()).repositories(...args),
       states: async (...args) => inventoryOf(await host()).states(...args),
@@ -76,6 +82,7 @@ export function createCodeHost(environment: Environment): CodeHost {
 // A GitHub App client implements all the optional interfaces.
 const issuesOf = (host: CodeHost) => host.issues as NonNullable<CodeHost['issues']>;
 const channelsOf = (host: CodeHost) => host.channels as NonNullable<CodeHost['channels']>;
+const deploymentsOf = (host: CodeHost) => host.deployments as NonNullable<CodeHost['deployments']>;
 const inventoryOf = (host: CodeHost) => host.inventory as NonNullable<CodeHost['inventory']>;
 const deliveriesOf = (host: CodeHost) => host.deliveries as NonNullable<CodeHost['deliveries']>;
 

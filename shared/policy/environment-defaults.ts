@@ -27,6 +27,7 @@ type ApproverContent = NonNullable<EnvironmentContent['approvers']>[number];
 
 export function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
   const { approvers, secrets, credentials, providers, recheck, slack, lease_ttl, stacks } = settings;
+  const deployments = settings.github_deployments;
   return {
     protected: settings.protected ?? false,
     ...(approvers && splitApprovers(approvers)),
@@ -38,6 +39,7 @@ export function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
     ...(settings.allow_self === false && { forbidsSelf: true }),
     ...(settings.approve_on_pull_request && { approveOnPullRequest: true }),
     ...(settings.solo_rollback && { soloRollback: true }),
+    ...(deployments && { githubDeployments: deployments === true ? {} : deployments }),
     ...(recheck !== undefined && { recheck }),
     ciOnly: settings.ci_only ?? false,
     expiresMs: durationMs(settings.expires ?? defaultExpires),

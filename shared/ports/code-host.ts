@@ -178,6 +178,8 @@ export interface CodeHost {
   commitChecks?(repository: Repository, commit: string): Promise<readonly ReportedCheck[]>;
   /** Undefined if the code host has no comments or checks, as with local git. */
   readonly channels?: HostChannels;
+  /** Undefined if the code host keeps no deployment records. */
+  readonly deployments?: HostDeployments;
   /** Undefined if the code host has no issues. */
   readonly issues?: HostIssues;
   /** Undefined on a host that has no webhooks. */
@@ -369,3 +371,35 @@ export interface HostInventory {
 
 /** Keeps a query well within GitHub’s ten-second limit. */
 export const maxRepositoriesPerRead = 20;
+
+/** A record that a run writes a commit to an environment. It asks the code host to do nothing. */
+export interface Deployment {
+  /** Identifies it, since the code host has no idempotency key. */
+  readonly run: string;
+  readonly commit: string;
+  /** The environment's name at the code host. */
+  readonly environment: string;
+  readonly plan: string;
+  readonly scope: string;
+  /** `preview` is removed one day. `production` is what end users see. */
+  readonly tier: 'preview' | 'lasting' | 'production';
+}
+
+export interface DeploymentStatus {
+  readonly state: 'pending' | 'in_progress' | 'success' | 'failure' | 'error' | 'inactive';
+  /** Plain text, at most 140 characters. */
+  readonly description: string;
+  /** Where the deployed application is. */
+  readonly environmentUrl?: string;
+}
+
+/** A repository's deployment records. Throws as the code host does. A write may have happened even if it throws. */
+export interface HostDeployments {
+  /** The id of the run's deployment, if it has one. */
+  find(repository: Repository, deployment: Deployment): Promise<number | undefined>;
+  create(repository: Repository, deployment: Deployment): Promise<number>;
+  /** Undefined if it has no status yet, or was deleted. */
+  latestStatus(repository: Repository, id: number): Promise<DeploymentStatus | undefined>;
+  /** Changes no other deployment. Does nothing if this one was deleted. */
+  addStatus(repository: Repository, id: number, status: DeploymentStatus, logUrl: string): Promise<void>;
+}

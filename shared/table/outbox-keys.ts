@@ -27,6 +27,11 @@ export const noticeOutboxKey = (repository: string, id: string): Key => ({
   sk: 'NOTICE',
 });
 
+export const deploymentsOutboxKey = (repository: string, plan: string, environment: string, scope: string): Key => ({
+  pk: partition(repository, plan, environment, scope),
+  sk: 'DEPLOYMENTS',
+});
+
 export const commentOutboxKey = (repository: string, issue: number, marker: string): Key => ({
   pk: partition(repository, issue, marker),
   sk: 'COMMENT',

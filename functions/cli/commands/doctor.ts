@@ -4,6 +4,7 @@ import { readPolicyFile } from '../checkout/policy-file.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
 import { warning } from '../doctor/finding.ts';
+import { deploymentFindingsInCi } from '../doctor/github-deployments.ts';
 import { checkGithubSettings } from '../doctor/github-settings.ts';
 import { notChecked } from '../doctor/github-workflow.ts';
 import { localCodeHash } from '../doctor/local-build.ts';
@@ -29,7 +30,10 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
   const url = stateUrlOf(input, context.environment);
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
   if (url === undefined && !hasWorkflow) return doctor(input, context);
-  const setting = await checkStateSetting(context);
+  const setting = [
+    ...(await checkStateSetting(context)),
+    ...deploymentFindingsInCi(readPolicyFile(context.cwd)?.policy),
+  ];
   if (url === undefined)
     return doctorResult(
       undefined,

@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
 import {
   type AppDescription,
   type GithubApp,
@@ -16,6 +17,7 @@ import type { Delivery } from '../../../shared/ports/code-host.ts';
 import { formatUtc } from '../../../shared/time/timestamps.ts';
 import { entriesOf } from './cloudformation.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
+import { deploymentFindings } from './github-deployments.ts';
 
 const settings = 'the GitHub App’s settings';
 
@@ -25,12 +27,16 @@ export interface AppExpectations {
   readonly list: string;
   /** Epoch ms. */
   readonly now: number;
+  readonly policy?: Policy | undefined;
 }
 
 const DAY_MS = 86_400_000;
 
 /** Checks the GitHub App's credentials, permissions, events, webhook, installations and recent deliveries. */
-export async function appFindings(app: GithubApp, { webhookUrl, list, now }: AppExpectations): Promise<Finding[]> {
+export async function appFindings(
+  app: GithubApp,
+  { webhookUrl, list, now, policy }: AppExpectations,
+): Promise<Finding[]> {
   let known: AppDescription;
   try {
     known = await app.describe();
@@ -47,6 +53,7 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: App
     hookFinding(await app.hook(), webhookUrl),
     ...installationFindings(installations, known, list),
     ...optionalAccess.flatMap((access) => optionalFindings(access, known, installations)),
+    ...deploymentFindings(policy, known, installations),
     deliveryFinding(await app.deliveriesSince(now - DAY_MS)),
   ];
 }

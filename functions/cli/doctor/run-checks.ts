@@ -49,7 +49,7 @@ export async function runChecks(
     ...(await attempt('webhook', async () => [webhookFinding(await probes.ping(webhookUrl), webhookUrl)])),
     ...(app
       ? await attempt('GitHub App', () =>
-          appFindings(probes.app(app, outputs['GithubApiUrl']), { webhookUrl, list, now }),
+          appFindings(probes.app(app, outputs['GithubApiUrl']), { webhookUrl, list, now, policy }),
         )
       : [appNotChecked]),
     ...(await attempt('Slack', () =>

@@ -26,6 +26,9 @@ const events = [
   'status',
 ];
 
+const grantedIn = ({ state }: Context): typeof permissions =>
+  state.settings.writesDeployments ? { ...permissions, deployments: 'write' } : permissions;
+
 /** Creation time of the App and its installation. */
 const founded = Date.UTC(2026, 0, 5, 9);
 
@@ -48,7 +51,7 @@ export function appShape(ctx: Context): Json {
     html_url: `${ctx.url}/apps/${app.slug}`,
     created_at: iso(founded),
     updated_at: iso(founded),
-    permissions,
+    permissions: grantedIn(ctx),
     events,
   };
 }
@@ -69,7 +72,7 @@ export function installationShape(ctx: Context, repository: Repository): Json {
     client_id: `Iv23li${app.id}`,
     target_id: account['id'],
     target_type: 'Organization',
-    permissions,
+    permissions: grantedIn(ctx),
     events,
     created_at: iso(founded),
     updated_at: iso(founded),

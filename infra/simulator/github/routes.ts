@@ -42,6 +42,8 @@
  *   more. A renamed file has `previous_filename`. Docs. Not verified.
  * - G25 A commit's statuses are listed newest first, and an app's creator is `<slug>[bot]`. Each workflow run has its own check suite, to which
  *   a re-run adds a check run with a higher id. Order from the docs. Not verified.
+ * - G27 A deployment merges the default branch unless `auto_merge` is false, and needs passing checks unless `required_contexts` is given. A
+ *   status has up to 140 characters. Success ends earlier lasting, non-production deployments unless `auto_inactive` is false. Docs. Not verified.
  */
 
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
@@ -55,6 +57,7 @@ import { commitShape, resolve } from './commits.ts';
 import { compare, listCommits } from './compare.ts';
 import { getContents } from './contents.ts';
 import { listDeliveries, requestRedelivery } from './deliveries.ts';
+import { createDeployment, createDeploymentStatus, listDeploymentStatuses, listDeployments } from './deployments.ts';
 import { githubError, notFound } from './errors.ts';
 import { graphql } from './graphql.ts';
 import { listActivity, listInstalledRepositories } from './inventory.ts';
@@ -101,6 +104,10 @@ const inRepository: Record<string, InRepository> = {
   'GET /issues/:number/comments': listComments,
   'POST /issues/:number/comments': createComment,
   'GET /issues/:number/timeline': getTimeline,
+  'GET /deployments': listDeployments,
+  'POST /deployments': createDeployment,
+  'GET /deployments/:deployment/statuses': listDeploymentStatuses,
+  'POST /deployments/:deployment/statuses': createDeploymentStatus,
   'POST /check-runs': createCheck,
   'GET /check-runs/:check': getCheck,
   'PATCH /check-runs/:check': updateCheck,

@@ -6,6 +6,8 @@ export const settings = z.strictObject({
   pageSize,
   /** Turns the rate limits off, as on Enterprise Server. */
   unlimited: z.boolean().optional(),
+  /** The App has `deployments: write`. */
+  writesDeployments: z.boolean().optional(),
   /** How long a new installation token is refused, as when GitHub has not replicated it yet. */
   tokenLagMs: milliseconds.optional(),
 });
@@ -75,6 +77,32 @@ export interface Repository {
   /** The check runs of other apps, and commit statuses. Oldest first. */
   ciChecks?: CheckRun[];
   statuses?: CommitStatus[];
+  /** Those that the App created, oldest first. */
+  deployments?: Deployment[];
+}
+
+export interface Deployment {
+  readonly id: number;
+  readonly at: number;
+  readonly sha: string;
+  readonly ref: string;
+  readonly task: string;
+  readonly environment: string;
+  readonly description: string;
+  readonly payload: Readonly<Record<string, unknown>>;
+  readonly transient: boolean;
+  readonly production: boolean;
+  /** Oldest first. */
+  readonly statuses: DeploymentStatus[];
+}
+
+export interface DeploymentStatus {
+  readonly id: number;
+  readonly at: number;
+  readonly state: string;
+  readonly description: string;
+  readonly logUrl: string;
+  readonly environmentUrl: string;
 }
 
 /** GitHub's own roles, or the name of one that an organization made on top of `write`. */

@@ -17,6 +17,7 @@ import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { publish, publishFencedOut, readsOfPublish } from '../../reporting/publish/publish.ts';
+import { endDeployments } from '../../reporting/publish/run-deployment.ts';
 import { buildReport, mergedResult, roundStatus } from '../../reporting/report/build-report.ts';
 import { maskLines } from '../../reporting/report/mask-lines.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -306,10 +307,12 @@ async function recordReceiptAndEnd(
     receipt: key,
     ...(run.pullRequest !== undefined && { branch: run.branch }),
     ...(run.settings.promotion?.soak && { promotes: true }),
+    ...(run.settings.deployment && { hasDeployments: true }),
   });
   if (saved.promotes) await recordStageResult(ports, { run, report, receipt: key, ledger });
   await supersedeRollbacks(ports, run, report, head);
   await clearEmptyLines(ports, run, lease, ledger, report);
+  if (saved.hasDeployments) await endDeployments(ports, run, report, lease.fence);
   await publish(ports, run, report);
   if (report.status === 'partial') return pauseRun(ports, run, report, key);
   await dropNotes(ports, scope, head.notes);

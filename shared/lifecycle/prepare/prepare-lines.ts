@@ -28,6 +28,7 @@ import { deferredForHosts } from '../../policy/merged-plan.ts';
 import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
 import { count } from '../../render/text/labels.ts';
 import { recordOpenRun } from '../../reporting/dashboard/record-run.ts';
+import { deploymentSetting, showDeploymentStart } from '../../reporting/publish/run-deployment.ts';
 import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
@@ -153,6 +154,7 @@ export async function prepareLines(
       ...coverage,
       ...definedFields({ added: loaded.past?.added && ports.redactor.maskJson(loaded.past.added) }),
       ...protectedByPolicy(loaded.policy),
+      ...(lease && deploymentSetting(ports, run, loaded.policy, lease.fence)),
       ...signingRoles(loaded.policy, run, [...inspected, ...entries]),
     },
     scan: { ...update.scan, ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy) },
@@ -166,6 +168,7 @@ export async function prepareLines(
   const carried = continues ? await carryFailures(ports, run, phase, ordered) : ordered;
   const entered = await enterPhase(ports, run, { phase, lines: carried, change, fence: lease?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
+  if (entered && lease) await showDeploymentStart(ports, entered);
   if (entered)
     await logEvent(ports, entered, entered.progress.tookOver ? 'took over' : 'prepared', {
       detail: count(lines.length, 'line'),

@@ -66,6 +66,8 @@ export interface EnvironmentPolicy {
   readonly approveOnPullRequest?: true;
   /** One approver is enough for a rollback, even one who started it or wrote its commit. */
   readonly soloRollback?: true;
+  /** Runs are recorded as GitHub deployments. `environment` is the name there, if it differs. */
+  readonly githubDeployments?: { readonly environment?: string };
   /** The configured value. Use `requiresRecheck` for the effective one. */
   readonly recheck?: boolean;
   /** Runs come from CI and are cheap to repeat. Sets the default for `recheck`. */

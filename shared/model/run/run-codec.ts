@@ -83,6 +83,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     added: z.array(z.object({ line: text, reason: text, subjects: texts })),
     coverage: z.object({ leftOut: z.object({ count: number, lines: texts }), removed: texts }),
     windows: z.record(text, z.array(z.object({ zone: text, spans: z.array(z.object({ start: number })) }))),
+    deployment: z.object({ environment: text, fence: number }),
     expiresMs: number,
     slack: z.object({ channel: text }),
     approvers: texts,

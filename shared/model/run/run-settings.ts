@@ -47,6 +47,8 @@ export interface RunSettings {
   readonly coverage?: Coverage;
   /** The release windows that bind a gated run, as last read from the policy. Empty if it is exempt from them. */
   readonly windows?: WindowsByEnvironment;
+  /** The run has a GitHub deployment: its environment there, and the fence of the latest round that applied. */
+  readonly deployment?: { readonly environment: string; readonly fence: number };
   /** Lifetime of approval requests. */
   readonly expiresMs?: number;
   /** Where to post approval requests. */

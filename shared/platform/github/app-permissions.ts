@@ -24,6 +24,9 @@ export const appPermissions: Readonly<Record<string, Access>> = {
   statuses: 'read',
 };
 
+/** What `github_deployments` needs of `deployments`. An App is not asked for it until a policy opts in. */
+export const deploymentsAccess: Access = 'write';
+
 /** Permissions that a personal account cannot grant. */
 export const organizationPermissions: readonly string[] = ['members'];
 

@@ -7,6 +7,7 @@ import { commentOf, deleteComment, ownComments, upsertComment } from './comments
 import { appReader, commitChecks } from './commit-checks.ts';
 import { listCommits } from './commits.ts';
 import { appDeliveries } from './deliveries.ts';
+import { githubDeployments } from './deployments.ts';
 import type { Author } from './identity.ts';
 import { type GithubCredentials, githubIdentity } from './identity.ts';
 import { githubInventory } from './inventory.ts';
@@ -61,6 +62,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
     commitChecks: (repository, commit) => commitChecks(of(repository), commit, appReader),
     issues: githubIssues({ of, wrote: identity.isOwnAuthor, apiUrl: baseUrl }),
+    deployments: githubDeployments(of),
     channels: {
       upsertComment: (repository, pullRequest, marker, body, known, how) =>
         upsertComment(of(repository), isOwnIn(repository), { pullRequest, marker, body }, known, how),

@@ -49,6 +49,12 @@ const host = patternString(
   'api.example.com',
 );
 
+const githubEnvironment = patternString(
+  /^[^\s\p{Cc}](?:[^\p{Cc}]{0,253}[^\s\p{Cc}])?$/u,
+  'expected the name of a GitHub environment, of up to 255 characters',
+  'production-database',
+).describe('The environment’s name on GitHub.');
+
 const blockValue: z.ZodType = z
   .union([
     z.string(),
@@ -173,6 +179,12 @@ export const environment = z
       .optional()
       .describe(
         'Where to post approval requests and failed releases in Slack. Default: failed releases go to production’s channel, and requests are not posted.',
+      ),
+    github_deployments: z
+      .union([z.boolean(), z.strictObject({ environment: githubEnvironment })])
+      .optional()
+      .describe(
+        'Records releases and previews as [GitHub deployments](../guides/checks.md#github-deployments). `{ environment: <name> }` records them under another name. Needs an installation. Default: `false`.',
       ),
     lease_ttl: leaseTtl
       .optional()

@@ -1,10 +1,14 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { demo } from '../../../infra/simulator/seed.ts';
+import { directCloud } from '../../../test/simulation/history/hosts/direct-cloud.ts';
 import { runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { enableSlackApprovals, lastEphemeral, presses } from '../../../test/support/harness/slack.ts';
 import { consoleUrl, messagesOf, unlinkedMessages } from '../../../test/support/invariants/console-links.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { githubCodeHost } from '../../platform/github/code-host.ts';
+import type { CheckRun } from '../../ports/code-host.ts';
 import { renderCheck } from '../../render/github/check.ts';
 import { renderComment } from '../../render/github/comment.ts';
 import { renderPlanSection, renderPlansComment } from '../../render/github/plans-comment.ts';
@@ -40,6 +44,22 @@ describe('with a console', () => {
       expect(text).toContain(`](${linkTo(run)})`);
       expect(text).toContain(`](${linkTo(run, 'a')})`);
     }
+  });
+
+  it('sends a check’s link to GitHub as its details', async () => {
+    const harness = createHarness('installation', withConsole);
+    const run = await failedPreview(harness);
+    const { cloud, fetch, deadline } = directCloud(harness.clock.now);
+    const options = {
+      baseUrl: cloud.urls.github,
+      credentials: { token: 'token' },
+      clock: harness.clock,
+      fetch,
+      deadline,
+    };
+    const check = { ...(checkOn(harness, 'one', 'preview') as CheckRun), commit: demo.mainCommit };
+    await githubCodeHost(options).channels?.upsertCheck(repository, check);
+    expect(cloud.state.github.repositories[0]?.checks).toMatchObject([{ detailsUrl: linkTo(run) }]);
   });
 
   it('stores no link in a receipt, since the console can be turned off', async () => {

@@ -5,6 +5,7 @@ import { type PolicyItem, sendInvalidPolicy } from './invalid-policy.ts';
 import { type OutboxItem, sendPending } from './outbox.ts';
 import { type CheckItem, resendCheck } from './outbox-check.ts';
 import { type CommentItem, sendComment } from './outbox-comment.ts';
+import { type DeploymentsItem, sendDeployments } from './outbox-deployments.ts';
 import { type PlansItem, sendPlansComment } from './plans-comment.ts';
 import { type HoldItem, type SoakItem, sendHoldNotice, sendSoakNotice } from './slack-hold.ts';
 
@@ -19,6 +20,8 @@ export async function outboxStep(
       return sendPending(ports, item as CheckItem, (claimed) => resendCheck(ports, claimed));
     case 'comment':
       return sendPending(ports, item as CommentItem, (claimed) => sendComment(ports, claimed));
+    case 'deployments':
+      return sendPending(ports, item as DeploymentsItem, (claimed) => sendDeployments(ports, claimed));
     case 'plans':
       return sendPending(ports, item as PlansItem, (claimed) => sendPlansComment(ports, claimed));
     case 'policy':

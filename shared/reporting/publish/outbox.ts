@@ -20,7 +20,7 @@ export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'ins
 
 /** What a writer asks for. Each type adds its content. */
 export interface OutboxRequest {
-  readonly type: 'check' | 'comment' | 'plans' | 'policy' | 'event' | 'hold' | 'soak';
+  readonly type: 'check' | 'comment' | 'deployments' | 'plans' | 'policy' | 'event' | 'hold' | 'soak';
   readonly repository: Repository;
 }
 

@@ -41,6 +41,7 @@ import {
   showOnCheck,
   showReportOnCheck,
 } from './run-check.ts';
+import { showDeploymentResult } from './run-deployment.ts';
 import { showResultOnCard } from './slack-card.ts';
 import { postHotfixNotice } from './slack-hotfix.ts';
 
@@ -66,7 +67,8 @@ export async function publishOnce(ports: Ports, run: Run, result: RunReport): Pr
   const isDenialShown = await showPreviewDenial(ports, run, report);
   const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !traitsOf(run).hasReadOnlyAccess;
   await showReportOnCheck(ports, run, report, isOnlyEnded ? { when: (writer) => ownsCheck(run, writer) } : {});
-  return isInSlack && isCommented && isDenialShown;
+  const isRecorded = await showDeploymentResult(ports, run, report);
+  return isInSlack && isCommented && isDenialShown && isRecorded;
 }
 
 const showOnPullRequest = async (ports: Ports, run: Run, report: ShownReport): Promise<boolean> =>
@@ -141,6 +143,7 @@ const pullRequestOfPrune = async ({ codeHost }: Pick<Ports, 'codeHost'>, run: Ru
 /** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
 export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
   if (!appliesPlan(run.kind) && !run.settings.gated) return;
+  await showDeploymentResult(ports, run, report);
   if ((await readIntactRun(ports.table, holder))?.commit === run.commit) return;
   // The comment would go on saying that the run is applying.
   if (run.approval.consumed) await tryPublish(ports, run, () => commentOnMergedPullRequest(ports, run, report));

@@ -42,6 +42,8 @@ export interface Head {
   };
   /** The scope has had a candidate for promotion, which any later write can void (P14). */
   readonly promotes?: true;
+  /** A run of the scope has recorded a GitHub deployment, which a later run may have to end. */
+  readonly hasDeployments?: true;
   /** A pull request's branch, as of its last finalized run. Absent in heads of 0.2.0 and earlier. */
   readonly branch?: string;
   /** Key of the latest receipt. Only a hint; the chain in the bucket is authoritative. */
@@ -162,7 +164,15 @@ export async function saveHead(
   next: Partial<
     Pick<
       Head,
-      'history' | 'tombstone' | 'settled' | 'settledBefore' | 'receipt' | 'supersededBy' | 'promotes' | 'branch'
+      | 'history'
+      | 'tombstone'
+      | 'settled'
+      | 'settledBefore'
+      | 'receipt'
+      | 'supersededBy'
+      | 'promotes'
+      | 'hasDeployments'
+      | 'branch'
     >
   >,
   remove: readonly 'tombstone'[] = [],
@@ -221,6 +231,7 @@ const isHead = record(
     settledBefore: finalized,
     supersededBy: record({ scope: text, run: text }, { round: number, at: text }),
     promotes: flag,
+    hasDeployments: flag,
     branch: text,
     receipt: text,
     notes: set,

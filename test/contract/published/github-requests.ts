@@ -53,5 +53,22 @@ export async function sendGithubRequests(baseUrl: string, comment: number, merge
   };
   await host.channels?.upsertCheck(repository, { ...check, status: 'in_progress' });
   await host.channels?.deleteComment(repository, comment);
+  const deployment = {
+    run: 'r',
+    commit: mergeCommit,
+    environment: 'qa',
+    plan: 'main',
+    scope: 'main',
+    tier: 'lasting',
+  } as const;
+  const id = (await host.deployments?.create(repository, deployment)) ?? 0;
+  await host.deployments?.addStatus(
+    repository,
+    id,
+    { state: 'success', description: 'Applied' },
+    'https://log.example/',
+  );
+  await host.deployments?.find(repository, deployment);
+  await host.deployments?.latestStatus(repository, id);
   await host.archive(repository, demo.mainCommit);
 }

@@ -17,6 +17,7 @@ export async function judgeTraffic(sim: Sim, exchanges: readonly Exchange[]): Pr
   sim.control.edit('github.push', { branch: 'looked-up', files: { 'notes.txt': 'merged' } });
   sim.control.edit('github.enqueue', { number: sim.control.edit('github.open', { branch: 'looked-up' }).number });
   const merged = sim.control.edit('github.mergeQueue', {});
+  sim.control.set({ github: { writesDeployments: true } });
   await sendGithubRequests(sim.urls.github, Number(comment?.id), merged.sha);
   const verdict = { ...verdictOf(exchanges, await loadValidators()), unsent: undriven(sentRoutes(), exchanges) };
   console.info(counted(verdict));

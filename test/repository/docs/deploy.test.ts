@@ -6,7 +6,13 @@ import { awsTiming } from '../../../infra/constructs/timing.ts';
 import { stackRoles } from '../../../infra/constructs/tool-projects.ts';
 import { synthesizeTemplate } from '../../../infra/template.ts';
 import { stackTools } from '../../../shared/iac/stack-tools.ts';
-import { type Access, appEvents, appPermissions, covers } from '../../../shared/platform/github/app-permissions.ts';
+import {
+  type Access,
+  appEvents,
+  appPermissions,
+  covers,
+  deploymentsAccess,
+} from '../../../shared/platform/github/app-permissions.ts';
 import { ofType } from '../../support/template/reading.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -18,6 +24,10 @@ const template = synthesizeTemplate({ timing: awsTiming });
 const needed: Readonly<Record<string, readonly [string, Access] | 'the app itself' | 'a person’s token'>> = {
   'GET /commits/{commit}/check-runs': ['checks', 'read'],
   'GET /commits/{commit}/statuses': ['statuses', 'read'],
+  'GET /deployments': ['deployments', 'read'],
+  'POST /deployments': ['deployments', 'write'],
+  'GET /deployments/{id}/statuses': ['deployments', 'read'],
+  'POST /deployments/{id}/statuses': ['deployments', 'write'],
   'POST /check-runs': ['checks', 'write'],
   'PATCH /check-runs/{id}': ['checks', 'write'],
   'GET /commits/{commit}/pulls': ['pull_requests', 'read'],
@@ -87,9 +97,10 @@ describe('docs/guides/deploy.md', () => {
     expect(routes().length).toBeGreaterThan(8);
     const unknown = routes().filter((route) => needed[route] === undefined);
     expect(unknown).toEqual([]);
+    const optedIn: typeof appPermissions = { ...appPermissions, deployments: deploymentsAccess };
     for (const route of routes()) {
       const what = needed[route];
-      if (Array.isArray(what)) expect([route, covers(appPermissions[what[0]], what[1])]).toEqual([route, true]);
+      if (Array.isArray(what)) expect([route, covers(optedIn[what[0]], what[1])]).toEqual([route, true]);
     }
     expect(handledEvents.toSorted()).toEqual([...appEvents].sort());
   });

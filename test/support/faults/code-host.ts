@@ -8,13 +8,14 @@ export const unansweredHost = (): Error =>
 /** Routes code host requests through fault injection. Pure methods such as URL builders are not wrapped. */
 export function wrappedHost(life: Invocation, host: CodeHost): CodeHost {
   const asked = life.wrap('codeHost', host, unansweredHost);
-  const { deliveries, inventory, channels, ...more } = host;
+  const { deliveries, inventory, channels, deployments, ...more } = host;
   const questions = Object.fromEntries(
     Object.keys(more).map((name) => [name, Reflect.get(asked, name)]),
   ) as unknown as CodeHost;
   return {
     ...questions,
     ...(inventory ? { inventory: life.wrap('codeHost', inventory, unansweredHost) } : {}),
+    ...(deployments ? { deployments: life.wrap('codeHost', deployments, unansweredHost) } : {}),
     ...(channels ? { channels: channelsOf(life, channels) } : {}),
     ...(deliveries ? { deliveries: deliveriesOf(life, deliveries) } : {}),
   };

@@ -37,7 +37,7 @@ export function cachedGitHub({ cloud, fetch, deadline }: DirectCloud, clock: Clo
   const written = fakeCodeHost(clock.now);
   return {
     written,
-    codeHost: { ...written.host, ...Object.fromEntries(reads) },
+    codeHost: { ...written.host, ...Object.fromEntries(reads), deployments: real.deployments },
     changed: () => current.clear(),
     removed() {
       for (const answers of [kept, current]) answers.clear();

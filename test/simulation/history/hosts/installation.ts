@@ -34,6 +34,7 @@ import { type Commit, previewLabel, type Repository } from '../model/repository.
 import { filesOf } from '../model/tree.ts';
 import { actorOf, deedOf } from './actor.ts';
 import { openChannels } from './channels.ts';
+import { untrueDeployments, withDeployments } from './deployments.ts';
 import { directCloud } from './direct-cloud.ts';
 import { installFakeTool, stateFolder } from './fake-tool.ts';
 import { cachedGitHub } from './github.ts';
@@ -133,6 +134,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   }
 
   prepareProviders(control);
+  Object.assign(cloud.state.github.settings, { writesDeployments: true, unlimited: true });
   const [template] = cloud.state.github.repositories.splice(0) as [HostedRepository];
   const hosted = new Map<Repository, HostedRepository>();
   for (const [index, repository] of repositories.entries()) {
@@ -153,11 +155,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
     const parents = [commit.parent, commit.merges].flatMap((one) => (one ? shaOf(repository, one) : []));
     const sha = createHash('sha1').update(String(shas.size)).digest('hex');
     const backend = { folder: `${stateFolder}/${repository.name}` };
-    const files = withGates(
+    const committed = withGates(
       withPreviewRules(filesOf(commit.tree, repository, backend), repository.previews),
       repository,
       commit,
     );
+    const files = repository.gated !== undefined || repository.previews ? withDeployments(committed) : committed;
     const author = (commit.merges ? commit.mergedBy : commit.by) ?? 'kim';
     hostedOf(repository).commits[sha] = { sha, message: 'Change the plan', at: clock.now(), author, parents, files };
     shas.set(commit, sha);
@@ -387,6 +390,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
     async converge(random) {
       for (const message of unlinkedMessages(harness, github.written))
         watcher.refused({ code: 'INTERNAL', message: `a message lacks its link to the console: ${message}` });
+      for (const message of [...hosted.values()].flatMap((place) => untrueDeployments(place, runOf)))
+        watcher.refused({ code: 'INTERNAL', message });
       if (lost === 0 && !repositories.some(({ previews }) => previews)) return;
       lost = 0;
       for (let sweeps = 0; sweeps < 2; sweeps += 1) {
