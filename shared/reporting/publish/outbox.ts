@@ -16,11 +16,11 @@ import { claimMargin } from '../../store/runs/run-store.ts';
 import { write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
-export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation'>;
+export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation' | 'consoleUrl'>;
 
 /** What a writer asks for. Each type adds its content. */
 export interface OutboxRequest {
-  readonly type: 'check' | 'comment' | 'plans' | 'policy' | 'event' | 'hold' | 'soak';
+  readonly type: 'check' | 'comment' | 'deployments' | 'plans' | 'policy' | 'event' | 'hold' | 'soak';
   readonly repository: Repository;
 }
 

@@ -8,7 +8,7 @@ import type { DirectCloud } from './direct-cloud.ts';
 export interface CachedGitHub {
   readonly codeHost: CodeHost;
   /** What Lockkeeper has written. */
-  readonly written: Pick<FakeCodeHost, 'checks' | 'issues'>;
+  readonly written: Pick<FakeCodeHost, 'checks' | 'comments' | 'issues'>;
   /** Forgets the answers that a change to a repository can outdate. */
   changed(): void;
   /** Forgets every answer. */
@@ -37,7 +37,7 @@ export function cachedGitHub({ cloud, fetch, deadline }: DirectCloud, clock: Clo
   const written = fakeCodeHost(clock.now);
   return {
     written,
-    codeHost: { ...written.host, ...Object.fromEntries(reads) },
+    codeHost: { ...written.host, ...Object.fromEntries(reads), deployments: real.deployments },
     changed: () => current.clear(),
     removed() {
       for (const answers of [kept, current]) answers.clear();
