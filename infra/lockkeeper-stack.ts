@@ -19,17 +19,17 @@ export interface LockkeeperStackProps extends StackProps, Omit<InstallationProps
 export class LockkeeperStack extends Stack {
   constructor(scope: Construct, id: string, props: LockkeeperStackProps) {
     super(scope, id, props);
-    addInstallation(this, { ...props, repositories: allowList(this, props.repositories ?? '') });
+    addInstallation(this, { ...props, repositories: allowList(this, props) });
   }
 }
 
 /** Webhooks from unlisted repositories are rejected, so an empty list allows none. */
-function allowList(stack: Stack, byDefault: string): string {
+function allowList(stack: Stack, { repositories = '', console: hasConsole = false }: LockkeeperStackProps): string {
   // `lockkeeper setup` renames the CloudFormation stack and its secrets, so this is the room under any name.
-  const maxLength = allowListRoom('', '');
+  const maxLength = allowListRoom('', '', hasConsole);
   const parameter = new CfnParameter(stack, 'Repositories', {
     type: 'String',
-    default: byDefault,
+    default: repositories,
     description:
       'Comma-separated repositories that may use this installation: owner/name, owner/*, a numeric id, or * for all. Empty allows none.',
     allowedPattern: `^$|${repositoriesPattern}`,
@@ -44,25 +44,27 @@ export interface DeployOptions {
   /** CloudFormation stack name. */
   readonly installation: string;
   readonly secretsPrefix: string;
+  readonly console: boolean;
 }
 
 /** @throws Error for a name that CloudFormation or Secrets Manager would reject. */
 export function readDeployOptions(scope: Construct): DeployOptions {
-  const option = (name: keyof DeployOptions, key: string, byDefault: string): string =>
+  const option = (name: 'installation' | 'secretsPrefix', key: string, byDefault: string): string =>
     checkSetting(name, scope.node.tryGetContext(key) ?? byDefault, `-c ${key}`);
   return {
     installation: option('installation', 'stack', defaultInstallation),
     secretsPrefix: option('secretsPrefix', 'secretsPrefix', defaultSecretsPrefix),
+    console: checkSetting('console', String(scope.node.tryGetContext('console') ?? false), '-c console') === 'true',
   };
 }
 
 /** Creates the production CloudFormation stack, with function code from `dist/functions`. */
 export function deployableStack(scope: Construct): LockkeeperStack {
-  const { installation, secretsPrefix } = readDeployOptions(scope);
+  const { installation, ...options } = readDeployOptions(scope);
   return new LockkeeperStack(scope, installation, {
     timing: awsTiming,
     code: 'bundle',
-    secretsPrefix,
+    ...options,
     description: 'Lockkeeper: release control plane',
   });
 }

@@ -13,9 +13,9 @@ import { LockkeeperStack } from './lockkeeper-stack.ts';
 const outdir = mkdtempSync(join(tmpdir(), 'lockkeeper-nag-'));
 afterAll(() => rmSync(outdir, { recursive: true, force: true }));
 
-function stackOf(): { app: App; stack: LockkeeperStack } {
+function stackOf(props: { console?: boolean } = {}): { app: App; stack: LockkeeperStack } {
   const app = new App({ outdir, analyticsReporting: false, builtinCloudFormationValidation: false });
-  return { app, stack: new LockkeeperStack(app, 'Lockkeeper', { timing: awsTiming, code: 'none' }) };
+  return { app, stack: new LockkeeperStack(app, 'Lockkeeper', { timing: awsTiming, code: 'none', ...props }) };
 }
 
 const findings = ({ app, stack }: { app: App; stack: LockkeeperStack }): string[] =>
@@ -28,6 +28,10 @@ const findings = ({ app, stack }: { app: App; stack: LockkeeperStack }): string[
 describe('the AWS Solutions rules', () => {
   it('find nothing that is not acknowledged', () => {
     expect(findings(stackOf())).toEqual([]);
+  });
+
+  it('find nothing with the console either', () => {
+    expect(findings(stackOf({ console: true }))).toEqual([]);
   });
 
   it('find a queue that takes unencrypted requests and has no dead-letter queue', () => {

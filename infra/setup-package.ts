@@ -1,7 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { CliCredentialsStackSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
-import { defaultInstallation, placeholders, type SetupPackage, setupDescription } from './constructs/settings.ts';
+import {
+  defaultInstallation,
+  placeholders,
+  type SetupPackage,
+  type SetupPackages,
+  setupDescription,
+} from './constructs/settings.ts';
 import { awsTiming } from './constructs/timing.ts';
 import { LockkeeperStack } from './lockkeeper-stack.ts';
 import { withTemporaryApp } from './template.ts';
@@ -10,8 +16,13 @@ interface AssetManifest {
   readonly files: Readonly<Record<string, { readonly source: { readonly path: string; readonly packaging: string } }>>;
 }
 
-/** Synthesizes the production template for the bundles in `directory`, in a form that needs no `cdk bootstrap`. */
-export function synthesizeSetupPackage(directory: string): SetupPackage {
+/** Synthesizes the production templates for the bundles in `directory`, in a form that needs no `cdk bootstrap`. */
+export const synthesizeSetupPackage = (directory: string): SetupPackages => ({
+  ...synthesize(directory, { console: false }),
+  withConsole: synthesize(directory, { console: true }),
+});
+
+function synthesize(directory: string, options: { readonly console: boolean }): SetupPackage {
   const { codeBucket: fileAssetsBucketName, ...settings } = placeholders;
   const defaultStackSynthesizer = new CliCredentialsStackSynthesizer({
     fileAssetsBucketName,
@@ -19,6 +30,7 @@ export function synthesizeSetupPackage(directory: string): SetupPackage {
   return withTemporaryApp({ defaultStackSynthesizer, context: { 'aws:cdk:disable-asset-staging': true } }, (app) => {
     const { artifactId } = new LockkeeperStack(app, defaultInstallation, {
       ...settings,
+      ...options,
       timing: awsTiming,
       code: { directory },
       description: setupDescription,

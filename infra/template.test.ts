@@ -44,14 +44,17 @@ describe('the template', () => {
     expect(readDeployOptions(new App({ analyticsReporting: false }))).toEqual({
       installation: 'Lockkeeper',
       secretsPrefix: 'lockkeeper',
+      console: false,
     });
-    const context = { stack: 'Lockkeeper-Staging', secretsPrefix: 'staging-lockkeeper' };
+    const context = { stack: 'Lockkeeper-Staging', secretsPrefix: 'staging-lockkeeper', console: 'true' };
     expect(readDeployOptions(new App({ analyticsReporting: false, context }))).toEqual({
       installation: context.stack,
       secretsPrefix: context.secretsPrefix,
+      console: true,
     });
     for (const wrong of [
       { stack: '1st' },
+      { console: 'yes' },
       { stack: 'a/b' },
       { secretsPrefix: 'a/b' },
       { secretsPrefix: '' },

@@ -7,7 +7,7 @@ import { type IVpc, SecurityGroup, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { afterAll, expect, it, vi } from 'vitest';
 import { renderTemplate } from '../../functions/cli/setup/deploy/package.ts';
 import { summarize } from '../../functions/cli/setup/deploy/summary.ts';
-import { entries } from '../bundle.ts';
+import { allEntries, entries } from '../bundle.ts';
 import { awsTiming } from '../constructs/timing.ts';
 import { synthesizeSetupPackage } from '../setup-package.ts';
 import { synthesizeTemplate } from '../template.ts';
@@ -16,7 +16,7 @@ import releasedIds from './released-ids.json' with { type: 'json' };
 
 // Stand-in bundles spare this test a build. `npm run test:package` links and runs real ones.
 const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-cdk-'));
-for (const entry of [...entries, 'tool-job']) {
+for (const entry of [...allEntries, 'tool-job']) {
   mkdirSync(join(folder, entry));
   writeFileSync(join(folder, entry, 'index.mjs'), `// ${entry}`);
 }
@@ -38,39 +38,43 @@ it('keeps the released logical ids with cdk deploy and setup', () => {
   expect(Object.keys(packaged.template.Resources)).toEqual(ids);
 });
 
-it.each(['Lockkeeper-Staging', 'ReleaseEvents'])(
-  'gives %s the same resources with setup and with the public stack',
-  (stack) => {
-    const synthesizer = new CliCredentialsStackSynthesizer({ fileAssetsBucketName: 'code' }) as IStackSynthesizer;
-    const own = new LockkeeperStack(createApp(), stack, {
-      ...props,
-      synthesizer,
-      repositories: ['a/b'],
-      githubUrl: 'https://github.com',
-      secretsPrefix: 'other',
-    });
-    const { body } = renderTemplate(packaged, {
-      installation: stack,
-      codeBucket: 'code',
-      githubApiUrl: 'https://api.github.com',
-      secretsPrefix: 'other',
-    });
-    expect(JSON.parse(body.replaceAll('{"Ref":"Repositories"}', '"a/b"')).Resources).toEqual(
-      Template.fromStack(own).toJSON()['Resources'],
-    );
-  },
-);
+it.each([
+  ['Lockkeeper-Staging', false],
+  ['ReleaseEvents', true],
+])('gives %s the same resources with setup and with the public stack (console: %s)', (stack, hasConsole) => {
+  const synthesizer = new CliCredentialsStackSynthesizer({ fileAssetsBucketName: 'code' }) as IStackSynthesizer;
+  const own = new LockkeeperStack(createApp(), stack, {
+    ...props,
+    synthesizer,
+    console: hasConsole,
+    repositories: ['a/b'],
+    githubUrl: 'https://github.com',
+    secretsPrefix: 'other',
+  });
+  const { body } = renderTemplate(hasConsole ? packaged.withConsole : packaged, {
+    installation: stack,
+    codeBucket: 'code',
+    githubApiUrl: 'https://api.github.com',
+    secretsPrefix: 'other',
+  });
+  expect(JSON.parse(body.replaceAll('{"Ref":"Repositories"}', '"a/b"')).Resources).toEqual(
+    Template.fromStack(own).toJSON()['Resources'],
+  );
+});
 
 it('packages a template that needs no bootstrap and has the documented cost', () => {
   expect(JSON.stringify(packaged.template)).not.toMatch(/bootstrap|hnb659fds/i);
   expect(Object.values(packaged.assets).sort()).toEqual([...entries, 'tool-job'].sort());
   expect(summarize({ resources: Object.values(packaged.template.Resources) }, 0).monthlyDollars).toBe(6.2);
+  expect(Object.values(packaged.withConsole.assets).sort()).toEqual([...allEntries, 'tool-job'].sort());
+  expect(summarize({ resources: Object.values(packaged.withConsole.template.Resources) }, 0).monthlyDollars).toBe(6.6);
 });
 
 it('applies every prop inside a stack of the user’s own', () => {
   const stack = new Stack(createApp(), 'Platform');
   const lockkeeper = new Lockkeeper(stack, 'Releases', {
     ...props,
+    console: true,
     githubUrl: 'https://git.example.com',
     toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc },
   });
@@ -79,10 +83,11 @@ it('applies every prop inside a stack of the user’s own', () => {
     Object.keys(template.findResources('AWS::Lambda::Function', { Properties: { Environment: { Variables } } }));
   const ref = (pattern: string): object => ({ Ref: Match.stringLikeRegexp(pattern) });
 
-  expect(functionsWith({ REPOSITORIES: 'acme/storefront,tools/*' })).toHaveLength(2);
+  expect(functionsWith({ REPOSITORIES: 'acme/storefront,tools/*' })).toHaveLength(3);
   expect(functionsWith({ GITHUB_API_URL: 'https://git.example.com/api/v3' })).toEqual(
-    functionsWith({ GITHUB_APP_SECRET_ID: Match.anyValue() }),
+    ['GITHUB_APP_SECRET_ID', 'CONSOLE_SECRET_ID'].flatMap((name) => functionsWith({ [name]: Match.anyValue() })),
   );
+  template.hasOutput('ConsoleUrl', { Value: stack.resolve(lockkeeper.consoleUrl) });
   template.hasOutput('GithubApiUrl', { Value: 'https://git.example.com/api/v3' });
   template.allResources('AWS::CodeBuild::Project', {
     DependsOn: [Match.stringLikeRegexp('ToolsNetwork')],

@@ -22,6 +22,8 @@ export interface LockkeeperProps {
   readonly adapters?: string;
   /** Runs the jobs of stacks and commands in a VPC. */
   readonly toolJobs?: ToolJobNetwork;
+  /** Serves the web console, where users sign in with GitHub. Afterwards, `lockkeeper setup` connects it to the App. */
+  readonly console?: boolean;
   /** GitHub Enterprise URL, such as `https://github.example.com`. Defaults to github.com. */
   readonly githubUrl?: string;
   /** Prefix of secret names; defaults to `lockkeeper`. Changing it later replaces the encryption keys. */
@@ -38,6 +40,8 @@ export class Lockkeeper extends Construct {
   readonly lineWorkerRoleArn: string;
   /** The `plan_role` of AWS lines must trust this role too. */
   readonly runControllerRoleArn: string;
+  /** The address of the web console, if `console` is set. */
+  readonly consoleUrl: string | undefined;
   /** The default security groups of tool jobs, if `toolJobs` is set. */
   readonly toolJobConnections: Connections | undefined;
 
@@ -47,12 +51,14 @@ export class Lockkeeper extends Construct {
     // Not the default of a parameter: `cdk deploy` keeps a parameter's previous value, so a removed repository would stay allowed.
     const repositories = checkSetting('repositories', [props.repositories].flat().join(','));
     const secretsPrefix = checkSetting('secretsPrefix', props.secretsPrefix ?? defaultSecretsPrefix);
-    checkAllowListFits(repositories, Stack.of(this).stackName, secretsPrefix);
-    const { table, bucket, bus, alarms, functions, tools } = addInstallation(this, {
+    const hasConsole = checkSetting('console', String(props.console ?? false)) === 'true';
+    checkAllowListFits(repositories, Stack.of(this).stackName, secretsPrefix, hasConsole);
+    const { table, bucket, bus, alarms, functions, tools, consoleUrl } = addInstallation(this, {
       repositories,
       timing: awsTiming,
       secretsPrefix,
       ...(props.githubUrl === undefined ? {} : { githubApiUrl: githubApiUrl(props.githubUrl) }),
+      console: hasConsole,
       separateJobs: separateJobsOf(props.toolJobs),
       code: { directory: prepareFunctions(this, props.adapters) },
     });
@@ -63,6 +69,7 @@ export class Lockkeeper extends Construct {
     this.alarmTopic = alarms.topic;
     this.lineWorkerRoleArn = functions.lineWorkerRoleArn;
     this.runControllerRoleArn = functions.runControllerRoleArn;
+    this.consoleUrl = consoleUrl;
     this.toolJobConnections = props.toolJobs && placeToolJobs(tools, props.toolJobs);
   }
 }

@@ -61,7 +61,8 @@ export class LockkeeperConsole extends Construct {
     for (const route of routes) {
       Validations.of(route).acknowledge({
         id: 'AwsSolutions-APIG4',
-        reason: 'Users sign in with GitHub. The function checks their session and their access to the repository.',
+        reason:
+          'Users sign in with GitHub and have no AWS identity. The function checks their session and their access to the repository on each request.',
       });
     }
   }
@@ -83,7 +84,8 @@ function signInSecret(scope: Construct, prefix: string): CfnSecret {
   });
   Validations.of(secret).acknowledge({
     id: 'AwsSolutions-SMG4',
-    reason: 'Rotated manually: GitHub has no API that generates a client secret.',
+    reason:
+      'Rotated manually: GitHub has no API that generates a client secret, so a rotation function could not replace the stored one.',
   });
   return secret;
 }

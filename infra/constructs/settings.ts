@@ -16,6 +16,7 @@ export const settingForms = {
     form: 'up to 64 letters, digits and hyphens, starting with a letter',
   },
   secretsPrefix: { pattern: /^[A-Za-z0-9_-]{1,64}$/, form: 'up to 64 letters, digits, hyphens and underscores' },
+  console: { pattern: /^(true|false)$/, form: 'true or false' },
   githubOwner: { pattern: /^[\w.-]+$/, form: 'the name of one GitHub organization or user' },
   repositories: { pattern: new RegExp(repositoriesPattern), form: 'a list of owner/name, owner/*, numeric ids or *' },
 };
@@ -30,14 +31,19 @@ export function checkSetting(name: keyof typeof settingForms, value: unknown, la
 /**
  * The most characters of allow-list that can fit into Lambda's 4 KB of environment variables. The controller's other
  * variables contain the installation's name up to six times and the secrets prefix five times. A longer region name
- * leaves a little less.
+ * leaves a little less. The console's address takes 80 characters.
  */
-export const allowListRoom = (installation: string, secretsPrefix: string): number =>
-  2_890 - 6 * Math.min(installation.length, 25) - 5 * secretsPrefix.length;
+export const allowListRoom = (installation: string, secretsPrefix: string, hasConsole: boolean): number =>
+  2_890 - 6 * Math.min(installation.length, 25) - 5 * secretsPrefix.length - (hasConsole ? 80 : 0);
 
 /** @throws LockkeeperError USAGE for a list that would fail the deployment. */
-export function checkAllowListFits(list: string, installation: string, secretsPrefix: string): void {
-  const room = allowListRoom(installation, secretsPrefix);
+export function checkAllowListFits(
+  list: string,
+  installation: string,
+  secretsPrefix: string,
+  hasConsole: boolean,
+): void {
+  const room = allowListRoom(installation, secretsPrefix, hasConsole);
   if (list.length <= room) return;
   throw usageError(
     `The list of repositories has ${list.length} characters, but Lambda’s environment variables have room for ${room}. Use owner/* or numeric ids.`,
@@ -45,7 +51,7 @@ export function checkAllowListFits(list: string, installation: string, secretsPr
   );
 }
 
-/** The template and file list in `dist/setup.json`, with which `lockkeeper setup` deploys without the CDK. */
+/** A template and its file list, with which `lockkeeper setup` deploys without the CDK. */
 export interface SetupPackage {
   readonly template: {
     readonly Resources: Readonly<
@@ -55,6 +61,11 @@ export interface SetupPackage {
   };
   /** Folders of `dist/functions`, by the S3 key of their zip file. */
   readonly assets: Readonly<Record<string, string>>;
+}
+
+/** The contents of `dist/setup.json`. */
+export interface SetupPackages extends SetupPackage {
+  readonly withConsole: SetupPackage;
 }
 
 /** Values in the packaged template that `lockkeeper setup` replaces. */

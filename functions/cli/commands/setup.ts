@@ -28,14 +28,17 @@ export async function setupCommand(input: SetupInput, context: Context): Promise
   const result = await runSetup(session, awsClientSettings(context.environment));
   if (!result.outputs || result.problem) return result;
   const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper receipt --stack ${installation} --pr <number>\`.\n`;
-  return { ...result, text: (screen) => `${result.text(screen)}\n${next}` };
+  const { ConsoleUrl } = result.outputs;
+  const address = ConsoleUrl === undefined ? '' : `Console: ${ConsoleUrl}\n`;
+  return { ...result, text: (screen) => `${result.text(screen)}\n${address}${next}` };
 }
 
 async function remove(input: SetupInput, context: Context): Promise<CommandResult> {
   const { env, pr, branch, repositories, secretsPrefix, revertDrift } = input;
   // These flags could be taken to limit what is removed.
-  if ((env ?? pr ?? branch ?? repositories ?? secretsPrefix ?? revertDrift) !== undefined) {
-    const hint = 'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift.';
+  if ((env ?? pr ?? branch ?? repositories ?? secretsPrefix ?? revertDrift ?? input.console) !== undefined) {
+    const hint =
+      'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift. To remove only the console, run `lockkeeper setup --no-console`.';
     throw usageError('--remove removes the whole installation.', hint);
   }
   const installation = await selectInstallation(input, context.cwd);

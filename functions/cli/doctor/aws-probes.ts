@@ -14,8 +14,10 @@ import type { Environment } from '../../../shared/platform/aws/aws-clients.ts';
 import { statusOf } from '../../../shared/platform/aws/aws-errors.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { githubApp } from '../../../shared/platform/github/app.ts';
+import { isClientAccepted } from '../../../shared/platform/github/app-client.ts';
 import { GITHUB_API_URL } from '../../../shared/platform/github/code-host.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
+import { githubSiteUrl } from '../../../shared/platform/github/urls.ts';
 import { secretText } from '../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -71,6 +73,12 @@ export function awsProbes(
     secretNames: (prefix) => secretNames(clients.secrets, prefix),
     iamDetails: () => iamDetails(clients.iam),
     ping: (url) => ping(webhookAddress(url, environment['AWS_ENDPOINT_URL'])),
+    pageStatus: (url) => statusAt(webhookAddress(url, environment['AWS_ENDPOINT_URL'])),
+    acceptsClient(client, apiUrl = environment['GITHUB_API_URL'] || GITHUB_API_URL) {
+      redactor.register(client.clientSecret, 'github-client-secret');
+      const site = githubSend({ baseUrl: githubSiteUrl(apiUrl), clock: systemClock, redact: redactor.mask });
+      return isClientAccepted(site, client);
+    },
     app: (key, baseUrl = environment['GITHUB_API_URL'] || GITHUB_API_URL) =>
       githubApp(key, githubSend({ baseUrl, clock: systemClock, redact: redactor.mask })),
     slackTeam: (botToken) =>
@@ -177,10 +185,13 @@ async function iamDetails(client: IAMClient): ReturnType<Probes['iamDetails']> {
   );
 }
 
-async function ping(url: string): Promise<number> {
+function ping(url: string): Promise<number> {
   const headers = { 'content-type': 'application/json', 'x-github-event': 'ping' };
-  const request = { method: 'POST', headers, body: '{}', signal: AbortSignal.timeout(PING_TIMEOUT_MS) };
-  const response = await fetch(url, request);
+  return statusAt(url, { method: 'POST', headers, body: '{}' });
+}
+
+async function statusAt(url: string, request: RequestInit = {}): Promise<number> {
+  const response = await fetch(url, { ...request, signal: AbortSignal.timeout(PING_TIMEOUT_MS) });
   await response.arrayBuffer();
   return response.status;
 }

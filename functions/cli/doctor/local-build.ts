@@ -1,7 +1,7 @@
 /** The build that belongs to this CLI, in the package or in the checkout's dist/. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SetupPackage } from '../../../infra/constructs/settings.ts';
+import type { SetupPackages } from '../../../infra/constructs/settings.ts';
 
 /** The bundled CLI is in dist/cli. The second path is for running from source. */
 export const dist = join(
@@ -10,7 +10,7 @@ export const dist = join(
 );
 const setupFile = join(dist, 'setup.json');
 
-export const readSetupPackage = (): SetupPackage => JSON.parse(readFileSync(setupFile, 'utf8')) as SetupPackage;
+export const readSetupPackage = (): SetupPackages => JSON.parse(readFileSync(setupFile, 'utf8')) as SetupPackages;
 
 /** The hash of the Lambda bundles, if they are built. */
 export const localCodeHash = (): string | undefined =>

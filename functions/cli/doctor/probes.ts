@@ -1,6 +1,7 @@
 import type { GetAccountAuthorizationDetailsResponse } from '@aws-sdk/client-iam';
 import type { MachineSize } from '../../../shared/platform/aws/build-quotas.ts';
 import type { GithubApp } from '../../../shared/platform/github/app.ts';
+import type { AppClient } from '../../../shared/platform/github/app-client.ts';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
 import type { CfnStack } from '../backends/remote/outputs.ts';
@@ -35,6 +36,10 @@ export interface Probes {
   iamDetails(): Promise<readonly GetAccountAuthorizationDetailsResponse[]>;
   /** Posts an unsigned `ping` and returns the HTTP status. */
   ping(webhookUrl: string): Promise<number>;
+  /** The HTTP status of an anonymous GET. */
+  pageStatus(url: string): Promise<number>;
+  /** Whether GitHub knows this client id and client secret. */
+  acceptsClient(client: AppClient, apiUrl?: string): Promise<boolean>;
   app(key: AppKey, apiUrl?: string): GithubApp;
   /** The workspace that a bot token belongs to. */
   slackTeam(botToken: string): Promise<string>;

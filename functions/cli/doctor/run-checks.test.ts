@@ -95,6 +95,8 @@ const installed = (overrides: Partial<Probes> = {}): Probes => ({
   ],
   iamDetails: async () => [],
   ping: async (url) => refusalAt(url),
+  pageStatus: async () => 200,
+  acceptsClient: async () => true,
   app: githubOf(),
   slackTeam: async () => 'T0000ACME',
   ...overrides,

@@ -6,6 +6,7 @@ import { appFindings } from './app.ts';
 import { cliApiFinding } from './cli-api.ts';
 import { type CliVersion, cfnStackFindings } from './cloudformation.ts';
 import { concurrencyFinding } from './concurrency.ts';
+import { consoleFindings } from './console.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
 import { queueFindings } from './queues.ts';
@@ -55,6 +56,7 @@ export async function runChecks(
     ...(await attempt('Slack', () =>
       slackFindings(probes, { id: String(outputs['SlackSecretName']), url: String(outputs['SlackInteractionsUrl']) }),
     )),
+    ...(await attempt('console', () => consoleFindings(probes, outputs))),
     ...(await attempt('CLI API', async () => [await cliApiFinding(probes, outputs['CliApiUrl'], remedies)])),
     await tableWritersFinding(probes, String(outputs['TableName'])),
     ...(await attempt('secrets of plans', async () => {

@@ -10,11 +10,13 @@ export interface SetupFlags {
   readonly githubAppId?: number;
   readonly callbackPort?: number;
   readonly browser?: boolean;
+  readonly console?: boolean;
   readonly slack?: boolean;
   /** `name=VARIABLE` pairs. */
   readonly secretFrom?: readonly string[];
   readonly skipSecrets?: boolean;
   readonly replaceGithubApp?: boolean;
+  readonly replaceClientSecret?: boolean;
   readonly replaceSlack?: boolean;
   readonly revertDrift?: boolean;
   readonly remove?: boolean;

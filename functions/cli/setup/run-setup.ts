@@ -13,6 +13,7 @@ import { type Account, openAccount } from './account/account.ts';
 import { deploy } from './deploy/deploy.ts';
 import { settingsOf } from './deploy/settings.ts';
 import { checkAppFlags, connectGithubApp } from './github/connect-app.ts';
+import { connectConsole } from './github/connect-console.ts';
 import { storePlanSecrets } from './plan-secrets.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted } from './session/session.ts';
 import { connectSlack } from './slack.ts';
@@ -63,13 +64,21 @@ async function configure(session: SetupSession, { probes, secrets }: Account, in
   const { secretsPrefix, githubApiUrl, parameters } = settingsOf(installed);
   const store = secrets(secretsPrefix);
   stopIfInterrupted(session);
-  await connectGithubApp(session, {
+  const consoleUrl = installed.outputs['ConsoleUrl'];
+  const github = {
     store,
     send: githubSend({ baseUrl: githubApiUrl, clock: systemClock, redact: redactor.mask }),
     site: githubSiteUrl(githubApiUrl),
     webhookUrl: String(installed.outputs['WebhookUrl']),
     repositories: parameters['Repositories'] ?? '',
-  });
+  };
+  const key = await connectGithubApp(session, { ...github, consoleUrl });
+  if (consoleUrl !== undefined)
+    await connectConsole(
+      session,
+      { ...github, consoleUrl, acceptsClient: (client) => probes.acceptsClient(client, githubApiUrl) },
+      key,
+    );
   await connectSlack(session, store, probes, String(installed.outputs['SlackInteractionsUrl']));
   const planSecrets = await storePlanSecrets(session, store);
   stopIfInterrupted(session);

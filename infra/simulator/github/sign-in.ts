@@ -70,7 +70,7 @@ function exchangeCode(request: SimRequest, ctx: Context): SimResponse {
   const sent = objectOf(request.body) ?? Object.fromEntries(new URLSearchParams(request.text));
   const result = redeem({ ...Object.fromEntries(request.query), ...basicCredentials(request), ...sent }, ctx);
   if (request.headers['accept']?.includes('application/json')) return ok(result);
-  const fields = Object.entries(result).map(([name, value]) => [name, String(value)]);
+  const fields = Object.entries(result).map(([name, value]): [string, string] => [name, String(value)]);
   return { status: 200, type: 'application/x-www-form-urlencoded', raw: String(new URLSearchParams(fields)) };
 }
 

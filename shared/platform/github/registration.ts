@@ -1,5 +1,6 @@
 /** Registers a GitHub App: https://docs.github.com/apps/sharing-github-apps/registering-a-github-app-from-a-manifest */
 import { z } from 'zod';
+import type { AppClient } from './app-client.ts';
 import { appEvents, appPermissions } from './app-permissions.ts';
 import { type AppKey, asApp, sendAsApp } from './as-app.ts';
 import { type GithubSend, parseGithubResponse } from './send.ts';
@@ -8,6 +9,8 @@ export interface AppRegistration {
   readonly name: string;
   readonly homepage: string;
   readonly webhookUrl: string;
+  /** Where GitHub returns a user who signs in to the console. */
+  readonly callbackUrl?: string | undefined;
   /** A private App can be installed only in the account that owns it. */
   readonly public: boolean;
 }
@@ -18,17 +21,25 @@ export const appManifest = (app: AppRegistration, redirectUrl: string): object =
   public: app.public,
   hook_attributes: { url: app.webhookUrl, active: true },
   redirect_url: redirectUrl,
+  ...(app.callbackUrl !== undefined && { callback_urls: [app.callbackUrl] }),
   default_permissions: appPermissions,
   default_events: appEvents,
 });
 
 const appPage = z.object({ html_url: z.url({ protocol: /^https?$/ }) });
-const conversion = appPage.extend({ id: z.number(), pem: z.string(), webhook_secret: z.string().nullable() });
+const conversion = appPage.extend({
+  id: z.number(),
+  pem: z.string(),
+  webhook_secret: z.string().nullable(),
+  client_id: z.string(),
+  client_secret: z.string(),
+});
 const installPage = ({ html_url }: z.infer<typeof appPage>): string => `${html_url}/installations/new`;
 
 export interface RegisteredApp {
   readonly key: AppKey;
   readonly webhookSecret: string | null;
+  readonly client: AppClient;
   readonly installUrl: string;
 }
 
@@ -40,6 +51,7 @@ export async function convertManifest(send: GithubSend, code: string): Promise<R
   return {
     key: { appId: String(app.id), privateKey: app.pem },
     webhookSecret: app.webhook_secret,
+    client: { clientId: app.client_id, clientSecret: app.client_secret },
     installUrl: installPage(app),
   };
 }

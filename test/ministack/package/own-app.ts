@@ -35,6 +35,7 @@ new LockkeeperStack(app, '${installation}', {
   repositories: ['acme/*'],
   adapters: './adapters.ts',
   toolJobs: { vpc },
+  console: true,
   githubUrl: '${urls.github}',
   secretsPrefix: 'lockkeeper-${installation}',
 });`,

@@ -43,6 +43,7 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
     );
     const outputs = await step('setup, killed, resumed and updated', () => setUp(user, sim));
     await step('setup restores deleted code', () => restoreCode(endpoint, user, installation, outputs));
+    await step('setup removes the console and adds it again', () => replaceConsole(user, sim));
     await step('secrets set and list', () => manageSecrets(user));
     await step('take over with lockkeeper/cdk', async () => {
       await deployOwnApp(endpoint, folder, installation, sim);
@@ -98,7 +99,7 @@ async function applyThroughAgent(installed: string, cwd: string): Promise<void> 
 }
 
 async function setUp(user: User, sim: Sim): Promise<Outputs> {
-  const setup = `setup --yes --github-url ${sim.urls.github} --wait-timeout 120 --secret-from preview/NEON_API_KEY=VALUE`;
+  const setup = `setup --yes --console --github-url ${sim.urls.github} --wait-timeout 120 --secret-from preview/NEON_API_KEY=VALUE`;
   const env = { VALUE: CANARY };
   const link = /http:\S+state=\w{48}/;
   await user.expect('setup --dry-run', { ok: true, action: 'create', dryRun: true });
@@ -108,9 +109,21 @@ async function setUp(user: User, sim: Sim): Promise<Outputs> {
   const { outputs } = await user.expect(`setup --yes --repositories ${repositories}`, {
     ok: true,
     action: 'update',
-    checks: [{ says: repositories }],
+    checks: [{ says: repositories }, { check: 'console sign-in' }],
   });
   return outputs as Outputs;
+}
+
+async function replaceConsole(user: User, sim: Sim): Promise<void> {
+  const { outputs } = await user.expect('setup --yes --no-console', { ok: true, action: 'update' });
+  assert(!('ConsoleUrl' in (outputs as Outputs)));
+  const clientSecret = `${CANARY}-client`;
+  sim.control.edit('github.oauthClient', { clientSecret });
+  await user.expect(
+    'setup --yes --console --secret-from github-client-secret=VALUE',
+    { ok: true, action: 'update', checks: [{ check: 'console' }, { check: 'console sign-in' }] },
+    { env: { VALUE: clientSecret } },
+  );
 }
 
 async function manageSecrets(user: User): Promise<void> {

@@ -9,6 +9,7 @@ export interface Remedies {
   /** An ordinary update does not restore what was edited or deleted outside CloudFormation. */
   readonly revertDrift: string;
   allow(repositories: string): string;
+  setConsole(isOn: boolean): string;
   setConcurrency(control: number, lines: number): string;
 }
 
@@ -25,6 +26,7 @@ export function remediesFor(name: string, cfnStack: Origin): Remedies {
       deploy: setup(),
       revertDrift: setup(' --revert-drift'),
       allow: (repositories) => setup(` --repositories ${shellQuote(repositories)}`),
+      setConsole: (isOn) => setup(isOn ? ' --console' : ' --no-console'),
       setConcurrency: (control, lines) => setup(` --control-concurrency ${control} --line-concurrency ${lines}`),
     };
   }
@@ -36,6 +38,8 @@ export function remediesFor(name: string, cfnStack: Origin): Remedies {
       isOwnApp(cfnStack)
         ? `Set the prop \`repositories\`. ${deploy()}`
         : deploy(` --parameters ${shellQuote(`Repositories=${repositories}`)}`),
+    setConsole: (isOn) =>
+      `${isOwnApp(cfnStack) ? `Set the prop \`console\` to ${isOn}. ` : ''}${cdkCommand(name, cfnStack, 'deploy', isOn)}`,
     setConcurrency: (control, lines) =>
       deploy(` --parameters ControlConcurrency=${control} --parameters LineConcurrency=${lines}`),
   };
@@ -45,12 +49,17 @@ export function remediesFor(name: string, cfnStack: Origin): Remedies {
 const isOwnApp = ({ outputs }: Origin): boolean => outputs['AllowedRepositories'] !== undefined;
 
 /**
- * The CDK does not save `-c` options. Without them, a checkout acts on another CloudFormation stack, or replaces the
- * secrets.
+ * The CDK does not save `-c` options. Without them, a checkout acts on another CloudFormation stack, replaces the
+ * secrets or removes the console.
  */
-export function cdkCommand(name: string, cfnStack: Origin, command: string): string {
+export function cdkCommand(
+  name: string,
+  cfnStack: Origin,
+  command: string,
+  hasConsole = cfnStack.outputs['ConsoleUrl'] !== undefined,
+): string {
   if (isOwnApp(cfnStack)) return `In the CDK app that defines ${name}, run \`npx cdk ${command}\`.`;
   const prefix = prefixOf(cfnStack.outputs['WebhookSecretName'] ?? defaultSecretsPrefix);
   const options = `${name === defaultInstallation ? '' : ` -c stack=${shellQuote(name)}`}${prefix === defaultSecretsPrefix ? '' : ` -c secretsPrefix=${shellQuote(prefix)}`}`;
-  return `In your checkout of Lockkeeper, run \`npx cdk ${command}${options}\`.`;
+  return `In your checkout of Lockkeeper, run \`npx cdk ${command}${options}${hasConsole ? ' -c console=true' : ''}\`.`;
 }

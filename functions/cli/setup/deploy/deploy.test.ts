@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { placeholders, type SetupPackage, setupDescription } from '../../../../infra/constructs/settings.ts';
+import { placeholders, type SetupPackages, setupDescription } from '../../../../infra/constructs/settings.ts';
 import type { CfnStack } from '../../backends/remote/outputs.ts';
 import type { Account } from '../account/account.ts';
 import { testSession } from '../session/session.fixture.ts';
@@ -7,13 +7,17 @@ import type { SetupInput } from '../session/session.ts';
 import { deploy } from './deploy.ts';
 import { renderTemplate } from './package.ts';
 
-const packaged: SetupPackage = {
+const packaged: SetupPackages = {
   template: {
     Resources: {
       Key: { Type: 'AWS::SecretsManager::Secret', Properties: { Name: `${placeholders.secretsPrefix}/sealing-key` } },
     },
   },
   assets: { 'a.zip': 'schedule' },
+  withConsole: {
+    template: { Resources: { Api: { Type: 'AWS::ApiGatewayV2::Api' } } },
+    assets: { 'a.zip': 'schedule', 'c.zip': 'console' },
+  },
 };
 const { hash } = renderTemplate(packaged, {
   installation: 'Lockkeeper',
@@ -23,6 +27,7 @@ const { hash } = renderTemplate(packaged, {
 });
 const create = { yes: true, repositories: 'acme/*' };
 const tooMany = Array.from({ length: 200 }, (_, index) => `acme/service-${index}`).join();
+const nearlyFull = `acme/${'a'.repeat(2_750)}`;
 
 const cfnStack = (status: string, outputs = {}, description = setupDescription): CfnStack => ({
   status,
@@ -80,6 +85,34 @@ it('keeps the other parameters on an update', async () => {
   });
 });
 
+const withConsole = cfnStack('CREATE_COMPLETE', { ConsoleUrl: 'https://console.example/', TemplateHash: 'other' });
+
+it.each<[string, Partial<SetupInput>, CfnStack, boolean, RegExp]>([
+  ['--console adds it', { console: true }, complete, true, /Console +on \(was off\).*\$0\.40 a month/s],
+  ['an update keeps it', {}, withConsole, true, /Console +on\n/],
+  ['--no-console removes it', { console: false }, withConsole, false, /off \(was on\).*Links to it stop/s],
+])('the console: %s', async (_name, input, found, isDeployed, text) => {
+  const account = fakeAccount(found, cfnStack('UPDATE_COMPLETE'));
+  const session = testSession({ yes: true, ...input });
+  await deploy(session, account, packaged);
+  const uploads = new Map(vi.mocked(account.bucket.upload).mock.calls);
+  expect(uploads.has('c.zip')).toBe(isDeployed);
+  expect(String([...uploads.values()].at(-1)?.()).includes('AWS::ApiGatewayV2::Api')).toBe(isDeployed);
+  expect(session.notes.join('\n')).toMatch(text);
+});
+
+it.each<[Partial<SetupInput>, object, string]>([
+  [{ console: true }, {}, '`npx cdk deploy -c console=true`'],
+  [{ console: false }, { ConsoleUrl: 'u' }, '`npx cdk deploy`'],
+  [{ lineConcurrency: 9 }, { ConsoleUrl: 'u' }, 'LineConcurrency=9 -c console=true`'],
+  [{ console: true }, { AllowedRepositories: 'acme/*' }, 'Set the prop `console` to true.'],
+])('names the CDK command that gives the wanted console (%o, %o)', async (input, outputs, hint) => {
+  const account = fakeAccount(cfnStack('CREATE_COMPLETE', { TemplateHash: '', ...outputs }));
+  await expect(deploy(testSession(input), account, packaged)).rejects.toMatchObject({
+    problem: { hint: expect.stringContaining(hint) },
+  });
+});
+
 it('names the cause of a failed creation, and replaces the empty stack next time', async () => {
   const account = fakeAccount(
     undefined,
@@ -123,6 +156,12 @@ it.each<[string, Partial<SetupInput>, CfnStack?]>([
   ['needs another App', { githubUrl: 'https://github.example.test' }, complete],
   ['have room for', { repositories: tooMany }],
   ['have room for', { repositories: tooMany }, complete],
+  [
+    'have room for',
+    { console: true, repositories: nearlyFull },
+    { ...complete, parameters: { Repositories: nearlyFull } },
+  ],
+  ['Only the console', { replaceClientSecret: true }, complete],
   ['cannot be downgraded', {}, cfnStack('CREATE_COMPLETE', { Version: '0.10.0' })],
   ['UPDATE_ROLLBACK_FAILED', {}, cfnStack('UPDATE_ROLLBACK_FAILED')],
   ['deployed with the CDK', { repositories: 'other/*' }, cfnStack('CREATE_COMPLETE', { TemplateHash: '' })],

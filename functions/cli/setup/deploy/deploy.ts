@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { SetupPackage } from '../../../../infra/constructs/settings.ts';
+import type { SetupPackage, SetupPackages } from '../../../../infra/constructs/settings.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/urls.ts';
 import { type CfnStack, requireOutputs } from '../../backends/remote/outputs.ts';
@@ -10,7 +10,7 @@ import { failureReason, waitUntilStable } from '../account/cloudformation-operat
 import { type SetupSession, setupFailed, stopIfInterrupted } from '../session/session.ts';
 import { type RenderedTemplate, renderTemplate, zipFunction } from './package.ts';
 import { initialSettings, type Settings, settingsOf, updatedSettings, warnAboutConcurrency } from './settings.ts';
-import { type Summary, summarize, summaryText } from './summary.ts';
+import { consoleChangeText, type Summary, summarize, summaryText } from './summary.ts';
 
 export interface Deployment {
   readonly action: 'create' | 'update' | 'none';
@@ -20,7 +20,7 @@ export interface Deployment {
 }
 
 /** Creates or updates the CloudFormation stack after confirmation. A stack that was deployed another way is left as it is. */
-export async function deploy(session: SetupSession, account: Account, packaged: SetupPackage): Promise<Deployment> {
+export async function deploy(session: SetupSession, account: Account, packages: SetupPackages): Promise<Deployment> {
   const found = await waitUntilStable(session, account);
   if (found && !isDeployedBySetup(found)) return keepCdkInstallation(session, found);
   // A rolled-back creation leaves an empty CloudFormation stack that can only be deleted.
@@ -29,6 +29,7 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   const settings = current
     ? updatedSettings(session, settingsOf(current))
     : await initialSettings(session, account.probes);
+  const packaged = settings.hasConsole ? packages.withConsole : packages;
   const values = { ...settings, installation: session.installation, codeBucket: account.bucket.name };
   const template = renderTemplate(packaged, values, session.functionVariables);
   if (
@@ -45,6 +46,8 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   const action = current ? 'update' : 'create';
   const summary = summarize(template, session.needed.size);
   session.reporter.note(`\n${settingsText(session, account, settings, current)}\n\n${summaryText(summary)}\n`);
+  if (settings.hasConsole !== (current !== undefined && settingsOf(current).hasConsole))
+    session.reporter.note(consoleChangeText(settings.hasConsole));
   await warnAboutConcurrency(session, account.probes, settings);
   if (!(await isConfirmed(session))) return { action, summary };
 
@@ -109,6 +112,7 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
     const { ControlConcurrency: control, LineConcurrency: lines } = wanted.parameters;
     const hints = [
       ...(repositories === undefined ? [] : [remedies.allow(repositories)]),
+      ...(session.input.console === undefined ? [] : [remedies.setConsole(wanted.hasConsole)]),
       ...(controlConcurrency || lineConcurrency
         ? [remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))]
         : []),
@@ -145,6 +149,8 @@ async function checkSecretNamesFree(account: Account, { resources }: RenderedTem
   }
 }
 
+const consoleText = ({ hasConsole }: Settings): string => (hasConsole ? 'on' : 'off');
+
 function settingsText(
   { installation, version }: SetupSession,
   account: Account,
@@ -154,11 +160,13 @@ function settingsText(
   const before: Readonly<Record<string, string | undefined>> = {
     ...current?.parameters,
     Version: current?.outputs['Version'],
+    Console: current && consoleText(settingsOf(current)),
   };
   const values = {
     Version: version,
     ...settings.parameters,
     GitHub: githubSiteUrl(settings.githubApiUrl),
+    Console: consoleText(settings),
     'Secrets prefix': settings.secretsPrefix,
     'Code bucket': account.bucket.name,
   };

@@ -15,23 +15,27 @@ import { buildQuotaFinding } from '../../doctor/build-quota.ts';
 import { concurrencyFinding, fitConcurrency } from '../../doctor/concurrency.ts';
 import type { Probes } from '../../doctor/probes.ts';
 import { ask, type SetupSession } from '../session/session.ts';
+import { clientSecretInput } from '../session/supplied-secrets.ts';
 
 export interface Settings {
   readonly secretsPrefix: string;
   readonly githubApiUrl: string;
+  readonly hasConsole: boolean;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
 export const settingsOf = ({ outputs, parameters }: CfnStack): Settings => ({
   secretsPrefix: prefixOf(String(outputs['WebhookSecretName'])),
   githubApiUrl: outputs['GithubApiUrl'] ?? GITHUB_API_URL,
+  hasConsole: outputs['ConsoleUrl'] !== undefined,
   parameters,
 });
 
 /** Applies the flags to an installation's settings. @throws LockkeeperError USAGE for a change that would lose a key. */
 export function updatedSettings(session: SetupSession, current: Settings): Settings {
   const settings = withFlags(session, current);
-  if (settings.parameters['Repositories'] !== current.parameters['Repositories']) checkFits(session, settings);
+  if (settings.parameters['Repositories'] !== current.parameters['Repositories'] || session.input.console)
+    checkFits(session, settings);
   if (settings.secretsPrefix !== current.secretsPrefix) {
     const message = `${session.installation} uses the prefix ${current.secretsPrefix}. Changing it would replace the encryption keys.`;
     throw usageError(message, 'Leave out --secrets-prefix.');
@@ -53,17 +57,22 @@ export async function initialSettings(session: SetupSession, probes: Probes): Pr
     // A name such as `prod` alone would give the controller access to unrelated secrets under prod/.
     secretsPrefix: name.startsWith(defaultSecretsPrefix) ? name : `${defaultSecretsPrefix}-${name}`,
     githubApiUrl: session.environment['GITHUB_API_URL'] || GITHUB_API_URL,
+    hasConsole: false,
     parameters: { Repositories: repositories, ...limits },
   });
   checkFits(session, settings);
   return settings;
 }
 
-const checkFits = ({ installation }: SetupSession, { parameters, secretsPrefix }: Settings): void =>
-  checkAllowListFits(parameters['Repositories'] ?? '', installation, secretsPrefix);
+const checkFits = ({ installation }: SetupSession, { parameters, secretsPrefix, hasConsole }: Settings): void =>
+  checkAllowListFits(parameters['Repositories'] ?? '', installation, secretsPrefix, hasConsole);
 
-function withFlags({ input }: SetupSession, base: Settings): Settings {
+function withFlags({ input, supplied }: SetupSession, base: Settings): Settings {
+  const hasConsole = input.console ?? base.hasConsole;
+  if (!hasConsole && (input.replaceClientSecret || supplied.has(clientSecretInput)))
+    throw usageError('Only the console uses a client secret.', 'Add --console, or leave out the client secret.');
   return {
+    hasConsole,
     secretsPrefix: checkSetting('secretsPrefix', input.secretsPrefix ?? base.secretsPrefix, '--secrets-prefix'),
     githubApiUrl: input.githubUrl === undefined ? base.githubApiUrl : githubApiUrl(input.githubUrl),
     parameters: {

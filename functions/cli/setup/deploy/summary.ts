@@ -41,9 +41,17 @@ export function summarize(template: Pick<RenderedTemplate, 'resources'>, planSec
   return { resources, monthlyDollars: toCents(resources.reduce((sum, { monthlyDollars }) => sum + monthlyDollars, 0)) };
 }
 
+export const consoleChangeText = (isAdded: boolean): string =>
+  isAdded
+    ? `The console adds a function, a public HTTP API and a secret. While idle, only the secret costs: $${SECRET_DOLLARS.toFixed(2)} a month.`
+    : 'Removing the console deletes its address and its secret. Links to it stop working, even if you add it again.';
+
 export function summaryText({ resources, monthlyDollars }: Summary): string {
+  // `label` is in the JSON output, so it stays singular.
+  const labelOf = ({ label, count }: Summary['resources'][number]): string =>
+    count > 1 ? label.replace(/API$/, 'APIs') : label;
   const rows = resources.map((row) =>
-    `${String(row.count).padStart(4)} ${row.label.padEnd(26)}${row.monthlyDollars ? `$${row.monthlyDollars.toFixed(2)}` : ''}`.trimEnd(),
+    `${String(row.count).padStart(4)} ${labelOf(row).padEnd(26)}${row.monthlyDollars ? `$${row.monthlyDollars.toFixed(2)}` : ''}`.trimEnd(),
   );
   const total = `About $${monthlyDollars.toFixed(2)} a month at us-east-1 list prices, plus requests, storage and CodeBuild minutes.`;
   return [...rows, total].join('\n');

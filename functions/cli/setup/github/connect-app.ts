@@ -10,10 +10,12 @@ import {
 } from '../../../../shared/platform/github/registration.ts';
 import type { GithubSend } from '../../../../shared/platform/github/send.ts';
 import { entriesOf } from '../../doctor/cloudformation.ts';
+import { callbackUrlOf } from '../../doctor/console.ts';
 import { parseAppKey } from '../../doctor/secrets.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
 import { ask, browserSeconds, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 import { githubKeyInput } from '../session/supplied-secrets.ts';
+import { storeClient } from './connect-console.ts';
 import { runManifestFlow } from './manifest-server.ts';
 
 export interface GithubTarget {
@@ -21,6 +23,7 @@ export interface GithubTarget {
   readonly send: GithubSend;
   readonly site: string;
   readonly webhookUrl: string;
+  readonly consoleUrl?: string | undefined;
   /** The allow-list, comma-separated. */
   readonly repositories: string;
 }
@@ -35,13 +38,13 @@ const replaceHint = 'Add --replace-github-app to replace it.';
 const importHint = `If GitHub lists the App, generate a private key there and add --github-app-id <id> --secret-from ${githubKeyInput}=VARIABLE. Otherwise run the command again.`;
 
 /** Keeps, imports or registers the GitHub App, then waits until it is installed. */
-export async function connectGithubApp(session: SetupSession, target: GithubTarget): Promise<void> {
+export async function connectGithubApp(session: SetupSession, target: GithubTarget): Promise<AppKey> {
   const stored = await target.store.read('github-app');
   const key =
     (session.input.replaceGithubApp ? undefined : await keepApp(session, target, stored)) ??
     (await importApp(session, target));
   if (key) {
-    if (await isInstalled(key, target)) return;
+    if (await isInstalled(key, target)) return key;
     session.open('Install the GitHub App in your repositories', await readInstallUrl(key, target.send));
     return waitForInstallation(session, target, key);
   }
@@ -108,7 +111,7 @@ async function registerApp(
   previous: string | undefined,
 ): Promise<RegisteredApp> {
   const { input, redactor } = session;
-  const { store, site, webhookUrl } = target;
+  const { store, site, webhookUrl, consoleUrl } = target;
   const entries = entriesOf(target.repositories.toLowerCase());
   const owners = entries.flatMap((entry) => entry.split('/').slice(0, -1));
   const owner = await ask(session, 'githubOwner', owners[0]);
@@ -125,7 +128,9 @@ async function registerApp(
       'The App will be public, because other accounts must install it. Repositories outside the allow-list are still refused.',
     );
   const homepage = `${site}/${encodeURIComponent(owner)}`;
-  return runManifestFlow(session, { site, owner, name, webhookUrl, homepage, public: isPublic }, async (code) => {
+  const callbackUrl = consoleUrl && callbackUrlOf(consoleUrl);
+  const flow = { site, owner, name, webhookUrl, callbackUrl, homepage, public: isPublic };
+  return runManifestFlow(session, flow, async (code) => {
     redactor.register(code, 'github-app');
     if ((await store.read('github-app')) !== previous)
       throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
@@ -133,10 +138,11 @@ async function registerApp(
       throw setupFailed(`The new App’s private key may be lost: ${(error as Error).message}`, importHint);
     };
     const registered = await convertManifest(target.send, code).catch(lost);
-    for (const value of [registered.key.privateKey, registered.webhookSecret])
+    for (const value of [registered.key.privateKey, registered.webhookSecret, registered.client.clientSecret])
       if (value) redactor.register(value, 'github-app');
     await storeApp(store, { ...registered.key, webhookPending: true }).catch(lost);
     await syncWebhookSecret(target, registered.key, registered.webhookSecret);
+    if (consoleUrl) await storeClient(store, registered.client);
     return registered;
   });
 }
@@ -169,7 +175,9 @@ async function isInstalled(key: AppKey, { send }: GithubTarget): Promise<boolean
   }
 }
 
-async function waitForInstallation(session: SetupSession, target: GithubTarget, key: AppKey): Promise<void> {
+async function waitForInstallation(session: SetupSession, target: GithubTarget, key: AppKey): Promise<AppKey> {
   const what = 'the GitHub App to be installed';
-  await waitFor(session, what, browserSeconds(session), async () => (await isInstalled(key, target)) || undefined);
+  return waitFor(session, what, browserSeconds(session), async () =>
+    (await isInstalled(key, target)) ? key : undefined,
+  );
 }

@@ -5,6 +5,7 @@ import { isPlanSecret } from '../../secrets/needed-secrets.ts';
 
 export const slackInputs = ['slack-bot-token', 'slack-signing-secret'] as const;
 export const githubKeyInput = 'github-private-key';
+export const clientSecretInput = 'github-client-secret';
 
 const usage = (message: string, command = 'setup'): LockkeeperError =>
   usageError(message, `Run \`lockkeeper ${command} --help\` for an example.`);
@@ -15,7 +16,7 @@ export function readSuppliedSecrets(
   { environment, redactor }: Pick<Context, 'environment' | 'redactor'>,
   command: 'setup' | 'state init' = 'setup',
 ): Map<string, string> {
-  const own: readonly string[] = command === 'setup' ? [githubKeyInput, ...slackInputs] : [];
+  const own: readonly string[] = command === 'setup' ? [githubKeyInput, clientSecretInput, ...slackInputs] : [];
   const supplied = new Map<string, string>();
   for (const pair of flags.secretFrom ?? []) {
     const [, name = '', variable = ''] = /^([^=]+)=(.+)$/s.exec(pair) ?? [];
