@@ -25,6 +25,11 @@ const ofRun = {
   rollsBack: text
     .optional()
     .describe('In a rollback, the commit that it takes back. `commit` is the one that it returns to.'),
+  url: text
+    .optional()
+    .describe(
+      'The page of the run or its approval in the console. Without a console, only a notification has a link: to the CI job, check or commit.',
+    ),
   truncated: z.literal(true).optional().describe('A long list or text was cut to fit the event.'),
 };
 
@@ -123,6 +128,34 @@ export const busEvents = {
       liftedByRun: text.optional().describe('The approved release that lifted it. Absent after a vote.'),
     })
     .describe('A hold was lifted. The plan may have others.'),
+};
+
+const { kind: _kind, ...ofScan } = ofRun;
+
+/** The events about any run, which notifications also send. The bus does not retry them, and only a webhook gets the test. */
+export const runEvents = {
+  'run.settled': z
+    .object({
+      ...ofRun,
+      status: text.describe('How the run ended, such as complete or failed.'),
+      only: z.array(text).optional().describe('The lines of a partial release.'),
+    })
+    .describe('A run ended.'),
+  'drift.found': z
+    .object({
+      ...ofScan,
+      lines: z.array(
+        z.object({
+          line: text,
+          resources: z.array(z.object({ key: text, label: text, drifted: text, fingerprint: text })),
+          more: z.int().optional().describe('The number of resources that did not fit.'),
+        }),
+      ),
+    })
+    .describe('A scan found drift that had not been reported.'),
+  'notification.test': z
+    .object({ id: ofRun.id, repository: ofRun.repository })
+    .describe('Somebody ran `lockkeeper doctor --send-test`.'),
 };
 
 export type BusEventType = keyof typeof busEvents;

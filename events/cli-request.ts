@@ -37,6 +37,7 @@ export const runRequest = commandRecord
     hotfix: true,
     hold: true,
     rollback: true,
+    notifyTest: true,
   })
   .extend({ ...sender, intent: commandRecord.shape.intent.exclude(['exec']) })
   .refine(({ intent, freeze }) => (intent === 'freeze') === (freeze !== undefined), {
@@ -54,6 +55,10 @@ export const runRequest = commandRecord
   .refine(({ intent, rollback }) => (intent === 'rollback') === (rollback !== undefined), {
     path: ['rollback'],
     error: 'is required for the rollback intent and not allowed otherwise',
+  })
+  .refine(({ intent, notifyTest }) => (intent === 'notify-test') === (notifyTest !== undefined), {
+    path: ['notifyTest'],
+    error: 'is required for the notify-test intent and not allowed otherwise',
   })
   .refine(({ intent, restore }) => restore === undefined || intent === 'undo', {
     path: ['restore'],

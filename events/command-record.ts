@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { execRequest } from './exec-request.ts';
 import { holdAnswer, holdRequest } from './hold-command.ts';
 import { lineCommand } from './line-command.ts';
+import { notifyTestRequest, testedReceiver } from './notify-test.ts';
 import type { Renamed } from './renamed.ts';
 import { rollbackFlags } from './rollback-command.ts';
 import { selection } from './selection.ts';
@@ -27,9 +28,9 @@ export const commandRecord = z.strictObject({
   /**
    * Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. Format 3 is for `forget`
    * and `move`, format 5 for `exec`, format 6 for a partial run, format 7 for `hotfix`, format 8 for `hold`
-   * and `unhold`, and format 9 for `rollback`.
+   * and `unhold`, format 9 for `rollback`, and format 10 for `notify-test`.
    */
-  format: z.literal([1, 2, 3, 5, 6, 7, 8, 9]),
+  format: z.literal([1, 2, 3, 5, 6, 7, 8, 9, 10]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
   intent: z.enum([
@@ -51,6 +52,7 @@ export const commandRecord = z.strictObject({
     'hold',
     'unhold',
     'rollback',
+    'notify-test',
   ]),
   /** The run that `retry` runs again, `cancel` stops, `undo` undoes, or `hotfix` releases. */
   again: name.optional(),
@@ -87,6 +89,7 @@ export const commandRecord = z.strictObject({
   /** For `hold` and `unhold`. */
   hold: holdRequest.optional(),
   rollback: z.optional(rollbackFlags),
+  notifyTest: notifyTestRequest.optional(),
   /** For `exec`, which only `POST /cli/exec` records. */
   exec: execRequest.optional(),
   /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */
@@ -96,9 +99,10 @@ export const commandRecord = z.strictObject({
   status: z.enum(['recorded', 'done', 'died']),
   /** Sort key of the `due` index. Removed when the result is written. */
   since: instant.optional(),
-  /** A processed command has `run`, `held` or `problem`. A successful freeze has none. */
+  /** A processed command has `run`, `held`, `tested` or `problem`. A successful freeze has none. */
   run: name.optional(),
   held: holdAnswer.optional(),
+  tested: z.array(testedReceiver).optional(),
   problem: problem.optional(),
   writeId: name,
   /** DynamoDB expiry time, in epoch seconds. */

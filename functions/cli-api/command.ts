@@ -34,7 +34,13 @@ export function recordCommand(
 ): Promise<{ command: string }> {
   const repository = repositoryOf(owner, name);
   const isHandover = request.intent === 'forget' || request.intent === 'move';
-  const ofIntent = isHandover ? 3 : request.lineCommand || newerIntents.has(request.intent) ? 2 : 1;
+  const ofIntent = request.notifyTest
+    ? 10
+    : isHandover
+      ? 3
+      : request.lineCommand || newerIntents.has(request.intent)
+        ? 2
+        : 1;
   const format = request.rollback ? 9 : request.hold ? 8 : request.hotfix ? 7 : request.selection ? 6 : ofIntent;
   return record(ports, requestId, { format, repository, ...runRequestCodec.encode(request) }, principal);
 }

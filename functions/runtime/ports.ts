@@ -38,6 +38,7 @@ import { allowList } from './allow-list.ts';
 import { createLogging, type Logging } from './chain.ts';
 import { createChat } from './chat.ts';
 import { createCodeHost } from './code-hosts.ts';
+import { createReceiverNetwork } from './receivers.ts';
 import { createOpBinder, timingOf } from './settings.ts';
 import { requireVariable } from './variable.ts';
 
@@ -114,6 +115,7 @@ export async function createControllerPorts(environment: Environment, logging?: 
     secrets: createSecretSource(environment, ports),
     bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),
     machine: stepFunctions(sfn(environment), requireVariable(environment, 'STATE_MACHINE_ARN')),
+    ...(environment['SECRETS_SOURCE'] === 'simulated' ? {} : { receivers: createReceiverNetwork(environment) }),
     mode: 'installation',
     ...(environment['STACK_NAME'] ? { installation: environment['STACK_NAME'] } : {}),
     ...(environment['CONSOLE_URL'] ? { consoleUrl: environment['CONSOLE_URL'] } : {}),

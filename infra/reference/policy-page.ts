@@ -80,6 +80,7 @@ export function policyPage(): string {
     `## State\n\n${keyTable(policyParts.state)}\n\n\`init --ci\` and \`state init\` write this setting. See [State in PostgreSQL](postgres-state.md#the-repository).`,
     `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. A renamed plan keeps its resources. Those of a removed plan stay until you \`destroy\`, \`forget\` or \`move\` them with \`--plan <name>\`.`,
     `## Events\n\n${keyTable(policyParts.events)}\n\nA plan's \`events\` override the top-level ones per event; \`[]\` disables an event. Environments other than \`preview\` and \`production\` need a block under \`environments\`, even an empty one. Pull requests cannot run \`production\`, which would expose its secrets to unreviewed code. Pushes to non-default branches start nothing.`,
+    `## Notifications\n\nKeys of each entry of \`notify\`:\n\n${keyTable(policyParts.notifyEntry)}\n\nSee [Send notifications](../guides/notifications.md).`,
     `## Environments\n\n${keyTable(policyParts.environment)}`,
     `### Approvers\n\n${keyTable(policyParts.approver)}\n\nA CLI approval is attributed by matching \`aws\` with the ARN from \`aws sts get-caller-identity\`:\n\n${principals}\n\nEach principal must map to one person throughout the file.`,
     sessionNames,

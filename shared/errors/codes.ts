@@ -605,8 +605,8 @@ export const codes = {
     'Enable issues in the repository settings and give the GitHub App write access to them, or set `dashboard: {enabled: false}`. Runs are not affected.',
   ),
   SURFACE_FAILED: note(
-    'the comment, check or Slack card could not be written',
-    'The run is not affected. Lockkeeper tries again every 15 minutes.',
+    'the comment, check, Slack card or notification could not be sent',
+    'No run is affected. Lockkeeper tries again every 15 minutes, except after a test.',
   ),
   YAML_ANCHOR: note(
     'a file uses YAML anchors',

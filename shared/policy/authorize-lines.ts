@@ -2,6 +2,7 @@
  * Checks a run's lines against the environment's allow-lists before any secret is read. Anything that cannot be checked in advance, such as a
  * host taken from a variable, is denied.
  */
+
 import type { CodedProblem, Problem } from '../errors/error.ts';
 import { forbiddenHint } from '../http/address-refusals.ts';
 import { forbiddenHostKind } from '../http/forbidden-address.ts';
@@ -15,7 +16,8 @@ import { listed, quoted } from '../text/quoted.ts';
 import { deniedRoles } from './aws-roles.ts';
 import { urlsOf } from './line-urls.ts';
 import { matchesGlob } from './name-glob.ts';
-import { environmentPolicy } from './policy.ts';
+import { notifySecrets } from './notify.ts';
+import { environmentPolicy, isProtected } from './policy.ts';
 import { policyPath } from './policy-file.ts';
 import { entryHint, entryHost, privateHostAt } from './private-hosts.ts';
 
@@ -41,8 +43,10 @@ export function authorizeLines(
 ): Problem[] {
   const called: AllowLists['called'] = (list) => `${quoted(`environments.${environment}.${list}`)} in ${policyPath}`;
   const lists = { ...environmentPolicy(policy, environment), environment, called };
+  const reserved = isProtected(policy, environment) ? [] : notifySecrets(policy);
   return lines.flatMap((line) =>
     [
+      ...deniedNotifySecrets(line, reserved),
       ...deniedSecrets(line, lists),
       ...deniedCredentials(variablesOf(line), line, lists),
       ...deniedRoles(line, lists),
@@ -94,6 +98,17 @@ function deniedSecrets(
       `the secret ${quoted(text)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('secrets')}`,
     ];
   });
+}
+
+/** A pull request's plan could send a receiver's URL anywhere. No allow-list lifts this. */
+function deniedNotifySecrets({ secrets, credentials = [] }: ActiveLine, reserved: readonly string[]): Denial[] {
+  const used = [...secrets, ...credentials.map((variable) => `env://${variable}`)];
+  // Another key of a JSON secret is another secret, but the whole of it has them all.
+  const reads = (address: string): boolean => reserved.some((one) => one === address || one.startsWith(`${address}#`));
+  return used.filter(reads).map((address) => ({
+    why: `the secret ${quoted(address)} belongs to \`notify\` in ${policyPath}, so only a protected environment may use it`,
+    hint: 'Give the line a secret of its own.',
+  }));
 }
 
 /** A `credentials` list also restricts an adapter's default credentials. `deniedSecrets` checks those named in the provider block. */

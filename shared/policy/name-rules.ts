@@ -54,6 +54,8 @@ export function validateNames(root: Root, positionOf: PositionOf, add: AddProble
     requireUnique(list.names, (first) => `this environment is already listed at ${first}: remove one entry`);
     validateEventEnvironments(list, environmentsOf(root), refuse);
   }
+  const notified = { event: 'notify', names: selectStrings(root, ['notify', '*', 'environments', '*']) };
+  validateEventEnvironments(notified, environmentsOf(root), refuse);
 }
 
 /**

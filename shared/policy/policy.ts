@@ -15,6 +15,7 @@ import { environmentOf } from './environment-defaults.ts';
 import { everyApprover } from './every-approver.ts';
 import { chainTo, withChainBlocks } from './implied-chain.ts';
 import { defaultLabel, defaultTitle, type PolicyContent } from './schema/file.ts';
+import { notifyEntryOf } from './schema/notify.ts';
 import { matchesPrincipal } from './schema/principal.ts';
 
 /** These environments exist without being declared. */
@@ -47,6 +48,7 @@ export function policyOf(content: PolicyContent = { version: 1 }): Policy {
     ...(content.checks !== undefined && { checks: content.checks }),
     ...(content.exclude_bots !== undefined && { excludeBots: content.exclude_bots }),
     dashboard: dashboardOf(content.dashboard),
+    ...(content.notify?.length ? { notify: content.notify.map(notifyEntryOf) } : {}),
     environments: Object.fromEntries(Object.entries(blocks).map(([name, block]) => [name, environmentOf(block)])),
   };
 }

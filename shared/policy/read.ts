@@ -12,6 +12,7 @@ import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
 import { accessProblems } from './access-rules.ts';
 import { shownTypeWarnings, validateDriftRules } from './drift-rules.ts';
 import { environmentWarnings, unknownAdapterWarnings, validateNames } from './name-rules.ts';
+import { notifyProblems, notifyWarnings } from './notify-rules.ts';
 import { defaultMinLeaseMs, timeLimitWarnings, validateNumbers } from './number-rules.ts';
 import { validateRules } from './plan-rules.ts';
 import { policyOf } from './policy.ts';
@@ -99,13 +100,18 @@ export function readPolicy(
   ].toSorted(byPosition);
   if (allProblems.length > 0) return { problems: allProblems, warnings: allWarnings };
   const policy = policyOf(policySchema.parse(value));
-  const ofOrder = promotionProblems(policy, positionOf);
-  if (ofOrder.length > 0) return { problems: ofOrder, warnings: allWarnings };
+  const ofWhole = [...promotionProblems(policy, positionOf), ...notifyProblems(policy, positionOf)];
+  if (ofWhole.length > 0) return { problems: ofWhole, warnings: allWarnings };
   const ofSessions = sessionNameWarnings(policy, value, positionOf);
   return {
     policy,
     problems: [],
-    warnings: [...allWarnings, ...ofSessions, ...promotionWarnings(policy, positionOf)].toSorted(byPosition),
+    warnings: [
+      ...allWarnings,
+      ...ofSessions,
+      ...promotionWarnings(policy, positionOf),
+      ...notifyWarnings(policy, positionOf),
+    ].toSorted(byPosition),
   };
 }
 

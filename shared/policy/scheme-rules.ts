@@ -11,7 +11,12 @@ export function unknownSchemeProblems(root: unknown, positionOf: PositionOf): Pr
   const under = (...path: string[]) => selectStrings(root, ['environments', '*', ...path, '*']);
   const standIns = under('read_secrets');
   const addresses = [
-    ...[...under('secrets'), ...under('stacks', 'secrets'), ...standIns].map((one) => ({
+    ...[
+      ...under('secrets'),
+      ...under('stacks', 'secrets'),
+      ...standIns,
+      ...selectStrings(root, ['notify', '*', '*', 'secret']),
+    ].map((one) => ({
       ...one,
       of: 'value' as const,
     })),

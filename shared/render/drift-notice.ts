@@ -5,7 +5,7 @@ import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { driftedLabels, partsAdvice } from './dashboard/row-text.ts';
 import { context, section } from './slack/block-kit.ts';
 import { code as slackCode } from './slack/mrkdwn.ts';
-import { code } from './text/escape.ts';
+import { code, plain } from './text/escape.ts';
 import { countOf, type Grouping, groupEqual } from './text/group-changes.ts';
 import { count } from './text/labels.ts';
 
@@ -73,6 +73,12 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
     lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - countOf(news);
   const earlierNote = known <= 0 ? '' : `, plus ${known} reported earlier`;
   return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(countOf(news), 'resource')}${earlierNote}`;
+}
+
+/** The headline and the resources, without markup. */
+export function driftSummary(findings: Findings, lines: readonly LineFinding[]): string[] {
+  const news = findNewDrift(lines);
+  return [headline(findings, news, plain), ...listed(news, plain)];
 }
 
 /** The installation and the plan file, for suggested commands. */

@@ -1,5 +1,6 @@
 import type { Fetch } from '../http/exchange.ts';
 import type { Scalar } from '../model/config/plan.ts';
+import type { PrivateHost } from '../model/config/private-host.ts';
 import type { BindOp } from '../model/op/bind.ts';
 import type { DatabaseAddress } from '../model/op/database.ts';
 import type { OpRegistry } from '../model/op/op.ts';
@@ -72,6 +73,14 @@ export interface WorkerPorts extends BasePorts {
   readonly sensitiveOutputs?: Map<string, Scalar>;
 }
 
+/** How notifications reach their receivers. */
+export interface ReceiverNetwork {
+  /** Connects only to public addresses. */
+  readonly fetch: Fetch;
+  /** Local and CI runs only: the `fetch` for one of an environment's private hosts. */
+  readonly privateHost?: (repository: Repository, environment: string, host: PrivateHost) => Promise<Fetch>;
+}
+
 /** The ports of a control step. */
 export interface Ports extends WorkerPorts {
   readonly objects: Objects;
@@ -83,6 +92,10 @@ export interface Ports extends WorkerPorts {
   readonly machine: StateMachine;
   /** Absent if Slack is not available. */
   readonly chat?: Chat;
+  /** Absent in a simulation, which sends no notifications. */
+  readonly receivers?: ReceiverNetwork;
+  /** The page of the CI job that this process runs in. */
+  readonly jobUrl?: string | undefined;
   /** A local CLI run or an AWS installation. Determines whose decisions count. */
   readonly mode: 'local' | 'installation';
   /** The installation's name, shown in suggested commands. */

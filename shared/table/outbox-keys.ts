@@ -1,3 +1,4 @@
+import { sha256 } from '../json/sha256.ts';
 import type { Key } from '../ports/table.ts';
 
 /** Names in these keys come from plans and policies, and may hold a lone surrogate. */
@@ -21,6 +22,17 @@ export const policyOutboxKey = (repository: string, commit: string): Key => ({
 });
 
 export const eventOutboxKey = (repository: string, id: string): Key => ({ pk: partition(repository, id), sk: 'EVENT' });
+
+export const notificationSortKey = 'NOTIFY';
+export const notificationOutboxKey = (repository: string, id: string): Key => ({
+  pk: partition(repository, id),
+  sk: notificationSortKey,
+});
+export const undeliveredPrefix = 'UNDELIVERED#';
+export const undeliveredKey = (repository: string, ...names: readonly string[]): Key => ({
+  pk: partition(repository, 'undelivered'),
+  sk: `${undeliveredPrefix}${sha256(JSON.stringify(names)).slice(0, 32)}`,
+});
 
 export const noticeOutboxKey = (repository: string, id: string): Key => ({
   pk: partition(repository, id),

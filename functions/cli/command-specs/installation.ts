@@ -86,8 +86,9 @@ export const installationCommands = {
   },
   doctor: {
     group,
-    summary: 'Check an installation or a PostgreSQL state, and suggest fixes',
-    examples: ['--stack Lockkeeper'],
+    summary: 'Check an installation, a PostgreSQL state or notifications, and suggest fixes',
+    options: [flag('--send-test', 'send a test to each receiver in the policy’s notify, or to those of --env')],
+    examples: ['--stack Lockkeeper', '--send-test'],
     access: 'read',
     load: async () => (await import('../commands/doctor.ts')).doctorCommand,
   },

@@ -3,16 +3,17 @@ import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
-import { warning } from '../doctor/finding.ts';
+import { type Finding, warning } from '../doctor/finding.ts';
 import { checkGithubSettings } from '../doctor/github-settings.ts';
 import { notChecked } from '../doctor/github-workflow.ts';
 import { localCodeHash } from '../doctor/local-build.ts';
+import type { NotifyCheck } from '../doctor/notifications.ts';
 import { doctorResult } from '../doctor/report.ts';
 import { runChecks } from '../doctor/run-checks.ts';
 import { checkStateSetting } from '../doctor/state-setting.ts';
 import { hasGithubWorkflow } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
-import type { Invocation, Target } from '../model/input.ts';
+import type { Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 
 const stateNotChecked = warning(
@@ -24,16 +25,24 @@ const stateNotChecked = warning(
 const tokens = 'whether the providers accept their tokens and the plans';
 const runners = 'whether GitHub has a runner and may fetch your copy of Lockkeeper';
 
-/** Checks the state in PostgreSQL and the workflow's settings at GitHub if there are any, and otherwise an installation. */
-export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, context: Context): Promise<CommandResult> {
+/** Checks the state in PostgreSQL and the workflow's settings at GitHub if there are any, and otherwise an installation. Both include notifications. */
+export async function doctorCommand(input: NotifyCheck, context: Context): Promise<CommandResult> {
+  if (input.sendTest && input.sim) throw usageError('--sim sends no notifications.', 'Leave out --sim or --send-test.');
+  const policy = readPolicyFile(context.cwd)?.policy;
+  const hasNotify = !input.sim && (input.sendTest === true || policy?.notify !== undefined);
+  const notified = async (): Promise<Finding[]> =>
+    hasNotify ? (await import('../doctor/notifications.ts')).notifyFindings(input, context) : [];
   const url = stateUrlOf(input, context.environment);
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
-  if (url === undefined && !hasWorkflow) return doctor(input, context);
+  if (url === undefined && !hasWorkflow) {
+    const isLocal = input.installation === undefined && (input.local || policy?.installation === undefined);
+    return isLocal && hasNotify ? doctorResult(undefined, await notified()) : doctor(input, context, notified);
+  }
   const setting = await checkStateSetting(context);
   if (url === undefined)
     return doctorResult(
       undefined,
-      [stateNotChecked, ...setting, ...(await checkGithubSettings(context))],
+      [stateNotChecked, ...setting, ...(await checkGithubSettings(context)), ...(await notified())],
       [tokens, runners],
     );
   const { checkPostgresState, currentSecretOf } = await import('../doctor/postgres.ts');
@@ -44,12 +53,17 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
     ...Object.keys(current).map((side) => `the ${side === 'preview' ? 'production' : 'preview'} role’s secret`),
     tokens,
   ];
-  if (!hasWorkflow) return doctorResult(undefined, [...state, ...setting], ['the CI host’s settings', ...limits]);
+  if (!hasWorkflow)
+    return doctorResult(
+      undefined,
+      [...state, ...setting, ...(await notified())],
+      ['the CI host’s settings', ...limits],
+    );
   const github = await checkGithubSettings(context, current).catch(notChecked('GitHub environments'));
-  return doctorResult(undefined, [...state, ...setting, ...github], [...limits, runners]);
+  return doctorResult(undefined, [...state, ...setting, ...github, ...(await notified())], [...limits, runners]);
 }
 
-/** Checks an installation with the caller's credentials. Changes nothing. */
+/** Checks an installation with the caller's credentials. Changes nothing. @param more further checks, if the stack exists. */
 export async function doctor(
   { installation }: Pick<Invocation, 'installation'>,
   {
@@ -58,13 +72,18 @@ export async function doctor(
     redactor,
     version,
   }: Pick<Context, 'environment' | 'redactor' | 'version'> & Partial<Pick<Context, 'cwd'>>,
+  more: () => Promise<Finding[]> = async () => [],
 ): Promise<CommandResult> {
   if (!installation) throw usageError('doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.');
   const probes = awsProbes(environment, redactor);
   try {
     const policy = cwd === undefined ? undefined : readPolicyFile(cwd)?.policy;
     const own = { installation, version, policy, code: localCodeHash(), now: Date.now() };
-    return await withAwsErrors(async () => doctorResult(installation, await runChecks(probes, own, redactor.mask)));
+    return await withAwsErrors(async () => {
+      const findings = await runChecks(probes, own, redactor.mask);
+      const isUsable = findings.every(({ check, ok }) => check !== 'stack' || ok);
+      return doctorResult(installation, isUsable ? [...findings, ...(await more())] : findings);
+    });
   } finally {
     probes.close();
   }

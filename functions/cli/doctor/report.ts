@@ -1,3 +1,4 @@
+import type { Code } from '../../../shared/errors/codes.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
@@ -5,7 +6,7 @@ import { withInstallation } from '../output/next-command.ts';
 import type { Finding } from './finding.ts';
 
 /**
- * Lists each finding with its remedy. Exits with 1 if any check failed. Without `installation`, they concern a PostgreSQL state.
+ * Lists each finding with its remedy. Exits with 1 if any check failed. Without `installation`, they concern a PostgreSQL state or notifications.
  * @param notChecked what jobs need and no finding covers.
  */
 export function doctorResult(
@@ -19,12 +20,11 @@ export function doctorResult(
       : { ...finding, remedy: withInstallation(finding.remedy, installation) },
   );
   const missing = findings.filter(({ ok }) => !ok);
-  const message = `${missing.length} of ${findings.length} checks failed for ${installation === undefined ? 'the state in PostgreSQL' : `installation ${installation}`}.`;
+  const [subject, code] = subjectOf(installation, missing);
+  const message = `${missing.length} of ${findings.length} checks failed for ${subject}.`;
   return {
     exit: missing.length === 0 ? 0 : 1,
-    ...(missing.length === 0
-      ? {}
-      : { problem: { code: installation === undefined ? 'STATE_DATABASE' : 'STACK_INCOMPLETE', message } as const }),
+    ...(missing.length === 0 ? {} : { problem: { code, message } }),
     document: { stack: installation ?? null, checks: findings, ...(notChecked.length > 0 && { notChecked }) },
     text: (screen) => {
       const notes = findings.filter(({ ok, remedy }) => ok && remedy !== undefined).length;
@@ -33,6 +33,12 @@ export function doctorResult(
       return `${findingRows(findings, screen)}${missing.length === 0 ? good : message}\n${limits}`;
     },
   };
+}
+
+function subjectOf(installation: string | undefined, missing: readonly Finding[]): readonly [string, Code] {
+  if (installation !== undefined) return [`installation ${installation}`, 'STACK_INCOMPLETE'];
+  const isNotify = missing.every(({ check }) => /^(notify |notifications$)/.test(check));
+  return isNotify ? ['notifications', 'SURFACE_FAILED'] : ['the state in PostgreSQL', 'STATE_DATABASE'];
 }
 
 export function findingRows(findings: readonly Finding[], { paint }: Screen): string {

@@ -9,7 +9,13 @@ import { concurrencyFinding } from './concurrency.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
 import { queueFindings } from './queues.ts';
-import { planSecretsFinding, type SecretFindings, secretFindings, standInFindings } from './secrets.ts';
+import {
+  notifySecretFindings,
+  planSecretsFinding,
+  type SecretFindings,
+  secretFindings,
+  standInFindings,
+} from './secrets.ts';
 import { slackFindings } from './slack.ts';
 import { stackToolFindings } from './stack-tools.ts';
 import { tableWritersFinding } from './table-writers.ts';
@@ -59,7 +65,11 @@ export async function runChecks(
     await tableWritersFinding(probes, String(outputs['TableName'])),
     ...(await attempt('secrets of plans', async () => {
       const names = await probes.secretNames(`${prefix}/`);
-      return [planSecretsFinding(names, prefix), ...standInFindings(names, prefix, policy)];
+      return [
+        planSecretsFinding(names, prefix),
+        ...standInFindings(names, prefix, policy),
+        ...notifySecretFindings(names, prefix, policy),
+      ];
     })),
     ...(await attempt('control queue', () => queueFindings(probes, 'control', outputs, remedies))),
     ...(await attempt('lines queue', () => queueFindings(probes, 'lines', outputs, remedies))),

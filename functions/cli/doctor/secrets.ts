@@ -7,6 +7,7 @@ import { fingerprintKey } from '../../../shared/secrets/keys.ts';
 import { parseReference } from '../../../shared/secrets/reference.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
 import { prefixOf } from '../backends/remote/outputs.ts';
+import { secretsOfNotify } from '../secrets/needed-secrets.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
 
@@ -86,6 +87,14 @@ export function standInFindings(names: readonly string[], prefix: string, policy
       warning(`secret ${name}`, 'merge previews need it, but it is not set', `Run \`lockkeeper secrets set ${name}\`.`),
     );
 }
+
+/** Fails for each secret that the policy's `notify` needs and that is not set. */
+export const notifySecretFindings = (names: readonly string[], prefix: string, policy: Policy | undefined): Finding[] =>
+  [...new Set(secretsOfNotify(policy ?? {}))]
+    .filter((name) => !names.includes(`${prefix}/${name}`))
+    .map((name) =>
+      failure(`secret ${name}`, 'notifications need it, but it is not set', `Run \`lockkeeper secrets set ${name}\`.`),
+    );
 
 function formatFinding(
   id: string,

@@ -74,6 +74,8 @@ export interface Invocation extends SetupFlags {
   readonly json: boolean;
   readonly stateDir: string;
   readonly sim: boolean;
+  /** For `doctor`. */
+  readonly sendTest?: boolean;
   readonly concurrency?: number;
   readonly reconcile: boolean;
   readonly wait?: boolean;

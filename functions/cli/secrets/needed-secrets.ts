@@ -4,6 +4,7 @@ import { defaultPlanPath, type Plan, type ProviderBlock } from '../../../shared/
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
+import { notifySecrets, notifySecretsEnvironment } from '../../../shared/policy/notify.ts';
 import { environmentPolicy, policyOf } from '../../../shared/policy/policy.ts';
 import { credentialsOf } from '../../../shared/runtime/line-call.ts';
 import { parseReference } from '../../../shared/secrets/reference.ts';
@@ -37,13 +38,14 @@ export function readNeededSecrets(
   const paths = planSpellings(defaultPlanPath).includes(plan)
     ? policy.plans.map(({ path }) => (path === defaultPlanPath ? plan : path))
     : [plan];
-  const needed = paths.flatMap((path) => {
+  const ofPlans = paths.flatMap((path) => {
     try {
       return [...secretsOfPlan(readPlanFile(cwd, path).plan, policy)];
     } catch (error) {
       return skip(problemOf(error).message);
     }
   });
+  const needed = [...ofPlans, ...secretsOfNotify(policy).map((name) => [name, undefined] as const)];
   const selected = needed.filter(([name]) => env === undefined || name.startsWith(`${env}/`));
   if (selected.length === 0 && needed.length > 0)
     reporter.note(`The plans need no secrets in ${env}, only in other environments.`);
@@ -57,12 +59,8 @@ export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSe
     const { readCredentials, readSecrets = {}, stacks } = environmentPolicy(policy, environment);
     const lines = activateLines(plan, placeholderRelease(environment, {}), registry);
     const used = [...lines.flatMap((line) => line.secrets), ...Object.values(stacks?.secrets ?? {})];
-    for (const address of used.flatMap((one) => [one, readSecrets[one] ?? one])) {
-      const reference = parseReference(address);
-      if (reference?.scheme === 'env') needed.set(`${environment}/${reference.name}`, undefined);
-      for (const name of (reference && storeSettings[reference.scheme]) ?? [])
-        needed.set(`${environment}/${name}`, undefined);
-    }
+    for (const address of used.flatMap((one) => [one, readSecrets[one] ?? one]))
+      for (const name of storedNames(environment, address)) needed.set(name, undefined);
     const credentials = lines.flatMap((line) => {
       const op = registry.find(line.adapter, line.op);
       return op ? credentialsOf(op, line.provider as ProviderBlock) : [];
@@ -73,4 +71,15 @@ export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSe
     }
   }
   return needed;
+}
+
+/** What an installation needs for the receivers in `notify`. */
+export const secretsOfNotify = (policy: Pick<Policy, 'notify'>): string[] =>
+  notifySecrets(policy).flatMap((address) => storedNames(notifySecretsEnvironment, address));
+
+/** An `env://` secret itself, or the settings of the store that holds another. */
+function storedNames(environment: string, address: string): string[] {
+  const reference = parseReference(address);
+  const names = reference?.scheme === 'env' ? [reference.name] : ((reference && storeSettings[reference.scheme]) ?? []);
+  return names.map((name) => `${environment}/${name}`);
 }

@@ -1,6 +1,7 @@
 import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
 import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
+import type { TestedReceiver } from '../../../events/notify-test.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
 import { authorizeHold } from '../../approvals/hold-voters.ts';
@@ -35,6 +36,7 @@ import { startRollback } from '../requests/start-rollback.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { startCommandExec } from './command-exec.ts';
 import { answerHoldCommand } from './command-hold.ts';
+import { answerNotifyTest } from './command-notify-test.ts';
 import { buildCommandRun } from './command-run.ts';
 import { startCommandScan } from './command-scan.ts';
 import { retireRepository, stillReachable } from './retire.ts';
@@ -57,7 +59,7 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
 }
 
 type CommandResult =
-  | Pick<CommandRecord, 'run' | 'held'>
+  | Pick<CommandRecord, 'run' | 'held' | 'tested'>
   | Pick<RetireCommand, 'retired'>
   | { readonly problem: Problem };
 
@@ -75,6 +77,7 @@ async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand):
   try {
     if (command.intent === 'retire') return { retired: await retireRepository(ports, command) };
     const started = await start(ports, command);
+    if (Array.isArray(started)) return { tested: started };
     return typeof started === 'object' ? { held: started } : definedFields({ run: started });
   } catch (error) {
     const problem = problemOf(error);
@@ -84,7 +87,10 @@ async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand):
 }
 
 /** Returns the run id, or the answer, if any, of a command that needs no run. */
-async function start(ports: Ports, recorded: CommandRecord): Promise<string | HoldAnswer | undefined> {
+async function start(
+  ports: Ports,
+  recorded: CommandRecord,
+): Promise<string | HoldAnswer | TestedReceiver[] | undefined> {
   const repository = await resolveCommandRepository(ports, recorded);
   // A run that is still open must be able to end.
   if (recorded.intent !== 'cancel') await assertNotMoved(ports.table, repository.id);
@@ -101,6 +107,8 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | Ho
     const origin = { person: actorOf(person), start: id };
     return (await startRollback(ports, { repository, policy, environment }, origin, rollback)).id;
   }
+  if (intent === 'notify-test')
+    return answerNotifyTest(ports, { repository, policy, by: actorOf(command.person) }, command);
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo' && intent !== 'hotfix') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });

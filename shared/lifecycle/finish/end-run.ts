@@ -1,5 +1,4 @@
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
-import { problemOf } from '../../errors/error.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import {
@@ -20,6 +19,7 @@ import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboar
 import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
 import { announceRefusal } from '../../reporting/publish/approval-events.ts';
 import { announcePromoted } from '../../reporting/publish/promotion-events.ts';
+import { announceRunEnd, notifyRunEnd } from '../../reporting/publish/run-settled.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
@@ -69,6 +69,7 @@ export async function endRun(
   if (!key.startsWith('receipts/')) await storeEndedRun(ports, run, report);
   await announceRefusal(ports, run, report);
   await announcePromoted(ports, run, report);
+  await notifyRunEnd(ports, run, report);
   await makeWayAfter(ports, run, report);
   // If this save loses, another step ends the run and releases the lease.
   const ended = await saveRunOrRetry(
@@ -86,7 +87,7 @@ export async function endRun(
     scope: run.scope,
   });
   if (report.stops !== undefined) await announceStalePlans(ports, run);
-  await announceRunEnd(ports, report);
+  await announceRunEnd(ports, run, report);
   const hasOpenRequest = hasRequest(run) && isUnconsumed(run);
   // mutation-point: request.close-on-finalize
   if (hasOpenRequest) await closeApprovalRequest(ports, requestKeyOf(run));
@@ -160,19 +161,6 @@ export async function afterWait(ports: BasePorts, waiting: Run): Promise<void> {
   await releaseAndWake(ports, waiting);
   // mutation-point: deployment.check-notes
   if (head && head.notes.length > 0 && head.openRuns.includes(waiting.id)) await resumeRun(ports, waiting);
-}
-
-/** The event is informational, so bus errors are only logged. */
-async function announceRunEnd(
-  ports: Pick<Ports, 'bus' | 'log'>,
-  { run, kind, status, repository, environment, scope, commit, selection }: RunReport,
-): Promise<void> {
-  const part = selection && { only: selection.only };
-  try {
-    await ports.bus.publish('run.settled', { run, kind, status, repository, environment, scope, commit, ...part });
-  } catch (error) {
-    ports.log.warn('could not publish the run.settled event', { run, code: problemOf(error).code });
-  }
 }
 
 /**

@@ -25,9 +25,11 @@ import { referencesIn, splitReference } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
 import { deferredForHosts } from '../../policy/merged-plan.ts';
+import { notifySettings } from '../../policy/notify.ts';
 import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
 import { count } from '../../render/text/labels.ts';
 import { recordOpenRun } from '../../reporting/dashboard/record-run.ts';
+import { retryNotifications } from '../../reporting/publish/notification.ts';
 import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
@@ -153,6 +155,7 @@ export async function prepareLines(
       ...coverage,
       ...definedFields({ added: loaded.past?.added && ports.redactor.maskJson(loaded.past.added) }),
       ...protectedByPolicy(loaded.policy),
+      ...notifySettings(loaded.policy, run.environment),
       ...signingRoles(loaded.policy, run, [...inspected, ...entries]),
     },
     scan: { ...update.scan, ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy) },
@@ -166,6 +169,7 @@ export async function prepareLines(
   const carried = continues ? await carryFailures(ports, run, phase, ordered) : ordered;
   const entered = await enterPhase(ports, run, { phase, lines: carried, change, fence: lease?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
+  if (entered) await retryNotifications(ports, entered);
   if (entered)
     await logEvent(ports, entered, entered.progress.tookOver ? 'took over' : 'prepared', {
       detail: count(lines.length, 'line'),

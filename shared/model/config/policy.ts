@@ -4,6 +4,7 @@ import type { ToolMachine } from '../../ports/tool-runner.ts';
 import type { AwsRoles } from './aws-roles.ts';
 import type { CloudAccess } from './cloud-access.ts';
 import type { KubernetesPolicy } from './cluster-limits.ts';
+import type { NotifyEntry } from './notify.ts';
 import type { Params } from './plan.ts';
 import type { PrivateHost } from './private-host.ts';
 import type { ReleaseWindow } from './release-window.ts';
@@ -25,6 +26,8 @@ export interface Policy {
   /** Authors whose pull requests start no run: every bot, or these logins. */
   readonly excludeBots?: boolean | readonly string[];
   readonly dashboard: DashboardPolicy;
+  /** Absent if there are no entries. */
+  readonly notify?: readonly NotifyEntry[];
   /** Unlisted environments use the defaults. */
   readonly environments: Readonly<Record<string, EnvironmentPolicy>>;
 }

@@ -84,6 +84,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     coverage: z.object({ leftOut: z.object({ count: number, lines: texts }), removed: texts }),
     windows: z.record(text, z.array(z.object({ zone: text, spans: z.array(z.object({ start: number })) }))),
     expiresMs: number,
+    notifies: texts,
     slack: z.object({ channel: text }),
     approvers: texts,
     required: number,

@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import type { AwsRoles } from '../config/aws-roles.ts';
+import type { NotifyTopic } from '../config/notify.ts';
 import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
 import type { WindowsByEnvironment } from '../config/release-window.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
@@ -49,6 +50,8 @@ export interface RunSettings {
   readonly windows?: WindowsByEnvironment;
   /** Lifetime of approval requests. */
   readonly expiresMs?: number;
+  /** What the policy's `notify` has receivers for in the run's environment. */
+  readonly notifies?: readonly NotifyTopic[];
   /** Where to post approval requests. */
   readonly slack?: SlackTarget;
   /** This and the next three are for display only. Decisions are validated against current policy. */

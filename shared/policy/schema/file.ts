@@ -8,6 +8,7 @@ import { commands } from './commands.ts';
 import { drift, ignored } from './drift.ts';
 import { environment } from './environment.ts';
 import { environmentName, patternString } from './fields.ts';
+import { notify, notifyEntry } from './notify.ts';
 import { previews } from './previews.ts';
 import { privateHost } from './private-hosts.ts';
 import { stacks } from './stacks.ts';
@@ -131,6 +132,9 @@ export const policySchema = z.strictObject({
       'Skips pull requests from bots and gives them neutral checks. `true` covers all GitHub Apps. A list names Apps or machine users, as in `[dependabot, renovate]`. Default: `false`.',
     ),
   dashboard: dashboard.optional().describe('The GitHub issue that shows applied changes, pending changes and drift.'),
+  notify: notify
+    .optional()
+    .describe('Sends approval requests, releases, failures and drift to chat services and webhooks.'),
   environments: z.record(environmentName, environment).optional().describe('Settings for each environment, by name.'),
 });
 
@@ -156,4 +160,5 @@ export const policyParts = {
   azure,
   commands,
   dashboard,
+  notifyEntry,
 } as const;

@@ -1,12 +1,16 @@
 import { problemOf } from '../../errors/error.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
+import { driftNotice } from '../../render/notice.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { issueKey } from '../../table/keys.ts';
+import { aboutRun } from '../publish/announce.ts';
+import { type PublishedEvent, queueNotification, wantsNotification } from '../publish/notification.ts';
 import { postComment } from '../publish/outbox-comment.ts';
 import { tryPublish } from '../publish/published.ts';
 
@@ -26,17 +30,31 @@ export async function notifyNewDrift(
   findings: Findings,
   newDrift: readonly LineFinding[],
 ): Promise<boolean> {
-  const published = await announce(ports, run, findings, newDrift);
+  const event = driftEvent(ports, run, findings, newDrift);
+  const published = await announce(ports, run, event);
+  if (wantsNotification(ports, run, 'drift')) {
+    const notice = driftNotice(findings, newDrift);
+    await queueNotification(ports, run, { topic: 'drift', event, notice, once: identityOf(run, newDrift) });
+  }
   const notified = await notifyUsers(ports, run, findings, newDrift);
   return notified ?? published;
 }
 
-async function announce(
-  ports: Pick<Ports, 'bus' | 'log'>,
+/** The same in the next scan, which reports the drift again if Slack or the bus refused it. */
+const identityOf = (run: Run, newDrift: readonly LineFinding[]): unknown[] => [
+  runScope(run),
+  ...newDrift.map(({ id, resources, news }) => {
+    const isNew = new Set<string | undefined>(news);
+    return [id, resources.filter((one) => isNew.has(one.fingerprint)).map((one) => [one.fingerprint, one.firstSeen])];
+  }),
+];
+
+function driftEvent(
+  ports: Pick<Ports, 'consoleUrl'>,
   run: Run,
   { repository, plan, environment, scope, commit }: Findings,
   newDrift: readonly LineFinding[],
-): Promise<boolean> {
+): PublishedEvent {
   const { id, owner, name } = repository;
   const stacks = newDrift.filter(({ stack }) => stack).length;
   const lines = newDrift.map((line) => {
@@ -47,17 +65,19 @@ async function announce(
     const resources = line.stack ? leadingItems(all, maxStackBytes / stacks) : all;
     return { line: line.id, resources, ...(resources.length < all.length && { more: all.length - resources.length }) };
   });
+  const { url } = aboutRun(ports, run);
+  const about = { id: run.id, run: run.id, repository: { id, owner, name }, plan, environment, scope, commit };
+  const detail = { ...about, ...(url !== undefined && { url }), lines };
+  return { type: 'drift.found', detail };
+}
+
+async function announce(
+  ports: Pick<Ports, 'bus' | 'log'>,
+  run: Run,
+  { type, detail }: PublishedEvent,
+): Promise<boolean> {
   try {
-    await ports.bus.publish('drift.found', {
-      id: run.id,
-      run: run.id,
-      repository: { id, owner, name },
-      plan,
-      environment,
-      scope,
-      commit,
-      lines,
-    });
+    await ports.bus.publish(type, detail);
     return true;
   } catch (error) {
     ports.log.warn('could not publish the drift.found event', { run: run.id, code: problemOf(error).code });

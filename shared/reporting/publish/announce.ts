@@ -8,11 +8,13 @@ import { purposeIf } from '../../model/run/purpose.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
+import { approvalLink, runLink } from '../../render/text/console-link.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { eventOutboxKey } from '../../table/outbox-keys.ts';
+import type { PublishedEvent } from './notification.ts';
 import { deferWith, type OutboxItem } from './outbox.ts';
 
-export type AnnouncePorts = BasePorts & Pick<Ports, 'bus' | 'redactor'>;
+export type AnnouncePorts = BasePorts & Pick<Ports, 'bus' | 'redactor' | 'consoleUrl'>;
 
 /** An event that the bus refused. `detail` is JSON. */
 export interface EventItem extends OutboxItem {
@@ -31,7 +33,8 @@ type FromRun =
   | 'run'
   | 'kind'
   | 'rollsBack'
-  | 'triggeredBy';
+  | 'triggeredBy'
+  | 'url';
 
 /** An event has at most three lists and a few texts, so these keep it far below EventBridge's 256 KB. */
 const maxListBytes = 64 * 1024;
@@ -49,8 +52,9 @@ export async function announce<T extends BusEventType>(
   detailType: T,
   fields: Omit<BusEventDetail<T>, FromRun | 'id' | 'truncated'>,
   occurrence: string | number = '',
-): Promise<void> {
-  await publishEvent(ports, run.repository, detailType, [run.id, occurrence], aboutRun(run), fields);
+): Promise<PublishedEvent> {
+  const digest = detailType === 'approval.requested' ? run.approval.request?.digest : undefined;
+  return publishEvent(ports, run.repository, detailType, [run.id, occurrence], aboutRun(ports, run, digest), fields);
 }
 
 /**
@@ -65,8 +69,8 @@ export async function publishEvent(
   identity: readonly (string | number)[],
   about: { readonly environment: string; readonly run?: string },
   fields: object,
-): Promise<void> {
-  const id = sha256(JSON.stringify([detailType, ...identity])).slice(0, 32);
+): Promise<PublishedEvent> {
+  const id = eventIdOf(detailType, identity);
   const detail = { id, ...about, ...fitted(ports.redactor.maskJson(fields)) };
   try {
     await ports.bus.publish(detailType, detail);
@@ -79,14 +83,23 @@ export async function publishEvent(
     // mutation-point: audit.keep-event
     await deferWith(ports, eventOutboxKey(repository.id, id), undefined, item);
   }
+  return { type: detailType, detail };
 }
+
+export const eventIdOf = (type: string, identity: readonly (string | number)[]): string =>
+  sha256(JSON.stringify([type, ...identity])).slice(0, 32);
 
 export async function sendEvent({ bus }: Pick<Ports, 'bus'>, item: EventItem): Promise<Partial<EventItem>> {
   await bus.publish(item.detailType, JSON.parse(item.detail));
   return {};
 }
 
-function aboutRun(run: Run): Pick<BusEventDetail<'approval.requested'>, FromRun> {
+/** @param digest links to the approval of this plan instead of the run. */
+export function aboutRun(
+  { consoleUrl }: Pick<Ports, 'consoleUrl'>,
+  run: Run,
+  digest?: string,
+): Pick<BusEventDetail<'approval.requested'>, FromRun> {
   const { repository, plan, environment, scope, commit, pullRequest, request } = run;
   return {
     repository: { id: repository.id, owner: repository.owner, name: repository.name },
@@ -100,6 +113,9 @@ function aboutRun(run: Run): Pick<BusEventDetail<'approval.requested'>, FromRun>
       pullRequest,
       triggeredBy: request.triggeredBy,
       rollsBack: purposeIf(run, 'rollback')?.from.commit,
+      url:
+        consoleUrl &&
+        (digest ? approvalLink(consoleUrl, repository.id, digest) : runLink(consoleUrl, repository.id, run.id)),
     }),
   };
 }

@@ -6,44 +6,65 @@ import type { ReportedDecision, RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
 import { needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
+import { runNotice } from '../../render/notice.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
-import { type AnnouncePorts, announce } from './announce.ts';
+import { announce } from './announce.ts';
+import { type Notification, queueNotification, wantsNotification } from './notification.ts';
+import { ranOutOfTime } from './run-settled.ts';
 
 /** A run in an unprotected environment has a request only to wait for its window. */
-export async function announceRequest(ports: AnnouncePorts, run: RunWithRequest, report: RunReport): Promise<void> {
+export async function announceRequest(ports: Ports, run: RunWithRequest, report: RunReport): Promise<void> {
   if (needsNoApprover(run)) return;
   const { q, digest, expiresAt } = run.approval.request;
   const { required = 1, approvers = [] } = report.approvalRequest ?? {};
   const fields = { digest, request: q, expiresAt: isoTime(expiresAt), required, approvers: [...approvers] };
-  await announce(ports, run, 'approval.requested', { ...fields, rules: [...(report.ruling?.allowedBy ?? [])] }, q);
+  const rules = [...(report.ruling?.allowedBy ?? [])];
+  const event = await announce(ports, run, 'approval.requested', { ...fields, rules }, q);
+  // A plan that rules allow waits only for a window or freeze.
+  await notify(ports, run, { event, request: q }, rules.length === 0 ? report : undefined);
 }
 
 /** A run that resumes passes the check again, which is no new approval. */
-export async function announceApproval(ports: AnnouncePorts, run: Run, consumed: ConsumedApproval): Promise<void> {
+export async function announceApproval(ports: Ports, run: Run, consumed: ConsumedApproval): Promise<void> {
   if (!wasApproved(consumed) || needsNoApprover(run) || consumed.begun) return;
   const { q, digest, allowedBy } = consumed;
   const decisions = reportedDecisions(consumed.decisions).map(decisionOf);
   const by = allowedBy ? 'rules' : 'people';
-  await announce(
+  const event = await announce(
     ports,
     run,
     'approval.approved',
     { digest, request: q, by, decisions, rules: [...(allowedBy ?? [])] },
     q,
   );
+  await notify(ports, run, { event }, undefined);
 }
 
 /** Announces that a run ends because it was rejected, expired or denied. */
-export async function announceRefusal(ports: AnnouncePorts, run: Run, report: RunReport): Promise<void> {
+export async function announceRefusal(ports: Ports, run: Run, report: RunReport): Promise<void> {
   const { request } = run.approval;
   const { status, decisions = [] } = report;
   if (request && (status === 'rejected' || status === 'expired')) {
     const fields = { digest: request.digest, request: request.q, decisions: decisions.map(decisionOf) };
-    await announce(ports, run, `approval.${status}`, fields, request.q);
+    const event = await announce(ports, run, `approval.${status}`, fields, request.q);
+    await notify(ports, run, { event }, needsNoApprover(run) || ranOutOfTime(report) ? undefined : report);
   }
   const preview = traitsOf(run).hasReadOnlyAccess;
   if (preview ? report.ruling?.verdict === 'deny' : report.problem?.code === 'RULE_DENIED')
     await announce(ports, run, 'plan.denied', { preview, denials: [...(report.ruling?.denials ?? [])] });
+}
+
+/** @param shown what chat services are told. Without it, only webhooks get the event. */
+async function notify(
+  ports: Ports,
+  run: Run,
+  about: Pick<Notification, 'event' | 'request'>,
+  shown: RunReport | undefined,
+): Promise<void> {
+  if (!wantsNotification(ports, run, 'approval')) return;
+  const notice = shown && runNotice(ports.redactor.maskJson(shown), run.request.triggeredBy);
+  await queueNotification(ports, run, { ...about, topic: 'approval', notice });
 }
 
 const decisionOf = (decision: ReportedDecision): BusEventDetail<'approval.rejected'>['decisions'][number] => ({

@@ -1,18 +1,17 @@
 import type { Key } from '../../ports/table.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { type EventItem, sendEvent } from './announce.ts';
 import { type PolicyItem, sendInvalidPolicy } from './invalid-policy.ts';
+import type { NotificationItem } from './notification.ts';
 import { type OutboxItem, sendPending } from './outbox.ts';
 import { type CheckItem, resendCheck } from './outbox-check.ts';
 import { type CommentItem, sendComment } from './outbox-comment.ts';
 import { type PlansItem, sendPlansComment } from './plans-comment.ts';
+import { sendNotification } from './send-notification.ts';
 import { type HoldItem, type SoakItem, sendHoldNotice, sendSoakNotice } from './slack-hold.ts';
 
 /** Handles a queue message about an outbox item. */
-export async function outboxStep(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation' | 'chat' | 'bus'>,
-  key: Key,
-): Promise<void> {
+export async function outboxStep(ports: Ports, key: Key): Promise<void> {
   const item = (await ports.table.get(key)) as OutboxItem | undefined;
   switch (item?.type) {
     case 'check':
@@ -29,6 +28,8 @@ export async function outboxStep(
       return sendPending(ports, item as HoldItem, (claimed) => sendHoldNotice(ports, claimed));
     case 'soak':
       return sendPending(ports, item as SoakItem, (claimed) => sendSoakNotice(ports, claimed));
+    case 'notification':
+      return sendPending(ports, item as NotificationItem, (claimed) => sendNotification(ports, claimed));
     case undefined:
       return;
   }

@@ -20,7 +20,7 @@ export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'ins
 
 /** What a writer asks for. Each type adds its content. */
 export interface OutboxRequest {
-  readonly type: 'check' | 'comment' | 'plans' | 'policy' | 'event' | 'hold' | 'soak';
+  readonly type: 'check' | 'comment' | 'plans' | 'policy' | 'event' | 'hold' | 'soak' | 'notification';
   readonly repository: Repository;
 }
 
@@ -146,8 +146,9 @@ async function releaseRefused(ports: OutboxPorts, item: OutboxItem, problem: Pro
   const limit = code === 'PROVIDER_AGAIN' ? requestOf(problem).at : undefined;
   const fields = { repository: item.repository.id, type: item.type, code, why: ports.redactor.mask(message) };
   const isAbandoned = now - item.changedAt > republishForMs;
-  if (isAbandoned) ports.log.error('gave up publishing to GitHub or Slack', fields);
-  else ports.log.warn('could not publish to GitHub or Slack', fields);
+  const target = item.type === 'notification' ? 'a receiver of notifications' : 'GitHub or Slack';
+  if (isAbandoned) ports.log.error(`gave up publishing to ${target}`, fields);
+  else ports.log.warn(`could not publish to ${target}`, fields);
   const retry = isAbandoned ? {} : { since: isoTime(limit ?? now), ...(limit !== undefined && { notBefore: limit }) };
   await release(ports, item, { tries, unsure: true, ...retry }, [], isAbandoned);
   if (tries <= quickRetries)

@@ -20,7 +20,13 @@ export async function announceSoak(ports: AnnouncePorts, candidate: Candidate, t
   const run = stop || hasBegun ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (!run) return;
   if (!stop)
-    return announce(ports, run, 'promotion.soaking', { to: [...to], until: isoTime(soakEnd(candidate)) }, since);
+    return void (await announce(
+      ports,
+      run,
+      'promotion.soaking',
+      { to: [...to], until: isoTime(soakEnd(candidate)) },
+      since,
+    ));
   const fields = { to: [...to], cause: stop.cause, lines: [...(stop.lines ?? [])], ...definedFields({ by: stop.run }) };
   await announce(ports, run, 'promotion.stopped', fields, `${since} ${stop.run}`);
 }

@@ -14,6 +14,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { needsNoApprover, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
+import { notifySettings } from '../../policy/notify.ts';
 import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, slackOf } from '../../policy/policy.ts';
 import { reviewsOnce } from '../../policy/review-once.ts';
 import { hasRules } from '../../policy/rules-of.ts';
@@ -103,6 +104,7 @@ export async function approvalSettings(
     ...(reviewsOnce(policy, protects) && { reviewsOnce: true }),
     ...(expires.length > 0 && { expiresMs: Math.min(...expires) }),
     ...optional,
+    ...notifySettings(policy, run.environment),
     ...(channels && { channels }),
     ...quorumOf(policy, protects),
     ...(isPlainRollback(run) && soloQuorum(policy, protects)),

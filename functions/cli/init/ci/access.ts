@@ -20,13 +20,19 @@ const storePrograms: Readonly<Record<string, { readonly program: string; readonl
   'gcp-sm': { program: 'gcloud' },
 };
 
-export function accessOf(environment: string, lines: readonly ActiveLine[], settings: EnvironmentPolicy): Access {
+/** @param notified the addresses of the secrets that the job sends notifications with. */
+export function accessOf(
+  environment: string,
+  lines: readonly ActiveLine[],
+  settings: EnvironmentPolicy,
+  notified: readonly string[],
+): Access {
   const credentials = lines.flatMap((line) => {
     const op = registry.find(line.adapter, line.op);
     return op ? credentialsOf(op, line.provider as ProviderBlock).map(({ variable }) => variable) : [];
   });
   const stacks = lines.some(({ adapter }) => defaultToolOf(adapter)) ? settings.stacks : undefined;
-  const addresses = [...lines.flatMap(({ secrets }) => secrets), ...Object.values(stacks?.secrets ?? {})];
+  const addresses = [...lines.flatMap(({ secrets }) => secrets), ...Object.values(stacks?.secrets ?? {}), ...notified];
   const secrets = addresses.map((address) => secretAccess(environment, address));
   const assumesRole = settings.aws?.plan ?? stacks?.planRole ?? stacks?.applyRole ?? settings.commands?.role;
   return {

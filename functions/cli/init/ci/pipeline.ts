@@ -4,6 +4,7 @@ import { registry } from '../../../../shared/adapters/registry.ts';
 import type { ActiveLine, Plan } from '../../../../shared/model/config/plan.ts';
 import type { EnvironmentPolicy, PlanEvents, Policy, PolicyPlan } from '../../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
+import { notifySecrets } from '../../../../shared/policy/notify.ts';
 import { environmentPolicy, isProtected } from '../../../../shared/policy/policy.ts';
 import { requiredChecks } from '../../../../shared/policy/wait-for.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
@@ -82,6 +83,7 @@ export function pipelineOf(project: Project): Pipeline {
     ...project.notes,
     ...onPullRequest.filter((stage) => !previews.includes(stage)).map(protectedPreviewNote),
     ...[...previews, ...releases].flatMap((stage) => stage.notes),
+    ...previews.flatMap((stage) => exposedReceivers(project.policy, stage)),
     ...releases.flatMap((stage) => untrustedUpstream(project.policy, stage)),
   ];
   const { defaultBranch } = project;
@@ -105,7 +107,7 @@ function stageOf({ root, policy }: Project, environment: string, plans: readonly
   const settings = environmentPolicy(policy, environment);
   const active = plans.map(({ name, path, plan }) => {
     const lines: readonly ActiveLine[] = activateLines(plan, placeholderRelease(environment, {}), registry);
-    return { name, path, lines, access: accessOf(environment, lines, settings) };
+    return { name, path, lines, access: accessOf(environment, lines, settings, notifySecrets(policy, environment)) };
   });
   const { programs, notes } = programsOf(root, active, settings);
   return {
@@ -145,3 +147,11 @@ const untrustedUpstream = (policy: Policy, { environment, after, ...stage }: Sta
   stage.isProtected && after && !isProtected(policy, after.environment)
     ? [`Set \`protected: true\` for ${after.environment}: ${environment} trusts nothing that the preview role wrote.`]
     : [];
+
+function exposedReceivers(policy: Policy, { environment }: Stage): string[] {
+  const secrets = notifySecrets(policy, environment);
+  if (secrets.length === 0) return [];
+  return [
+    `The jobs for ${environment} send notifications, so a pull request’s code can read ${secrets.join(', ')} there. Give them a receiver of their own, or leave ${environment} out of the entry’s \`environments\`.`,
+  ];
+}

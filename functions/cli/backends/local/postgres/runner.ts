@@ -1,4 +1,5 @@
 /** Decides which runs this process executes on a state that many runners share (P15). */
+
 import { controlFormat } from '../../../../../events/control-format.ts';
 import { codedError, hasCode } from '../../../../../shared/errors/error.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
@@ -8,6 +9,7 @@ import { ResponseLost } from '../../../../../shared/ports/table.ts';
 import { isLive, readIntactLease } from '../../../../../shared/store/lease/lease.ts';
 import { queueLines, queueStep } from '../../../../../shared/store/runs/phase.ts';
 import { readIntactLinesOfRound, readIntactRun, readRun } from '../../../../../shared/store/runs/run-store.ts';
+import { notificationSortKey } from '../../../../../shared/table/outbox-keys.ts';
 import { fetchMissing } from '../../../checkout/fetch-missing.ts';
 import type { Context } from '../../../model/context.ts';
 import { isReadingRun } from '../../../model/read-only.ts';
@@ -68,6 +70,8 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
   }
 
   async function control(...[message, delay]: Parameters<SqliteQueues['control']>): Promise<void> {
+    // A notification has a claim of its own, so any runner may send it.
+    if ('key' in message && message.key.sk === notificationSortKey) return base.queues.control(message, delay);
     // mutation-point: runner.own-runs
     const isOwn = 'run' in message ? own.has(message.run) : message.format === controlFormat.toolEnded;
     if (isOwn) return base.queues.control(message, delay);

@@ -1,4 +1,5 @@
 /** Gives local and CI runs the private hosts of the default branch's policy. An installation has no such port. */
+
 import { isPermanent } from '../../../../../shared/errors/details.ts';
 import { codedError, LockkeeperError, problemOf } from '../../../../../shared/errors/error.ts';
 import { PrivateAddressError } from '../../../../../shared/http/address-refusals.ts';
@@ -13,7 +14,8 @@ import { readCaFile } from '../../../../../shared/policy/ca-file.ts';
 import { withheldHosts } from '../../../../../shared/policy/merged-plan.ts';
 import { environmentPolicy } from '../../../../../shared/policy/policy.ts';
 import { entryHint, privateHostAt, privateHostsKey } from '../../../../../shared/policy/private-hosts.ts';
-import type { Ports } from '../../../../../shared/runtime/ports.ts';
+import type { Repository } from '../../../../../shared/ports/code-host.ts';
+import type { Ports, ReceiverNetwork } from '../../../../../shared/runtime/ports.ts';
 import { loadPolicy } from '../../../../../shared/store/repositories/load-policy.ts';
 import { quoted } from '../../../../../shared/text/quoted.ts';
 
@@ -71,15 +73,36 @@ async function openHost(
   transport: Transport,
   policy: Policy,
   run: Run,
-  { host, addresses, caFile }: PrivateHost,
+  entry: PrivateHost,
 ): Promise<Fetch> {
   const withheld = await withheldHosts(ports, policy, run);
-  if (withheld) throw codedError('POLICY_DENIED', `The private host ${quoted(host)} ${withheld.why}.`, withheld.hint);
-  const ca = caFile === undefined ? undefined : await loadAuthorities(ports, run, caFile);
-  return privateFetch({ addresses, ca, listedIn: privateHostsKey(run.environment) }, transport);
+  if (withheld)
+    throw codedError('POLICY_DENIED', `The private host ${quoted(entry.host)} ${withheld.why}.`, withheld.hint);
+  return fetchOfHost(ports, transport, run.repository, run.environment, entry);
 }
 
-async function loadAuthorities({ codeHost }: NetworkPorts, { repository }: Run, path: string): Promise<string> {
+/** A receiver is named by the default branch's policy, so no run's plan has a say in whether it may be reached. */
+export const localReceivers = (ports: Pick<Ports, 'codeHost'>, transport: Transport): ReceiverNetwork => ({
+  fetch: publicFetch(transport.resolve, undefined, transport.proxies, transport.direct),
+  privateHost: (...place) => fetchOfHost(ports, transport, ...place),
+});
+
+async function fetchOfHost(
+  ports: Pick<Ports, 'codeHost'>,
+  transport: Transport,
+  repository: Repository,
+  environment: string,
+  { addresses, caFile }: PrivateHost,
+): Promise<Fetch> {
+  const ca = caFile === undefined ? undefined : await loadAuthorities(ports, repository, caFile);
+  return privateFetch({ addresses, ca, listedIn: privateHostsKey(environment) }, transport);
+}
+
+async function loadAuthorities(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  repository: Repository,
+  path: string,
+): Promise<string> {
   const tip = await codeHost.defaultTip(repository);
   const read = readCaFile(tip === undefined ? undefined : await codeHost.file(repository, path, tip));
   if ('pem' in read) return read.pem;

@@ -17,12 +17,13 @@ import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
 import { localGit } from '../../../checkout/local-git.ts';
 import { registerStateSecrets, withoutStateVariables } from '../../../checkout/state-variables.ts';
 import { withCommitChecks } from '../../../ci/commit-checks.ts';
+import { jobUser } from '../../../ci/job-user.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
 import { withFetchedCommits, withRefresh } from './fetching-host.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
 import { lineRoles, simulatedRoles } from './line-roles.ts';
-import { localNetwork } from './network.ts';
+import { localNetwork, localReceivers } from './network.ts';
 import { localRoles } from './roles.ts';
 import { runnerHost } from './runner-host.ts';
 import { localChat, localSecretSource } from './secrets.ts';
@@ -73,7 +74,8 @@ export async function openJobPorts(
     : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment), builds: ciFacts(context.environment) });
   const fetching = withFetchedCommits(withCommitChecks(checkout, context), gitFolder, context.reporter);
   const codeHost = inCi(context.environment) ? withRefresh(fetching, gitFolder, context.reporter) : fetching;
-  const network = localNetwork({ ...store, codeHost }, { proxies: proxySettings(environment) });
+  const transport = { proxies: proxySettings(environment) };
+  const network = localNetwork({ ...store, codeHost }, transport);
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,
     registry,
@@ -94,7 +96,8 @@ export async function openJobPorts(
     // A plan reads the user's variables, not the simulator's, although it may use the same names.
     variable: (name) => variables[name],
     workingPolicy: () => policyInWorkingTree(gitFolder),
-    ...(sim ? { simulated: true } : {}),
+    jobUrl: jobUser(context.environment).ci?.job,
+    ...(sim ? { simulated: true } : { receivers: localReceivers({ codeHost }, transport) }),
   };
   return {
     create() {

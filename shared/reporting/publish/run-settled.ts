@@ -1,0 +1,78 @@
+/** The event `run.settled`, and which of a run's endings are notifications. */
+import { problemOf } from '../../errors/error.ts';
+import type { NotifyTopic } from '../../model/config/notify.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { receiversOf } from '../../policy/notify.ts';
+import { runNotice } from '../../render/notice.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { aboutRun, eventIdOf } from './announce.ts';
+import { type PublishedEvent, queueNotification, wantsNotification } from './notification.ts';
+import { loadNotifyPolicy } from './notify-policy.ts';
+
+function settledEvent(ports: Pick<Ports, 'consoleUrl'>, run: Run, report: RunReport): PublishedEvent {
+  const { kind, status, selection } = report;
+  const type = 'run.settled';
+  const id = eventIdOf(type, [run.id, run.round, status]);
+  const detail = { id, ...aboutRun(ports, run), kind, status, ...(selection && { only: selection.only }) };
+  return { type, detail };
+}
+
+/** The event is informational, so bus errors are only logged. */
+export async function announceRunEnd(ports: Ports, run: Run, report: RunReport): Promise<void> {
+  const { type, detail } = settledEvent(ports, run, report);
+  try {
+    await ports.bus.publish(type, detail);
+  } catch (error) {
+    ports.log.warn('could not publish the run.settled event', { run: run.id, code: problemOf(error).code });
+  }
+}
+
+export async function notifyRunEnd(ports: Ports, run: Run, report: RunReport): Promise<void> {
+  const topic = isRelease(run, report) ? 'released' : isFailure(run, report) ? 'failed' : undefined;
+  if (topic === undefined || !(await hasReceivers(ports, run, report, topic))) return;
+  // A destroy that failed is repeated in later rounds, and then every night.
+  const subject = report.kind === 'destroy' && run.pullRequest !== undefined ? [runScope(run), run.commit] : run.id;
+  const notice = runNotice(ports.redactor.maskJson(report), run.request.triggeredBy);
+  await queueNotification(ports, run, {
+    topic,
+    event: settledEvent(ports, run, report),
+    notice,
+    once: [topic, subject],
+  });
+}
+
+/** A run that changed nothing, such as a repeated CI job, is no news. A repair or verification releases no commit. */
+function isRelease(run: Run, { kind, status, lines, done = [] }: RunReport): boolean {
+  const { releasesCommit, recordsHistory } = traitsOf(run);
+  const releases = (releasesCommit && recordsHistory) || hasPurpose(run, 'rollback');
+  const hasChanged = done.length > 0 || lines.some((line) => line.status === 'applied' || line.earlier);
+  return releases && appliesPlan(kind) && status === 'complete' && hasChanged;
+}
+
+/** These only turn a command away, and its user is told. */
+const refusals: readonly string[] = ['LOCK_HELD', 'ENV_NOT_APPROVED', 'PROMOTION_PENDING', 'USAGE'];
+
+function isFailure(run: Run, report: RunReport): boolean {
+  const { status, problem } = report;
+  if (traitsOf(run).onlyReads || refusals.includes(problem?.code ?? '')) return false;
+  return status === 'failed' || status === 'fenced-out' || ranOutOfTime(report);
+}
+
+/** The run expired while it waited for a deployment or a manual step, not for approval. */
+export const ranOutOfTime = ({ status, problem }: RunReport): boolean =>
+  status === 'expired' && problem?.code === 'EXPIRED';
+
+/** Only a prepared apply has the policy's answer in its settings. If the policy cannot be read now, the outbox finds out later. */
+async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
+  if (wantsNotification(ports, run, topic)) return true;
+  if (!ports.receivers || (appliesPlan(report.kind) && report.lines.length > 0)) return false;
+  return loadNotifyPolicy(ports, run.repository).then(
+    (policy) => receiversOf(policy, run.environment, topic).length > 0,
+    () => true,
+  );
+}
