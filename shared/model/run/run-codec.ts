@@ -85,6 +85,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     windows: z.record(text, z.array(z.object({ zone: text, spans: z.array(z.object({ start: number })) }))),
     deployment: z.object({ environment: text, fence: number }),
     expiresMs: number,
+    notifies: texts,
     slack: z.object({ channel: text }),
     approvers: texts,
     required: number,
