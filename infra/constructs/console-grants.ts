@@ -9,7 +9,7 @@ import { allow, inPartitions, queryIndex, readSecrets, readVersions, send } from
 const planDocuments = `plans/${'?'.repeat(64)}.json`;
 
 /** The keys that the console reads. */
-export const consoleObjects = ['receipts/*', 'runs/*', 'drift/*', 'words/*', planDocuments];
+export const consoleObjects = ['receipts/*', 'runs/*', 'words/*', planDocuments];
 
 interface ConsoleResources {
   readonly table: Table;
@@ -20,11 +20,7 @@ interface ConsoleResources {
 
 /** The console reads state and records requests. It has no key of the installation or the App, and cannot write a ledger. */
 export const consoleGrants = ({ table, bucket, control, secret }: ConsoleResources): PolicyStatement[] => [
-  inPartitions(
-    table,
-    ['dynamodb:GetItem', 'dynamodb:Query'],
-    ['RUN#*', 'PLAN#*', 'SCOPE#*', 'ENV#*', 'REPO#*', 'NAMES#*'],
-  ),
+  inPartitions(table, ['dynamodb:GetItem', 'dynamodb:Query'], ['RUN#*', 'PLAN#*', 'SCOPE#*', 'ENV#*', 'NAMES#*']),
   queryIndex(table, 'repo'),
   inPartitions(table, ['dynamodb:GetItem', 'dynamodb:PutItem'], ['DELIVERY#console#*']),
   allow(['s3:GetObject'], ...consoleObjects.map((keys) => bucket.arnForObjects(keys))),

@@ -126,6 +126,11 @@ const channels = [
     [
       [code('aws'), code('lockkeeper approve <digest> --stack <name>'), 'AWS, from the request’s signature'],
       [code('comment'), `${code('/lockkeeper approve')} on the pull request`, 'GitHub’s API'],
+      [
+        code('console'),
+        'a button in the [installation’s console](../guides/console.md#approve-hold-and-roll-back)',
+        'GitHub’s sign-in',
+      ],
       [code('dashboard'), 'a checkbox in the dashboard issue', 'GitHub’s edit history'],
       [code('slack'), 'a button in Slack', 'a request signed with the Slack signing secret'],
       [
@@ -135,7 +140,7 @@ const channels = [
       ],
     ],
   ),
-  'With `approval_channels: [aws, comment]`, a stolen webhook or Slack secret cannot approve a plan. Approvals and rejections from other channels do not count, and new checks and Slack cards have no buttons for them. The current policy applies, also to decisions already recorded. A run that writes several protected environments accepts the channels that all of them allow. Break-glass approval needs `aws`. The key does not limit withdrawals, other commands, or local runs.',
+  'Without the key, every channel but `console` counts. With `approval_channels: [aws, comment]`, a stolen webhook or Slack secret cannot approve a plan. Approvals and rejections from other channels do not count, and new checks and Slack cards have no buttons for them. The current policy applies, also to decisions already recorded. A run that writes several protected environments accepts the channels that all of them allow. Break-glass approval needs `aws`. The key also limits holds and rollbacks, in an unprotected environment too. It does not limit withdrawals, other commands, or local runs.',
 ].join('\n\n');
 
 const principals = table(

@@ -7,8 +7,10 @@ import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { roleOf } from '../../functions/demo/actions/plans.ts';
 import { tag } from '../../infra/local/wire/xml.ts';
 import { demo } from '../../infra/simulator/seed.ts';
+import { hasPurpose } from '../../shared/model/run/purpose.ts';
 import { listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { signedIn } from '../contract/signed-in.ts';
+import { visitor } from '../support/ui/visitor.ts';
 import { type Caller, caller, generousTiming } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { db, openAndRun, planOf } from './harness/actions.ts';
@@ -85,8 +87,8 @@ async function developerOf(harness: EmulatorHarness, policy: string): Promise<Ca
   return me;
 }
 
-it('gets a pull request’s connection string from an installation, which keeps no readable copy', async () => {
-  const harness = await openEmulatorHarness();
+it('gets a pull request’s connection string from an installation, which keeps and shows no readable copy [SEC-995]', async () => {
+  const harness = await openEmulatorHarness({ console: true });
   onTestFinished(() => harness.stop());
   const preview = { approvers: [{ github: 'robin', aws: roleOf('robin') }] };
   const policy = JSON.stringify({ version: 1, environments: { preview } });
@@ -104,4 +106,10 @@ it('gets a pull request’s connection string from an installation, which keeps 
   expect((await me.json('exec', '--log', ...target)).document).toMatchObject({
     entries: [{ user: 'robin', scope: `pr-${pull.number}`, commit: pull.sha, program: 'sh' }],
   });
+  const robin = visitor(String(harness.consoleUrl), demo.repositoryId);
+  await robin.signIn('robin');
+  const run = (await harness.runs()).find((one) => hasPurpose(one, 'exec'))?.id ?? '';
+  expect((await robin.get('run', { run })).body.lines.flatMap(({ outputs }) => outputs)).toEqual([]);
+  expect((await robin.get('tool-output', { run, line: 'db' })).status).toBe(403);
+  expect(robin.received.join()).not.toContain(password);
 });

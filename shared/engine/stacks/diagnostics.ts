@@ -50,3 +50,7 @@ export const toolOutputCommand = (run: string, line: string): string =>
 
 export const toolOutputAdvice = (run: string, line: string): string =>
   `Read the tool’s output: ${toolOutputCommand(run, line)}.`;
+
+/** For a page that shows the output itself. The command may have gained flags. */
+export const withoutToolOutputAdvice = (hint: string): string =>
+  hint.replace(/Read the tool’s output: `lockkeeper tool-output [^`]*`\.\s*/, '').trim();

@@ -3,12 +3,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { perMinute } from '../../../functions/console/throttle.ts';
 import { canaries, consoleCanaries } from '../../../functions/demo/harness/harness.ts';
 import { everyItem } from '../../../functions/demo/harness/stored.ts';
 import { judge } from '../../../infra/local/iam/evaluate.ts';
 import { advanceClock } from '../../../infra/local/process/clock.ts';
+import type { Repository } from '../../../infra/simulator/github/state.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { always } from '../../../shared/ports/condition.ts';
@@ -50,6 +51,11 @@ function setPolicy(more: object = {}): void {
   edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments }) } });
 }
 
+function setRepositories(repositories: Repository[]): void {
+  const state = harness.sim.state();
+  harness.sim.control.reset({ ...state, github: { ...state.github, repositories } });
+}
+
 function anonymous(): Visitor {
   visitors.push(visitor(String(harness.consoleUrl), id));
   return visitors.at(-1) as Visitor;
@@ -76,16 +82,6 @@ beforeAll(async () => {
     toolProgram: await hastyJob(),
     toolPath: `${tool.bin}:${process.env['PATH']}`,
   });
-  const state = harness.sim.state();
-  const { repositories } = state.github;
-  for (const [at, name] of ['billing', 'unlisted'].entries())
-    repositories.push({
-      ...structuredClone(repositories[0]),
-      id: otherId + at,
-      name,
-      people: { bo: 'admin' },
-    } as never);
-  harness.sim.control.reset(state);
   for (const login of ['rae', 'rita', 'tam']) edit('github.role', { login, role: 'read' });
   edit('github.team', { team: 'releases', login: 'tam', state: 'active' });
   edit('github.visibility', { private: false });
@@ -164,6 +160,12 @@ describe('signing in', () => {
 
 describe('reading', () => {
   test('another repository answers as if it did not exist, and so do its ids [SEC-983]', async () => {
+    const own = harness.sim.state().github.repositories;
+    const others = ['billing', 'unlisted'].flatMap((name, at) =>
+      own.map((one) => ({ ...one, id: otherId + at, name, people: { bo: 'admin' } })),
+    );
+    setRepositories([...own, ...others]);
+    onTestFinished(() => setRepositories(own));
     const bo = await as('bo');
     expect((await bo.get('repositories', {}, null)).body.map(({ name }) => name)).toEqual(['acme/billing']);
     const unknown = await bo.get('overview', {}, 5);
@@ -351,6 +353,8 @@ describe('afterwards', () => {
 
   test('the role reads no secret or key but its own, and writes only its requests [SEC-994]', () => {
     const grants = harness.emulator.grants().filter(({ entry }) => entry === 'console');
+    const used = new Set(harness.emulator.judged().flatMap((call) => judge(grants, call).by));
+    expect(grants.filter((grant) => !used.has(grant) && !grant.action.startsWith('logs:'))).toEqual([]);
     const others = harness.emulator.judged().filter(({ caller }) => caller !== 'console');
     const shared = others.filter((call) => judge(grants, { ...call, caller: 'console' }).allowed);
     expect(others.map(({ action }) => action)).toEqual(

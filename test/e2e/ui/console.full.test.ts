@@ -3,7 +3,6 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { localTiming } from '../../../infra/constructs/timing.ts';
@@ -11,6 +10,7 @@ import { startSim } from '../../../infra/simulator/sim.ts';
 import { runAwaitingApproval } from '../../support/harness/approvals.ts';
 import { createHarness } from '../../support/harness/harness.ts';
 import { reportingRun } from '../../support/harness/progress.ts';
+import { auditPage } from '../../support/ui/audit.ts';
 import { launchBrowser } from '../../support/ui/browser.ts';
 import { serveUi } from '../../support/ui/serve.ts';
 import { caller, type Running } from '../cli-caller.ts';
@@ -42,33 +42,7 @@ const see = (text: string): Promise<void> => page.getByText(text).first().waitFo
 const press = (role: 'button' | 'link', name: string): Promise<void> =>
   page.getByRole(role, { name, exact: true }).press('Enter');
 
-/** Waits for `text`, then runs axe: every rule in the light theme, and contrast in the dark one at a phone's width. */
-async function audit(text: string): Promise<void> {
-  await see(text);
-  if (await page.evaluate('!window.axe')) await page.evaluate(axe.source);
-  for (const colorScheme of ['light', 'dark'] as const) {
-    await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width: colorScheme === 'dark' ? 390 : 1280, height: 720 });
-    expect
-      .soft(
-        await page.evaluate(
-          '[...document.querySelectorAll("html, .scroll")].some((box) => box.scrollWidth > box.clientWidth)',
-        ),
-        `${text} overflows`,
-      )
-      .toBe(false);
-    const options = { preload: false, ...(colorScheme === 'dark' && { runOnly: ['color-contrast'] }) };
-    const violations = await page.evaluate<axe.Result[]>(
-      `axe.run(${JSON.stringify(options)}).then((result) => result.violations)`,
-    );
-    expect
-      .soft(
-        violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
-        `${text}, ${colorScheme}`,
-      )
-      .toEqual([]);
-  }
-}
+const audit = (text: string): Promise<void> => auditPage(page, text);
 
 async function addressOf({ child, ended }: Running): Promise<string> {
   const [printed] = await Promise.race([once(child.stdout as Readable, 'data'), ended.then(({ stderr }) => [stderr])]);

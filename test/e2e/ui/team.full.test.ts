@@ -3,7 +3,6 @@ import pg from 'pg';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { advanceClock } from '../../../infra/local/process/clock.ts';
-import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { lacksPostgres, type PostgresSim, startPostgresSim } from '../../support/postgres/neon.ts';
 import { auditPage as audit } from '../../support/ui/audit.ts';
@@ -58,7 +57,7 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await harness.emulator.idle();
     const [check] = (await stateOf(harness, pull)).checks;
     expect(check?.conclusion).toBe('failure');
-    link = check?.detailsUrl ?? `${harness.consoleUrl}r/${demo.repositoryId}/#/runs/${check?.externalId}`;
+    link = check?.detailsUrl ?? '';
   });
   afterAll(async () => {
     await browser?.close();
@@ -135,7 +134,9 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await approve(robin, release);
     const database = new pg.Client(sim.urlOf('main'));
     await database.connect();
-    const { rows } = await database.query("SELECT data_type FROM information_schema.columns WHERE column_name = 'total'");
+    const { rows } = await database.query(
+      "SELECT data_type FROM information_schema.columns WHERE column_name = 'total'",
+    );
     await database.end();
     expect([rows, mode()]).toEqual([[{ data_type: 'numeric' }], 'steady']);
     await audit(robin, 'Result recorded');

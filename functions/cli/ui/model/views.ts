@@ -158,6 +158,7 @@ export interface LineView {
   readonly badge: Badge;
   readonly changes: readonly ChangeView[];
   readonly details: readonly Pair[];
+  readonly outputs: readonly Pair[];
   readonly problem: ProblemView | undefined;
   readonly hasToolOutput: boolean;
   /** Only while a stack or command runs. */

@@ -1,4 +1,5 @@
 import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
+import { withoutToolOutputAdvice } from '../../../../shared/engine/stacks/diagnostics.ts';
 import { everyProblem } from '../../../../shared/errors/details.ts';
 import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
 import { runningLine } from '../../../../shared/model/run/line-progress.ts';
@@ -122,6 +123,7 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
       badge: status ? lineBadge(statusStyles[status]) : unfinished(spec.id),
       changes: [],
       details: [],
+      outputs: [],
       problem: code && problemView({ code, message: 'Details appear when the run pauses or finishes.' }),
       hasToolOutput: running !== undefined || hasToolOutput(line),
       progress: running && { startedAt: isoTime(running.since), resources: running.resources },
@@ -147,8 +149,14 @@ function reportedLine(line: LineReport, report: RunReport, stored: RunLine | und
       badge: { text: type, tone: changeTone(type) },
       fields: fields.map(fieldView),
     })),
-    details: [waiting, outputs, notes].flatMap(pairsOf),
-    problem: problem && problemView(problem),
+    details: [waiting, notes].flatMap(pairsOf),
+    outputs: pairsOf(outputs),
+    problem:
+      problem &&
+      problemView({
+        ...problem,
+        ...(problem.hint && hasToolOutput(stored) && { hint: withoutToolOutputAdvice(problem.hint) }),
+      }),
     hasToolOutput: hasToolOutput(stored),
   };
 }

@@ -41,7 +41,9 @@ const Row = ({
           <strong>{subject}</strong>
         </p>
       )}
-      <Prose text={text} />
+      <p>
+        <Prose text={text} />
+      </p>
     </td>
     <td>{digest ? <PlanLink digest={digest} /> : run && <RunLink run={run} />}</td>
   </tr>

@@ -151,7 +151,7 @@ const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: Line
 type DetailsProps = { view: RunView; line: LineView; isFeatured: boolean };
 
 function LineDetails({ view, line: selected, isFeatured }: DetailsProps): VNode {
-  const { line, type, needs, badge, problem, changes, details, hasToolOutput } = selected;
+  const { line, type, needs, badge, problem, changes, details, outputs, hasToolOutput } = selected;
   const dependents = view.lines.filter((other) => other.needs.includes(line)).map((other) => other.line);
   return (
     <Panel title={`Line ${line}`} action={<Status badge={badge} />}>
@@ -161,6 +161,7 @@ function LineDetails({ view, line: selected, isFeatured }: DetailsProps): VNode 
           { name: 'Depends on', value: needs.length > 0 ? <LineLinks lines={needs} /> : 'Nothing' },
           ...(dependents.length > 0 ? [{ name: 'Needed by', value: <LineLinks lines={dependents} /> }] : []),
           ...(problem ? [{ name: problem.code, value: problem.message }] : []),
+          ...outputs,
           ...details,
         ]}
       />
