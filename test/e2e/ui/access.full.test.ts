@@ -34,7 +34,7 @@ const production = {
 };
 const plan = planOf(
   db('shop').replace(' }', ', environments: [preview] }'),
-  `  - { id: seed, adapter: command, op: run, environments: [preview], outputs: [table], env: { KEY: { secret: 'env://STRIPE_KEY' } }, run: 'echo "seeded with $KEY"; echo table=t-71 > "$LOCKKEEPER_OUTPUT"' }\n`,
+  `  - { id: seed, adapter: command, op: run, environments: [preview], outputs: [table], env: { KEY: { secret: 'env://STRIPE_KEY' } }, run: 'echo "seeded with $KEY"; echo table=t-$((70+1)) > "$LOCKKEEPER_OUTPUT"' }\n`,
   '  - { id: net, adapter: terraform, op: root, path: net, environments: [production] }\n',
 );
 
@@ -328,6 +328,10 @@ describe('acting', () => {
       { holds: [{ text: expect.stringContaining('errors are up') }] },
     ]);
     expect((await rae.get('history')).body.environments[0]?.releases).toHaveLength(1);
+    await deliverPull(harness, { number: preview.pullRequest ?? 0, branch: 'feat', sha }, 'closed');
+    await harness.emulator.idle();
+    const { body } = await robin.get('receipts', { plan: 'main', environment: 'preview', scope: preview.scope });
+    expect([body.links, body.broken]).toEqual([2, undefined]);
   });
 });
 
