@@ -13,6 +13,7 @@ const root = join(import.meta.dirname, '../../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 const page = read('docs/guides/deploy.md');
 const template = synthesizeTemplate({ timing: awsTiming });
+const withConsole = synthesizeTemplate({ timing: awsTiming, console: true });
 
 /** Required permission by route. docs.github.com/rest/authentication/permissions-required-for-github-apps */
 const needed: Readonly<Record<string, readonly [string, Access] | 'the app itself' | 'a person’s token'>> = {
@@ -50,6 +51,7 @@ const needed: Readonly<Record<string, readonly [string, Access] | 'the app itsel
   'POST /app/installations/{installation}/access_tokens': 'the app itself',
   'GET /app': 'the app itself',
   'POST /app-manifests/{code}/conversions': 'the app itself',
+  'POST /login/oauth/access_token': 'the app itself',
   'PATCH /app/hook/config': 'the app itself',
   'GET /app/hook/config': 'the app itself',
   'GET /app/hook/deliveries': 'the app itself',
@@ -95,18 +97,18 @@ describe('docs/guides/deploy.md', () => {
   });
 
   it('names every secret, parameter and output by the name it has in the template', () => {
-    const secrets = ofType(template, 'AWS::SecretsManager::Secret').map(([, { Properties }]) =>
+    const secrets = ofType(withConsole, 'AWS::SecretsManager::Secret').map(([, { Properties }]) =>
       String(Properties?.['Name']),
     );
     for (const name of secrets) expect(page).toContain(`\`${name}\``);
-    expect(secrets).toHaveLength(5);
+    expect(secrets).toHaveLength(6);
     expect(Object.keys(template.Parameters ?? {}).filter((name) => name !== 'BootstrapVersion')).toEqual([
       'Repositories',
       'ControlConcurrency',
       'LineConcurrency',
     ]);
     for (const [, name] of page.matchAll(/`([A-Z][A-Za-z]+(?:Url|Arn|Name))`/g))
-      expect(Object.keys(template.Outputs ?? {})).toContain(name);
+      expect(Object.keys(withConsole.Outputs ?? {})).toContain(name);
   });
 
   it('retains only the table, bucket and keys on removal', () => {
