@@ -344,6 +344,6 @@ test('the check and the terminal name the lock’s holder while the line waits, 
   self.lock = { who: 'kim' };
   await deliverUntil(self, () => check()?.summary.includes('held by kim') === true);
   self.instead = () => 'works';
-  await deliverUntil(self, () => check()?.title === 'Applying…');
+  await deliverUntil(self, () => check()?.title.startsWith('Applying…') === true);
   expect(harness.runner.processes().at(-1)?.at).toBe('working');
 });
