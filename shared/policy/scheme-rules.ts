@@ -10,13 +10,10 @@ const schemePattern = new RegExp(`^(${schemeName})://.`);
 export function unknownSchemeProblems(root: unknown, positionOf: PositionOf): Problem[] {
   const under = (...path: string[]) => selectStrings(root, ['environments', '*', ...path, '*']);
   const standIns = under('read_secrets');
+  // The schema refuses a receiver's URL in place of its address.
+  const ofNotify = selectStrings(root, ['notify', '*', '*', 'secret']).filter(({ value }) => !/^https?:/.test(value));
   const addresses = [
-    ...[
-      ...under('secrets'),
-      ...under('stacks', 'secrets'),
-      ...standIns,
-      ...selectStrings(root, ['notify', '*', '*', 'secret']),
-    ].map((one) => ({
+    ...[...under('secrets'), ...under('stacks', 'secrets'), ...standIns, ...ofNotify].map((one) => ({
       ...one,
       of: 'value' as const,
     })),

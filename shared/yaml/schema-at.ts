@@ -45,6 +45,8 @@ function unwrap(schema: z.ZodType): readonly z.ZodType[] {
   if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => unwrap(option as z.ZodType));
   if (schema instanceof z.ZodIntersection)
     return [schema.def.left, schema.def.right].flatMap((side) => unwrap(side as z.ZodType));
-  if (schema instanceof z.ZodPipe) return unwrap(schema.in as z.ZodType);
+  // `z.preprocess` puts its function first.
+  if (schema instanceof z.ZodPipe)
+    return unwrap((schema.in instanceof z.ZodTransform ? schema.out : schema.in) as z.ZodType);
   return [schema];
 }

@@ -1,25 +1,21 @@
 import { z } from 'zod';
+import { isPlainMap } from '../../json/json-value.ts';
 import { chatFormats, type NotifyEntry, notifyTopics } from '../../model/config/notify.ts';
 import { environmentName } from './fields.ts';
 import { secretAddress } from './stacks.ts';
 
 /** Neither message quotes the value, which may be the secret itself. */
-const secretReference = (example: string) =>
-  z
-    .strictObject(
-      {
-        secret: secretAddress.refine((address) => !/^https?:/.test(address), {
-          error: `expected the address of a secret, as in \`env://${example}\`, not the URL itself. If this file was pushed, replace the URL at its service`,
-        }),
-      },
-      {
-        error: ({ code, input }) =>
-          code === 'invalid_type' && input !== undefined
-            ? `this value is a secret and cannot be in the file: write \`{ secret: env://${example} }\`. If this file was pushed, replace the value at its service`
-            : undefined,
-      },
-    )
+function secretReference(example: string) {
+  const reference = z.strictObject({ secret: secretAddress });
+  const message = `this value is a secret and cannot be in the file: write \`{ secret: env://${example} }\`. If the file was pushed, replace the secret`;
+  return z
+    .preprocess((value, context) => {
+      const isLiteral = isPlainMap(value) ? /^https?:/i.test(String(value['secret'])) : typeof value === 'string';
+      if (isLiteral) context.addIssue({ code: 'custom', message, continue: false });
+      return value;
+    }, reference)
     .meta({ examples: [{ secret: `env://${example}` }] });
+}
 
 export const notifyEntry = z
   .strictObject({

@@ -1,7 +1,7 @@
 /** Puts a notification into the outbox (P12). A step of its own sends it, so no receiver can delay a run. */
 import { sha256 } from '../../json/sha256.ts';
 import type { NotifyTopic } from '../../model/config/notify.ts';
-import type { Run } from '../../model/run/run.ts';
+import { kindOf, type Run } from '../../model/run/run.ts';
 import type { Notice } from '../../render/notice.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { notificationOutboxKey } from '../../table/outbox-keys.ts';
@@ -12,7 +12,7 @@ import { checkUrlOf } from './run-check.ts';
 /** A documented event. `detail.url` is set if the installation has a console. */
 export interface PublishedEvent {
   readonly type: string;
-  readonly detail: { readonly id: string; readonly url?: string };
+  readonly detail: { readonly id: string; readonly url?: string | undefined };
 }
 
 /** One event for all its receivers. Their list and their secrets are read when it is sent. */
@@ -71,6 +71,8 @@ async function linkWithoutConsole(ports: Ports, run: Run): Promise<string | unde
 /** Local and CI state has no sweep, so each run retries what earlier ones left. Only a job for the same environment has their secrets. */
 export async function retryNotifications(ports: Ports, run: Run): Promise<void> {
   if (ports.mode !== 'local' || !ports.receivers || !run.settings.notifies) return;
+  // Whoever only looks at a plan may lack them too.
+  if (kindOf(run) === 'plan') return;
   const due = await ports.table.list({ index: 'due', partition: unsent, atMost: isoNow(ports.clock) });
   for (const item of due as unknown as NotificationItem[]) {
     const isHere = item.repository?.id === run.repository.id && item.environment === run.environment;

@@ -2,6 +2,7 @@ import type { TestedReceiver } from '../../../events/notify-test.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { NotifyEntry } from '../../model/config/notify.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { distinctReceivers, notifyEntriesOf, notifySecretsEnvironment, receiverName } from '../../policy/notify.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { testNotice } from '../../render/notice.ts';
@@ -27,6 +28,7 @@ export function testNotifications(
   ports: PostPorts,
   { repository, policy, environment, start }: NotifyTest,
 ): Promise<TestedReceiver[]> {
+  if (environment !== undefined) assertKnownEnvironment(policy, environment);
   const { id, owner, name } = repository;
   const type = 'notification.test';
   const detail = { id: eventIdOf(type, [start]), repository: { id, owner, name } };

@@ -34,6 +34,7 @@ import { countingIds } from '../ports/counting-ids.ts';
 import { exampleRegistry } from '../ports/example-op.ts';
 import { type ExampleProvider, exampleProvider, unansweredRequest } from '../ports/example-provider.ts';
 import { type FakeCodeHost, fakeCodeHost } from '../ports/fake-code-host.ts';
+import { type FakeReceivers, fakeReceivers } from '../ports/fake-receivers.ts';
 import { type FakeSlack, fakeSlack } from '../ports/fake-slack.ts';
 import { keepLogs } from '../ports/keep-logs.ts';
 import { type ManualClock, manualClock } from '../ports/manual-clock.ts';
@@ -84,6 +85,7 @@ export interface Harness {
   readonly runner: MemoryToolRunner;
   readonly code: FakeCodeHost;
   readonly slack: FakeSlack;
+  readonly receivers: FakeReceivers;
   readonly fates: FaultInjector;
   /** The number of upcoming events that the bus rejects. */
   readonly bus: { refuses: number };
@@ -201,6 +203,7 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
   const code = fakeCodeHost(clock.now);
   code.people.set(maintainer.name, 'maintain');
   const slack = fakeSlack(clock);
+  const receivers = fakeReceivers();
   const fate = parts.fates ?? createFaultInjector();
   const ids = countingIds(parts.idPrefix);
   const secrets = new Map([['EXAMPLE_TOKEN', 'token-of-the-example-provider']]);
@@ -267,7 +270,9 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       machine: life.wrap('machine', machine, storeLost),
       chat: life.wrap('chat', slack.chat, unansweredChat),
       mode,
-      ...(parts.simulated ? { simulated: true } : {}),
+      ...(parts.simulated
+        ? { simulated: true }
+        : { receivers: life.wrap('receivers', { fetch: receivers.fetch }, unansweredChat) }),
       serves: ({ owner }) => owner === repository.owner,
     };
     return parts.overridePorts ? { ...defaults, ...parts.overridePorts(defaults, life) } : defaults;
@@ -373,6 +378,7 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       ids.keep(),
       code.keep(),
       slack.keep(),
+      receivers.keep(),
       runner.keep(),
       keepLogs(logged, fate.calls),
     ];
@@ -409,6 +415,7 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
     runner,
     code,
     slack,
+    receivers,
     fates: fate,
     bus,
     secrets,

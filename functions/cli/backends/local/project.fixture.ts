@@ -25,7 +25,7 @@ export const policyOf = (plans: Readonly<Record<string, string>>, rest: object =
   JSON.stringify({ version: 1, plans: Object.entries(plans).map(([name, path]) => ({ name, path })), ...rest });
 
 /** A git repository with `files` on its default branch. Commands run in this process, for pull request 3. */
-export async function localProject(files: Files) {
+export async function localProject(files: Files, variables: Readonly<Record<string, string>> = {}) {
   const root = mkdtempSync(join(tmpdir(), 'lockkeeper-plans-'));
   const sim = await startSim();
   onTestFinished(() => sim.stop().then(() => rmSync(root, { recursive: true })));
@@ -57,7 +57,7 @@ export async function localProject(files: Files) {
     const { cwd, invocation } = resolveProjectFolder(join(root, folder), parsed.invocation);
     return execute(invocation.command as CommandName, invocation, {
       cwd,
-      environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
+      environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key', ...variables },
       reporter: { note: (text) => void notes.push(text), progress: { show, clear: () => undefined } },
       redactor: createRedactor(),
       signal: interrupt.signal,
@@ -72,5 +72,5 @@ export async function localProject(files: Files) {
       .sort();
   const managed = async (flags = ''): Promise<string[]> =>
     ((await run(`show ${flags}`.trim())).document['managed'] as { line: string }[]).map(({ line }) => line);
-  return { run, write, commit, git, notes, live, managed };
+  return { run, write, commit, git, notes, live, managed, sim };
 }

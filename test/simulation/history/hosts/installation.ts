@@ -21,6 +21,7 @@ import { awsAccess } from '../../../contract/aws-access.ts';
 import { stackAs } from '../../../support/harness/cli-api.ts';
 import { handlersOf, webhookSecret } from '../../../support/harness/handlers.ts';
 import { createHarness, type Harness } from '../../../support/harness/harness.ts';
+import { hookSecrets } from '../../../support/harness/notifications.ts';
 import { createPoller } from '../../../support/harness/poller.ts';
 import { fakeKubeconfig } from '../../../support/ports/fake-clusters.ts';
 import { manualClock } from '../../../support/ports/manual-clock.ts';
@@ -37,6 +38,7 @@ import { directCloud } from './direct-cloud.ts';
 import { installFakeTool, stateFolder } from './fake-tool.ts';
 import { cachedGitHub } from './github.ts';
 import type { Actor, Host, Resources, Watcher } from './host.ts';
+import { watchNotifications, withNotify } from './notifications.ts';
 import { overLimit, untended, withPreviewRules } from './previews.ts';
 import { sendCommandLine } from './remote-command.ts';
 import { prepareProviders, providerResources } from './resources.ts';
@@ -75,6 +77,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
     const run = runOfMail(poller.current());
     watcher.struck(trouble, run && actorIn(run));
   });
+  const falseNotifications = watchNotifications(harness);
   const resources = (): Resources => new Map([...providerResources(cloud.state), ...stackResources()]);
   const shas = new Map<Commit, string>();
   const commits = new Map<string, Commit>();
@@ -99,7 +102,9 @@ export async function openInstallation(repositories: readonly Repository[], watc
       secrets: {
         resolve: async (...asked) => ({
           found: true,
-          value: JSON.stringify(asked).includes('KUBECONFIG') ? fakeKubeconfig('one') : 'a-provider-credential',
+          value: JSON.stringify(asked).includes('KUBECONFIG')
+            ? fakeKubeconfig('one')
+            : (hookSecrets()['name' in asked[1] ? asked[1].name : ''] ?? 'a-provider-credential'),
         }),
       },
       bindOp: opBinder({
@@ -157,7 +162,14 @@ export async function openInstallation(repositories: readonly Repository[], watc
       commit,
     );
     const author = (commit.merges ? commit.mergedBy : commit.by) ?? 'kim';
-    hostedOf(repository).commits[sha] = { sha, message: 'Change the plan', at: clock.now(), author, parents, files };
+    hostedOf(repository).commits[sha] = {
+      sha,
+      message: 'Change the plan',
+      at: clock.now(),
+      author,
+      parents,
+      files: repository.gated ? withNotify(files) : files,
+    };
     shas.set(commit, sha);
     commits.set(sha, commit);
     return sha;
@@ -335,6 +347,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       for (let done = 0; done < count; done += 1) {
         if (done > maxDeliveries) throw new Error(`the queues are not empty after ${maxDeliveries} deliveries`);
         if (await deliverReady()) continue;
+        for (const message of await falseNotifications()) watcher.refused({ code: 'INTERNAL', message });
         const next = queues.nextAt();
         if (next === undefined) return;
         // A soak or a closed window ends only when the history lets time pass.

@@ -1,0 +1,42 @@
+import type { Fetch, FetchResponse } from '../../../shared/http/exchange.ts';
+import { directResponse } from './direct-response.ts';
+
+export interface Posted {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+  readonly status: number;
+}
+
+export interface ReceiverAnswer {
+  readonly status: number;
+  readonly headers?: Record<string, string>;
+  readonly text?: string;
+}
+
+/** The receivers of notifications. */
+export interface FakeReceivers {
+  readonly fetch: Fetch;
+  /** Every request, also the refused ones. */
+  readonly posted: Posted[];
+  answer: (url: URL) => ReceiverAnswer;
+  keep(): () => void;
+}
+
+export function fakeReceivers(): FakeReceivers {
+  const self: FakeReceivers = {
+    posted: [],
+    answer: () => ({ status: 200 }),
+    async fetch(input, { headers = {}, body = '' } = {}) {
+      const url = new URL(input);
+      const answer = self.answer(url);
+      self.posted.push({ url: url.href, headers, body, status: answer.status });
+      return directResponse(url, answer.status, answer.headers ?? {}, answer.text ?? '') as FetchResponse;
+    },
+    keep() {
+      const kept = [...self.posted];
+      return () => void self.posted.splice(0, Infinity, ...kept);
+    },
+  };
+  return self;
+}
