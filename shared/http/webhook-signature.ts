@@ -1,5 +1,6 @@
 /** Signs a request as https://www.standardwebhooks.com specifies. */
 import { createHmac } from 'node:crypto';
+import { epochSeconds } from '../time/timestamps.ts';
 
 const minKeyBytes = 24;
 
@@ -23,7 +24,7 @@ export function signatureHeaders(
   now: number,
   body: string,
 ): Record<string, string> {
-  const timestamp = String(Math.floor(now / 1000));
+  const timestamp = String(epochSeconds(now));
   const sign = (key: Buffer): string => createHmac('sha256', key).update(`${id}.${timestamp}.${body}`).digest('base64');
   return {
     'webhook-id': id,

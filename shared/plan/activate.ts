@@ -110,9 +110,14 @@ function activeLine(
   const given = interpolateParams({ ...line, params: recipe?.params ?? line.params }, index, op, plan, context);
   const params = op.defaults(given, context);
   const block = blockOfLine(plan, line) as ProviderBlock;
-  const provider = op.providerFor?.(block, params, variable) ?? block;
+  const variables: string[] = [];
+  const read: VariableOf = (name) => {
+    variables.push(name);
+    return variable(name);
+  };
+  const provider = op.providerFor?.(block, params, read) ?? block;
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
-  const own = credentials.length === 0 ? {} : { credentials };
+  const own = { ...(credentials.length > 0 && { credentials }), ...(variables.length > 0 && { variables }) };
   const declared = stackOpOf(op) && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
   const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator }, fieldParams: recipe.fieldParams };
   const isScoped = (name: string): boolean =>

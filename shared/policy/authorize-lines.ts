@@ -44,9 +44,11 @@ export function authorizeLines(
   const called: AllowLists['called'] = (list) => `${quoted(`environments.${environment}.${list}`)} in ${policyPath}`;
   const lists = { ...environmentPolicy(policy, environment), environment, called };
   const reserved = isProtected(policy, environment) ? [] : notifySecrets(policy);
-  return lines.flatMap((line) =>
-    [
-      ...deniedNotifySecrets(line, reserved),
+  const denialsOf = (line: ActiveLine): readonly Denial[] => {
+    const ofNotify = deniedNotifySecrets(line, reserved);
+    // The other denials could quote the receiver's host.
+    if (ofNotify.length > 0) return ofNotify;
+    return [
       ...deniedSecrets(line, lists),
       ...deniedCredentials(variablesOf(line), line, lists),
       ...deniedRoles(line, lists),
@@ -54,7 +56,10 @@ export function authorizeLines(
       ...deniedHosts(line, lists),
       ...(isStack(line) ? deniedTool(lists) : []),
       ...(line.adapter === 'command' ? deniedCommand(lists) : []),
-    ].map((denial): CodedProblem<'POLICY_DENIED'> => {
+    ];
+  };
+  return lines.flatMap((line) =>
+    denialsOf(line).map((denial): CodedProblem<'POLICY_DENIED'> => {
       const { why, ...hint } = typeof denial === 'string' ? { why: denial } : denial;
       const message = `line ${quoted(line.id)}: ${why}`;
       return { code: 'POLICY_DENIED', message, ...hint, details: { line: line.id, environment } };
@@ -101,8 +106,11 @@ function deniedSecrets(
 }
 
 /** A pull request's plan could send a receiver's URL anywhere. No allow-list lifts this. */
-function deniedNotifySecrets({ secrets, credentials = [] }: ActiveLine, reserved: readonly string[]): Denial[] {
-  const used = [...secrets, ...credentials.map((variable) => `env://${variable}`)];
+function deniedNotifySecrets(
+  { secrets, credentials = [], variables = [] }: ActiveLine,
+  reserved: readonly string[],
+): Denial[] {
+  const used = [...secrets, ...[...credentials, ...variables].map((variable) => `env://${variable}`)];
   // Another key of a JSON secret is another secret, but the whole of it has them all.
   const reads = (address: string): boolean => reserved.some((one) => one === address || one.startsWith(`${address}#`));
   return used.filter(reads).map((address) => ({

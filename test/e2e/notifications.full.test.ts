@@ -4,6 +4,7 @@ import { cloned } from '../../functions/cli/checkout/clone.fixture.ts';
 import { notifyFindings } from '../../functions/cli/doctor/notifications.ts';
 import type { Context } from '../../functions/cli/model/context.ts';
 import { roleOf } from '../../functions/demo/actions/plans.ts';
+import { everyItem } from '../../functions/demo/harness/stored.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { signedIn } from '../contract/signed-in.ts';
 import { entryFor, hookSecrets } from '../support/harness/notifications.ts';
@@ -11,7 +12,6 @@ import { startReceiver } from '../support/receiver.ts';
 import { db, openAndRun, planOf } from './harness/actions.ts';
 import { withStack } from './harness/cloudformation.ts';
 import { openEmulatorHarness } from './harness/harness.ts';
-import { everyItem } from './harness/invariants.ts';
 
 it('sends a signed event once, and a test for doctor, with the roles of a deployment', async () => {
   const receiver = await startReceiver();

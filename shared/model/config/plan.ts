@@ -136,6 +136,8 @@ export interface ActiveLine {
   readonly secrets: readonly string[];
   /** Names of the credential variables that the provider block refers to. */
   readonly credentials?: readonly string[];
+  /** Names of the other variables that it refers to. Their values are in `provider`. */
+  readonly variables?: readonly string[];
   /** For display: the single values of the line's own `provider`, such as its project. */
   readonly override?: Readonly<Record<string, string>>;
   readonly recipe?: RecipeRef;

@@ -19,14 +19,10 @@ export async function announceSoak(ports: AnnouncePorts, candidate: Candidate, t
   const hasBegun = state === 'soaking' && (lines.length === 0 || checks.length > 0);
   const run = stop || hasBegun ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (!run) return;
-  if (!stop)
-    return void (await announce(
-      ports,
-      run,
-      'promotion.soaking',
-      { to: [...to], until: isoTime(soakEnd(candidate)) },
-      since,
-    ));
+  if (!stop) {
+    await announce(ports, run, 'promotion.soaking', { to: [...to], until: isoTime(soakEnd(candidate)) }, since);
+    return;
+  }
   const fields = { to: [...to], cause: stop.cause, lines: [...(stop.lines ?? [])], ...definedFields({ by: stop.run }) };
   await announce(ports, run, 'promotion.stopped', fields, `${since} ${stop.run}`);
 }

@@ -45,7 +45,7 @@ test('a receiver that never answers fails no command, and the next run sends wha
   expect((await run('doctor', '', [])).document['checks']).toContainEqual(
     expect.objectContaining({ says: 'none in 7 days' }),
   );
-}, 60_000);
+});
 
 test('a scan sends new drift once', async () => {
   const { run, receiver, sim } = await project(['webhook']);
@@ -83,5 +83,23 @@ test('a private receiver that the policy does not list gets nothing, and its add
     expect(notes.join()).toContain(why);
     expect(notes.join()).not.toMatch(/canary|127\.0/);
   }
+  expect(receiver.requests).toEqual([]);
+});
+
+test('a plan cannot take a receiver’s URL as its API’s address [SEC-1012]', async () => {
+  const receiver = await startReceiver();
+  onTestFinished(receiver.close);
+  const notify = [entryFor('slack', { on: ['released'], url: { secret: 'env://HOOK_URL' } })];
+  const policy = { version: 1, notify, environments: { preview: { private_hosts: [receiver.privateHost] } } };
+  const api = { base_url: 'https://api.example.test', base_url_env: 'HOOK_URL', auth: { bearer_env: 'API_TOKEN' } };
+  const changes = [{ id: 'a', adapter: 'http', op: 'action', api: 'own', trigger: { n: 1 }, request: { path: '/a' } }];
+  const files = {
+    'release.plan.yaml': JSON.stringify({ version: 1, providers: { http: { own: api } }, changes }),
+    'lockkeeper.yaml': JSON.stringify(policy),
+  };
+  const { run } = await localProject(files, { HOOK_URL: `${receiver.url}/canary`, API_TOKEN: 'a-token' });
+  const { report } = await run('apply');
+  expect(report?.problem).toMatchObject({ code: 'POLICY_DENIED', message: expect.stringContaining('`notify`') });
+  expect(JSON.stringify(report)).not.toMatch(/canary|127\.0/);
   expect(receiver.requests).toEqual([]);
 });
