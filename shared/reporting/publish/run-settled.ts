@@ -1,5 +1,7 @@
 /** The event `run.settled`, and which of a run's endings are notifications. */
+
 import { problemOf } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { NotifyTopic } from '../../model/config/notify.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
@@ -10,6 +12,8 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { receiversOf } from '../../policy/notify.ts';
 import { runNotice } from '../../render/notice.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { writtenByLine } from '../../store/ledger/written-by.ts';
 import { aboutRun, eventIdOf } from './announce.ts';
 import { type PublishedEvent, queueNotification, wantsNotification } from './notification.ts';
 import { loadNotifyPolicy } from './notify-policy.ts';
@@ -32,9 +36,12 @@ export async function announceRunEnd(ports: Ports, run: Run, report: RunReport):
   }
 }
 
-export async function notifyRunEnd(ports: Ports, run: Run, report: RunReport): Promise<void> {
-  const topic = isRelease(run, report) ? 'released' : isFailure(run, report) ? 'failed' : undefined;
-  if (topic === undefined || !(await hasReceivers(ports, run, report, topic))) return;
+export async function notifyRunEnd(ports: Ports, run: Run, ended: RunReport): Promise<void> {
+  const topic = isRelease(run, ended) ? 'released' : isFailure(run, ended) ? 'failed' : undefined;
+  if (topic === undefined || !(await hasReceivers(ports, run, ended, topic))) return;
+  const report = topic === 'released' ? await withEarlierWrites(ports, run, ended) : ended;
+  // A run that changed nothing, such as a repeated CI job, is no news.
+  if (topic === 'released' && !hasChanged(report)) return;
   // A destroy that failed is repeated in later rounds, and then every night.
   const subject = report.kind === 'destroy' && run.pullRequest !== undefined ? [runScope(run), run.commit] : run.id;
   const notice = runNotice(ports.redactor.maskJson(report), run.request.triggeredBy);
@@ -46,12 +53,24 @@ export async function notifyRunEnd(ports: Ports, run: Run, report: RunReport): P
   });
 }
 
-/** A run that changed nothing, such as a repeated CI job, is no news. A repair or verification releases no commit. */
-function isRelease(run: Run, { kind, status, lines, done = [] }: RunReport): boolean {
+/** A repair or verification releases no commit. */
+function isRelease(run: Run, { kind, status }: RunReport): boolean {
   const { releasesCommit, recordsHistory } = traitsOf(run);
   const releases = (releasesCommit && recordsHistory) || hasPurpose(run, 'rollback');
-  const hasChanged = done.length > 0 || lines.some((line) => line.status === 'applied' || line.earlier);
-  return releases && appliesPlan(kind) && status === 'complete' && hasChanged;
+  return releases && appliesPlan(kind) && status === 'complete';
+}
+
+const hasChanged = ({ lines, done = [] }: RunReport): boolean =>
+  done.length > 0 || lines.some(({ status, earlier }) => status === 'applied' || earlier);
+
+/** A line whose worker crashed after its write reads as unchanged on the next attempt. The ledger knows better. */
+async function withEarlierWrites({ table }: Pick<Ports, 'table'>, run: Run, report: RunReport): Promise<RunReport> {
+  if (hasChanged(report)) return report;
+  const written = writtenByLine(run.id, await readLedger(table, runScope(run)));
+  return {
+    ...report,
+    lines: report.lines.map((line) => ({ ...line, ...definedFields({ earlier: written.get(line.id) }) })),
+  };
 }
 
 /** These only turn a command away, and its user is told. */
@@ -70,7 +89,8 @@ export const ranOutOfTime = ({ status, problem }: RunReport): boolean =>
 /** Only a prepared apply has the policy's answer in its settings. If the policy cannot be read now, the outbox finds out later. */
 async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
   if (wantsNotification(ports, run, topic)) return true;
-  if (!ports.receivers || (appliesPlan(report.kind) && report.lines.length > 0)) return false;
+  const isPrepared = appliesPlan(report.kind) && (report.lines.length > 0 || topic === 'released');
+  if (!ports.receivers || isPrepared) return false;
   return loadNotifyPolicy(ports, run.repository).then(
     (policy) => receiversOf(policy, run.environment, topic).length > 0,
     () => true,

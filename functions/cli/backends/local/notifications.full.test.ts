@@ -97,7 +97,10 @@ test('a plan cannot take a receiver’s URL as its API’s address [SEC-1012]', 
     'release.plan.yaml': JSON.stringify({ version: 1, providers: { http: { own: api } }, changes }),
     'lockkeeper.yaml': JSON.stringify(policy),
   };
-  const { run } = await localProject(files, { HOOK_URL: `${receiver.url}/canary`, API_TOKEN: 'a-token' });
+  const { run } = await localProject(files, {
+    HOOK_URL: `${receiver.url.replace('http', 'https')}/canary`,
+    API_TOKEN: 'a-token',
+  });
   const { report } = await run('apply');
   expect(report?.problem).toMatchObject({ code: 'POLICY_DENIED', message: expect.stringContaining('`notify`') });
   expect(JSON.stringify(report)).not.toMatch(/canary|127\.0/);
