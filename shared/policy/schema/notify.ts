@@ -6,7 +6,7 @@ import { secretAddress } from './stacks.ts';
 
 /** Neither message quotes the value, which may be the secret itself. */
 function secretReference(example: string) {
-  const reference = z.strictObject({ secret: secretAddress });
+  const reference = z.strictObject({ secret: secretAddress.describe('The address of the secret.') });
   const message = `this value is a secret and cannot be in the file: write \`{ secret: env://${example} }\`. If the file was pushed, replace the secret`;
   return z
     .preprocess((value, context) => {

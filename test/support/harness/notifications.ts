@@ -4,7 +4,7 @@ import { faultsOfEvent } from './event-schema.ts';
 import type { Harness } from './harness.ts';
 
 export const signingSecret = `whsec_${Buffer.from('canary-signing-secret-0123456789').toString('base64')}`;
-export const everything = ['approval', 'released', 'failed', 'drift'];
+const everything = ['approval', 'released', 'failed', 'drift'];
 
 /** An entry whose URL is in the secret `HOOK_<format>`. */
 export const entryFor = (format: string, more: object = {}): object => ({

@@ -1,14 +1,14 @@
 import type { Fetch, FetchResponse } from '../../../shared/http/exchange.ts';
 import { directResponse } from './direct-response.ts';
 
-export interface Posted {
+interface Posted {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
   readonly status: number;
 }
 
-export interface ReceiverAnswer {
+interface ReceiverAnswer {
   readonly status: number;
   readonly headers?: Record<string, string>;
   readonly text?: string;
