@@ -4,7 +4,9 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { advanceClock } from '../../../infra/local/process/clock.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { entryFor, hookSecrets } from '../../support/harness/notifications.ts';
 import { lacksPostgres, type PostgresSim, startPostgresSim } from '../../support/postgres/neon.ts';
+import { type Receiver, startReceiver } from '../../support/receiver.ts';
 import { auditPage as audit } from '../../support/ui/audit.ts';
 import { launchBrowser } from '../../support/ui/browser.ts';
 import { deliverPull, deliverPush, openPull, type Pull, planOf, pushTo, stateOf } from '../harness/actions.ts';
@@ -14,6 +16,7 @@ import { expectNoSecretAnywhere } from '../harness/invariants.ts';
 
 const policy = {
   version: 1,
+  notify: [entryFor('webhook')],
   environments: {
     preview: { commands: {} },
     production: { commands: {}, approvers: [{ github: 'robin' }, { github: 'alex' }], approval_channels: ['console'] },
@@ -34,17 +37,20 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
   let browser: Browser;
   let sim: PostgresSim;
   let harness: EmulatorHarness;
+  let receiver: Receiver;
   let pull: Pull;
   let link: string;
   /** Script errors and policy violations. */
   const errors: string[] = [];
 
   beforeAll(async () => {
-    [browser, sim] = await Promise.all([launchBrowser(), startPostgresSim()]);
+    [browser, sim, receiver] = await Promise.all([launchBrowser(), startPostgresSim(), startReceiver()]);
+    const secrets = Object.entries({ ...hookSecrets(), DATABASE_URL: sim.urlOf('main') });
     harness = await openEmulatorHarness({
       sim,
       console: true,
-      secrets: { 'lockkeeper/production/DATABASE_URL': sim.urlOf('main') },
+      environment: { NOTIFY_API_URL: receiver.url },
+      secrets: Object.fromEntries(secrets.map(([name, value]) => [`lockkeeper/production/${name}`, value])),
       toolProgram: await hastyJob(),
       toolPath: String(process.env['PATH']),
     });
@@ -63,6 +69,7 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await browser?.close();
     await harness?.stop();
     await sim?.stop();
+    await receiver?.close();
     expect(errors).toEqual([]);
   });
 
@@ -113,7 +120,7 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await audit(page, 'You are signed out');
   });
 
-  test('the author reads the database’s error and pushes a fix, and a colleague approves the release', async () => {
+  test('the author reads the database’s error and pushes a fix, and a colleague approves the release, and a receiver gets each event once', async () => {
     const kim = await visit('kim', link);
     await audit(kim, 'type "moneyy" does not exist');
     expect(kim.url()).toBe(link);
@@ -140,6 +147,15 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await database.end();
     expect([rows, mode()]).toEqual([[{ data_type: 'numeric' }], 'steady']);
     await audit(robin, 'Result recorded');
+    await harness.emulator.idle({ ignoreDelayed: true });
+    expect(receiver.events.map(({ type, data }) => [type, data['environment'], data['status']])).toEqual([
+      ['run.settled', 'preview', 'failed'],
+      ['run.settled', 'preview', 'complete'],
+      ['approval.requested', 'production', undefined],
+      ['approval.approved', 'production', undefined],
+      ['run.settled', 'production', 'complete'],
+    ]);
+    expect(receiver.events[0]?.data['url']).toContain(link.split('?')[0]);
   });
 
   test('approvers roll a release back, lift its hold and set another', async () => {

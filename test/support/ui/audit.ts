@@ -9,7 +9,6 @@ export async function auditPage(page: Page, text: string): Promise<void> {
   for (const colorScheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width: colorScheme === 'dark' ? 390 : 1280, height: 720 });
-    if (process.env['SHOTS']) await page.screenshot({ path: `${process.env['SHOTS']}/${text.replace(/\W+/g, '-').slice(0, 30)}-${colorScheme}.png`, fullPage: true }); // TEMP
     expect
       .soft(
         await page.evaluate(
