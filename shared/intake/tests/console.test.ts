@@ -177,7 +177,7 @@ describe('holds and rollbacks in the console', () => {
     const text = JSON.stringify({ version: 1, events: { push: ['staging'] }, environments: { staging: withConsole } });
     putPolicy(harness, text);
     await actInConsole(harness, 'sam', staging);
-    expect([await holdsOf(harness, 'staging'), readPolicy(text)]).toMatchObject([
+    expect([await holdsOf(harness, 'staging'), readPolicy(text, 'lockkeeper.yaml')]).toMatchObject([
       [{ state: 'active' }],
       { warnings: [] },
     ]);

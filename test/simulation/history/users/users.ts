@@ -141,7 +141,8 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
         words: [did, request?.digest.slice(0, 12) ?? ''],
         comment: { on: pull },
         button: label ? { label, about: run } : undefined,
-        inConsole: did !== 'withdraw' && request ? { verb: did, run, q: request.q, digest: request.digest } : undefined,
+        inConsole:
+          did !== 'withdraw' && request ? { verb: did, run, q: request.q ?? 1, digest: request.digest } : undefined,
         act: { did, by, on },
       },
     );
