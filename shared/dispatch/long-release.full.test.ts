@@ -39,11 +39,14 @@ test('each quarter of a two-hour apply has one queued message and a bounded numb
     await sweep(house.world());
     await pass(house, 15 * minute);
     const [messages, table, objects, github] = totals().map((total, at) => total - (before[at] as number));
-    expect([queues.waiting().length, github]).toEqual([1, 0]);
-    // 90 polls, and the sweep's wake.
-    expect(messages).toBeLessThanOrEqual(94);
-    expect(table).toBeLessThanOrEqual(850);
-    expect(objects).toBeLessThanOrEqual(420);
+    expect(queues.waiting()).toHaveLength(1);
+    // The check shows progress every minute at first, and every five in the end.
+    expect(github).toBeGreaterThan(0);
+    expect(github).toBeLessThanOrEqual(quarter < 2 ? 13 : 6);
+    // 90 polls, the sweep's wake and one for each update of the check.
+    expect(messages).toBeLessThanOrEqual(106);
+    expect(table).toBeLessThanOrEqual(900);
+    expect(objects).toBeLessThanOrEqual(470);
   }
 
   stacks.instead = undefined;
