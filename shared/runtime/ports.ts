@@ -49,6 +49,8 @@ export interface BasePorts {
 
 /** The ports of a line job, which also calls providers and handles secrets. */
 export interface WorkerPorts extends BasePorts {
+  /** Absent in a deployed line worker. */
+  readonly mode?: Ports['mode'];
   readonly redactor: Redactor;
   readonly registry: OpRegistry;
   readonly bindOp: BindOp;

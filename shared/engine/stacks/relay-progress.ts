@@ -57,7 +57,8 @@ export async function keepProgress(job: StackContext, line: RunLine, record: Too
 export async function announceProgress(job: StackContext, line: RunLine, pollSeconds: number): Promise<void> {
   const { ports, run } = job;
   const { deferredSince, poll } = line;
-  if (traitsOf(run).check !== 'environment' || deferredSince === undefined || poll === undefined) return;
+  const hasCheck = ports.mode !== 'local' && traitsOf(run).check === 'environment';
+  if (!hasCheck || deferredSince === undefined || poll === undefined) return;
   // A poll's number is the time at which it was due.
   if (hasCheckUpdate(poll - pollSeconds * 1000 - deferredSince, ports.clock.now() - deferredSince))
     await attempt(job, line, () => queueStep(ports, run));
