@@ -65,7 +65,7 @@ export async function queueNotification(
 async function linkWithoutConsole(ports: Ports, run: Run): Promise<string | undefined> {
   const repositoryUrl = ports.codeHost.channels?.repositoryUrl(run.repository);
   if (repositoryUrl === undefined) return ports.jobUrl;
-  return (await checkUrlOf(ports, run)) ?? `${repositoryUrl.replace(/\/$/, '')}/commit/${run.commit}`;
+  return (await checkUrlOf(ports, run)) ?? `${repositoryUrl}/commit/${run.commit}`;
 }
 
 /** Local and CI state has no sweep, so each run retries what earlier ones left. Only a job for the same environment has their secrets. */
