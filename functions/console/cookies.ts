@@ -2,6 +2,7 @@
 import { parseCookie, stringifySetCookie } from 'cookie';
 import { EncryptJWT, errors, type JWTPayload, jwtDecrypt } from 'jose';
 import { z } from 'zod';
+import { epochSeconds } from '../../shared/time/timestamps.ts';
 
 /** The prefix makes a browser refuse the cookie from any other host, and without TLS. */
 const prefix = '__Host-lockkeeper-';
@@ -74,7 +75,7 @@ export function cookiesOf(received: readonly string[], { key, url, now }: Cookie
         .setProtectedHeader({ alg: 'dir', enc: 'A256GCM' })
         .setAudience(url)
         .setSubject(kind.name)
-        .setExpirationTime(Math.floor(now / 1000) + kind.seconds);
+        .setExpirationTime(epochSeconds(now) + kind.seconds);
       return header(kind, await token.encrypt(key), kind.seconds);
     },
     clear: (kind) => header(kind, '', 0),

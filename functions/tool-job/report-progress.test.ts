@@ -75,7 +75,7 @@ test('a secret that is split across chunks, streams and reports stays masked [SE
   expect(shown.at(-1)).toBe('$ sh script\none\ntoken [REDACTED]\ntwo\n[REDACTED]\nthree\n');
 });
 
-test('a command with a sensitive output shows nothing before it ends [SEC-1041]', async () => {
+test('a command with a sensitive output shows nothing before it ends [SEC-1071]', async () => {
   const { shown, outcome } = await running(
     'echo made CANARY-late; sleep 0.1; pause sensitive; echo key=CANARY-late > "$LOCKKEEPER_OUTPUT"',
     { outputs: { key: { sensitive: true } } },

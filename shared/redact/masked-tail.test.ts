@@ -19,14 +19,14 @@ const forms = [
   ['in wrapped Base64', secret, wrapped(Buffer.from(secret).toString('base64').replaceAll('=', ''), 6)],
 ] as const;
 
-test.each(forms)('a secret %s stays masked wherever the output has got to [SEC-1040]', (_name, value, printed) => {
+test.each(forms)('a secret %s stays masked wherever the output has got to [SEC-1079]', (_name, value, printed) => {
   const whole = `begin\n${printed}\nend\n`;
   for (let end = 0; end <= whole.length; end++)
     expect(tailOf(value, whole.slice(0, end)).text, `after ${end}`).toMatch(/^(begin\n|\[REDACTED\]\n|end\n)*$/);
   expect(tailOf(value, whole).text).toBe('begin\n[REDACTED]\nend\n');
 });
 
-test.each(forms)('a secret %s stays masked wherever its start is cut off [SEC-1040]', (_name, value, printed) => {
+test.each(forms)('a secret %s stays masked wherever its start is cut off [SEC-1080]', (_name, value, printed) => {
   const whole = `${printed}\n${filler}`;
   for (let cut = 1; cut < printed.length; cut++) {
     expect(tailOf(value, whole.slice(cut), true).text).toMatch(/^(an ordinary line\n)+$/);

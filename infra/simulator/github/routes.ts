@@ -43,7 +43,7 @@
  *   more. A renamed file has `previous_filename`. Docs. Not verified.
  * - G25 A commit's statuses are listed newest first, and an app's creator is `<slug>[bot]`. Each workflow run has its own check suite, to which
  *   a re-run adds a check run with a higher id. Order from the docs. Not verified.
- * - G27 A deployment merges the default branch unless `auto_merge` is false, and needs passing checks unless `required_contexts` is given. A
+ * - G26 A deployment merges the default branch unless `auto_merge` is false, and needs passing checks unless `required_contexts` is given. A
  *   status has up to 140 characters. Success ends earlier lasting, non-production deployments unless `auto_inactive` is false. Docs. Not verified.
  */
 

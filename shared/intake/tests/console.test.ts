@@ -43,13 +43,13 @@ describe('a decision in the console', () => {
     expect([(await harness.run(run.id)).phase, decisions(), await holdsOf(harness)]).toEqual(['awaiting', [], []]);
   });
 
-  it('does not count if it was stored without the policy asking for it [SEC-990]', async () => {
+  it('does not count if it was stored without the policy asking for it [SEC-1072]', async () => {
     configure(harness);
     const run = await ask(harness);
     expect((await answer(harness, run, 'approve', { name: 'robin', through: 'console' })).phase).toBe('awaiting');
   });
 
-  it('needs every environment of the run to list the console [SEC-990]', () => {
+  it('needs every environment of the run to list the console [SEC-1073]', () => {
     const environments = { production: withConsole, eu: { protected: true } };
     const policy = policyFrom(JSON.stringify({ version: 1, environments }));
     expect(channelsOf(policy, ['eu', 'production'])).toEqual(['aws', 'comment']);
@@ -70,7 +70,7 @@ describe('a decision in the console', () => {
     expect([(await harness.run(run.id)).phase, decisions()]).toEqual(['awaiting', []]);
   });
 
-  it('counts a person once, whatever other channel they used [SEC-991]', async () => {
+  it('counts a person once, whatever other channel they used [SEC-1074]', async () => {
     configure(harness, { ...withConsole, required: 2 });
     const run = await ask(harness);
     await answer(harness, run, 'approve', throughAws('robin'));
@@ -95,7 +95,7 @@ describe('a decision in the console', () => {
     expect([(await harness.run(run.id)).phase, decisions()]).toEqual(['awaiting', []]);
   });
 
-  it('does not carry over to the plan that replaced the one on screen [SEC-992]', async () => {
+  it('does not carry over to the plan that replaced the one on screen [SEC-1075]', async () => {
     configure(harness, withConsole);
     await answer(harness, await ask(harness), 'approve', throughAws('alex'));
     const first = await ask(harness, 'two');
@@ -163,14 +163,14 @@ describe('holds and rollbacks in the console', () => {
     ]);
   });
 
-  it('refuses a hold without a reason, or from someone who is not an approver [SEC-991]', async () => {
+  it('refuses a hold without a reason, or from someone who is not an approver [SEC-1076]', async () => {
     configure(harness, withConsole);
     expect(await actInConsole(harness, 'robin', { ...hold, reason: ' ' })).toMatchObject(refusal('USAGE', 'reason'));
     expect(await actInConsole(harness, 'sam', hold)).toMatchObject(refusal('NOT_AN_APPROVER', 'sam'));
     expect(await holdsOf(harness)).toEqual([]);
   });
 
-  it('holds an unprotected environment only if it lists the console, which gets no warning [SEC-990]', async () => {
+  it('holds an unprotected environment only if it lists the console, which gets no warning [SEC-1077]', async () => {
     const staging = { ...hold, environment: 'staging' };
     configure(harness, withConsole, { events: { push: ['staging'] } });
     expect(await actInConsole(harness, 'sam', staging)).toMatchObject(refusal('NOT_AN_APPROVER', 'list `console`'));
@@ -183,7 +183,7 @@ describe('holds and rollbacks in the console', () => {
     ]);
   });
 
-  it('starts a rollback that still needs approval, and only of the latest release [SEC-992]', async () => {
+  it('starts a rollback that still needs approval, and only of the latest release [SEC-1078]', async () => {
     for (const number of [1, 2, 3]) await release(harness, number, policyWith(withConsole));
     const runOf = (name: string) =>
       String(harness.memory.items((item) => item['item'] === 'run' && item['commit'] === commitOf(name))[0]?.['id']);

@@ -163,7 +163,7 @@ test.each([
 test('a decision in a newer format is an error, since it may be a rejection', async () => {
   const { memory } = opened();
   const key = decisionKey(question.digest, question.run, question.q, 'slack:mona');
-  await memory.table.write(key, { put: { format: 4, no: true } }, { is: 'always' });
+  await memory.table.write(key, { put: { format: 5, no: true } }, { is: 'always' });
   await expect(readDecisions(memory.table, question)).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
 });
 

@@ -122,7 +122,7 @@ describe('signing in', () => {
     expect(await kim.get('overview')).toMatchObject({ status: 401, body: { signIn: true } });
   });
 
-  test('refuses a code from another browser, a used one and an altered cookie [SEC-981]', async () => {
+  test('refuses a code from another browser, a used one and an altered cookie [SEC-1081]', async () => {
     const [kim, other] = [anonymous(), anonymous()];
     const callback = await kim.authorize('kim');
     await other.authorize('rae');
@@ -139,7 +139,7 @@ describe('signing in', () => {
   });
 
   test.each(['//other.example/', 'https://other.example/', '@other.example', '#/\r\nset-cookie: a=b', '../x'])(
-    'never continues to %j [SEC-981]',
+    'never continues to %j [SEC-1082]',
     async (to) => expect(await anonymous().signIn('kim', to)).toBe(harness.consoleUrl),
   );
 
@@ -149,7 +149,7 @@ describe('signing in', () => {
     expect([outsider.cookies.size, (await outsider.get('run', { run: preview.id })).status]).toEqual([0, 401]);
   });
 
-  test('ends a copy of the session too when the user signs out [SEC-981]', async () => {
+  test('ends a copy of the session too when the user signs out [SEC-1083]', async () => {
     const [kim, copy] = [await as('kim'), anonymous()];
     for (const pair of kim.cookies) copy.cookies.set(...pair);
     expect((await copy.get('overview')).status).toBe(200);
@@ -267,7 +267,7 @@ describe('reading', () => {
 describe('acting', () => {
   const requests = async () => (await everyItem(harness)).filter((item) => item['kind'] === 'console');
 
-  test('needs the page’s origin and the session’s token [SEC-987]', async () => {
+  test('needs the page’s origin and the session’s token [SEC-1084]', async () => {
     const [robin, other] = [await as('robin'), await as('robin')];
     const foreign = (await other.get('session')).body.user?.csrf ?? '';
     for (const headers of [

@@ -67,7 +67,10 @@ const needed: Readonly<Record<string, readonly [string, Access] | 'the app itsel
   'GET /app/hook/deliveries': 'the app itself',
   'POST /app/hook/deliveries/{delivery}/attempts': 'the app itself',
   'GET /app/installations': 'the app itself',
+  'DELETE /applications/{client_id}/token': 'the app itself',
   'GET /user': 'a person’s token',
+  'GET /user/installations': 'a person’s token',
+  'GET /user/installations/{id}/repositories': 'a person’s token',
 };
 
 /** GitHub routes that appear as literals in the client. */

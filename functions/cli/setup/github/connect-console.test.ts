@@ -64,7 +64,7 @@ it('gives a new App the callback URL, stores its client and prints no secret [SE
   expect(printed).not.toMatch(new RegExp(`${clientSecrets[0]}|${sessionKey}|callback URL`));
 });
 
-it('names the settings of an existing App, and stores the typed client secret [SEC-1063]', async () => {
+it('names the settings of an existing App, and stores the typed client secret [SEC-1070]', async () => {
   await registerEarlier();
   const printed = await setUp({}, { prompt: async (_question, how) => (how?.hidden ? clientSecret : '') });
   expect(printed).toContain(`${sim.urls.github}/organizations/acme/settings/apps/lockkeeper`);
