@@ -14,6 +14,7 @@ export const consoleAction = z.discriminatedUnion('verb', [
   }),
   z.strictObject({ verb: z.literal('hold'), environment: name, reason }),
   z.strictObject({ verb: z.literal('unhold'), environment: name, hold: name }),
+  z.strictObject({ verb: z.literal('hotfix'), run: name, reason }),
   /** `of` is the run of the release to take back. */
   z.strictObject({ verb: z.literal('rollback'), environment: name, plan: name, of: name }),
 ]);

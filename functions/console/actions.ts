@@ -3,6 +3,7 @@ import { type ConsoleAction, consoleAction } from '../../events/console-request.
 import { codedError, usageError } from '../../shared/errors/error.ts';
 import { shortDigest } from '../../shared/render/text/approval-text.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
+import { findRun } from '../../shared/store/runs/find-run.ts';
 import type { HostedActions } from '../cli/ui/model/hosted.ts';
 import type { Actions } from '../cli/ui/model/views.ts';
 import { findRelease, fullDigest, required } from '../cli/ui/routes.ts';
@@ -37,6 +38,9 @@ const actions: Readonly<Record<ActionName, ToAction>> = {
     environment: required(query, 'environment'),
     hold: required(query, 'hold'),
   }),
+  async hotfix({ ports, repository }, query, reason) {
+    return { verb: 'hotfix', run: (await findRun(ports, repository.id, required(query, 'run'))).id, reason };
+  },
   async rollback({ ports, repository }, query) {
     const run = await findRelease({ store: ports, repository }, required(query, 'run'));
     return { verb: 'rollback', environment: run.environment, plan: run.plan.name, of: run.id };

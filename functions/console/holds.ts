@@ -1,5 +1,6 @@
 import { readStatus } from '../../shared/reporting/status/read-status.ts';
 import { inBatches } from '../../shared/table/in-batches.ts';
+import { withFlags } from '../cli/output/next-command.ts';
 import type { HeldEnvironment } from '../cli/ui/model/hosted.ts';
 import { holdRefusal } from './offers.ts';
 import type { Access } from './viewer.ts';
@@ -11,7 +12,7 @@ export async function holdsView(access: Access): Promise<HeldEnvironment[]> {
     const holds = new Map(plans.flatMap(({ releaseHolds = [] }) => releaseHolds).map((one) => [one.id, one]));
     return {
       name,
-      holds: [...holds.values()].map(({ id, text }) => ({ id, text })),
+      holds: [...holds.values()].map(({ id, text }) => ({ id, text: withFlags(text, access.ports.flags) })),
       refusal: await holdRefusal(access, name),
     };
   });

@@ -3,11 +3,14 @@ import { decidedRun, loadEligibleApprovers } from '../../shared/approvals/eligib
 import { checkEligibility } from '../../shared/approvals/evaluate-decisions.ts';
 import { authorizeHold } from '../../shared/approvals/hold-voters.ts';
 import { hasCode, problemOf } from '../../shared/errors/error.ts';
+import { gatesAhead } from '../../shared/intake/requests/record-hotfix.ts';
 import type { Decision } from '../../shared/model/approval/decision.ts';
-import type { RunWithRequest } from '../../shared/model/run/run.ts';
-import { requestKeyOf } from '../../shared/model/run/run.ts';
+import { isAwaitingApproval } from '../../shared/model/phase/phase.ts';
+import { isHeldBack } from '../../shared/model/promotion/promotion.ts';
+import { type Run, type RunWithRequest, requestKeyOf } from '../../shared/model/run/run.ts';
 import { accountOf, readDecisions } from '../../shared/store/approvals/decision.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
+import { findActiveFreeze } from '../../shared/store/freezes/active-freeze.ts';
 import { currentReviews } from './output-access.ts';
 import type { Access } from './viewer.ts';
 
@@ -55,4 +58,17 @@ export async function holdRefusal(access: Access, environment: string): Promise<
     if (!hasCode(error, 'NOT_AN_APPROVER') && !hasCode(error, 'POLICY_INVALID')) throw error;
     return problemOf(error).message;
   }
+}
+
+const gateNames = { order: 'the promotion order', window: 'the release window' } as const;
+
+/** What a hotfix would skip. Undefined unless one of those stops the run now, and the user is an approver who may use the console. */
+export async function hotfixOffer(access: Access, run: Run): Promise<string | undefined> {
+  const isStopped = isHeldBack(run) || (isAwaitingApproval(run) && (await findActiveFreeze(access.ports, run))?.window);
+  if (!isStopped || (await holdRefusal(access, run.environment)) !== undefined) return undefined;
+  return (
+    gatesAhead(await access.policy(), run)
+      .map((gate) => gateNames[gate])
+      .join(' and ') || undefined
+  );
 }

@@ -10,7 +10,7 @@ import type { HostedQueries } from '../cli/ui/model/hosted.ts';
 import type { ApprovalView, OverviewView, Queries, RunView } from '../cli/ui/model/views.ts';
 import { createQueries, required } from '../cli/ui/routes.ts';
 import { holdsView } from './holds.ts';
-import { decisionRefusals, holdRefusal } from './offers.ts';
+import { decisionRefusals, holdRefusal, hotfixOffer } from './offers.ts';
 import { requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';
 import type { Access } from './viewer.ts';
 
@@ -85,11 +85,13 @@ async function runFor(view: RunView, access: Access): Promise<RunView> {
   return {
     ...view,
     lines: showsOutputs ? view.lines : view.lines.map((line) => ({ ...line, outputs: [] })),
+    hotfix: run && (await hotfixOffer(access, run)),
     rollback: view.rollback && (await holdRefusal(access, view.environment)) === undefined ? view.rollback : undefined,
   };
 }
 
 async function approvalFor(view: ApprovalView, access: Access): Promise<ApprovalView> {
   const run = view.expiresAt && view.run ? await readIntactRun(access.ports.table, view.run) : undefined;
-  return run && hasRequest(run) ? { ...view, refusals: await decisionRefusals(access, run) } : view;
+  if (!run || !hasRequest(run)) return view;
+  return { ...view, refusals: await decisionRefusals(access, run), hotfix: await hotfixOffer(access, run) };
 }

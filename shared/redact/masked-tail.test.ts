@@ -42,3 +42,8 @@ test('a password in a URL is masked before a long line is cut', () => {
 test.each(['Running migration 42', 'step Z', 'done in 12:30:45'])('the last line "%s" is shown at once', (line) => {
   expect(tailOf(secret, `${line}\n`)).toEqual({ text: `${line}\n`, isCut: false });
 });
+
+test('the lines after a very long one survive the job’s and the worker’s cut', () => {
+  const sent = tailOf(secret, `${'x'.repeat(70_000)}\nend\n`, false, 20_000);
+  expect(tailOf(secret, sent.text, sent.isCut, 16_000).text).toMatch(/^x{15000,}\nend\n$/);
+});

@@ -9,6 +9,8 @@ export interface Tail {
 
 /** What is left of a secret whose start was cut off is recognized only from some length. In no encoding does that reach this far. */
 const unsafeStart = 1024;
+/** The rest of a longer line is kept, or little else might remain. */
+const longLine = 1024;
 
 /**
  * Masks a tail, and then shortens it to `limit` characters. Leaves out a last line that could be the start of a secret, and, after an earlier
@@ -21,5 +23,6 @@ export function maskedTail({ text, isCut }: Tail, maskSoFar: (text: string) => s
   const from = Math.max(isCut ? unsafeStart : 0, whole.length - limit);
   if (from === 0) return { text: whole, isCut };
   const nextLine = whole.indexOf('\n', from - 1) + 1;
-  return { text: whole.slice(nextLine > 0 && nextLine < whole.length ? nextLine : from).toWellFormed(), isCut: true };
+  const isNear = nextLine > 0 && nextLine < whole.length && nextLine - from <= longLine;
+  return { text: whole.slice(isNear ? nextLine : from).toWellFormed(), isCut: true };
 }

@@ -44,7 +44,7 @@ export const runKindOf = ({ kind, request }: Pick<Run, 'kind' | 'request'>): str
     ? traitsOf({ request }).word
     : (kind ?? request.intent);
 
-function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approvals' | 'approved'> {
+export function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approvals' | 'approved'> {
   const { partial, request } = approval;
   const given =
     partial && partial.q === request?.q

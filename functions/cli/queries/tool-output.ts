@@ -11,9 +11,13 @@ import type { View } from './view.ts';
 /**
  * Shows what a line's jobs printed and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs
  * access to both the table and the bucket. For a running line, it shows the output so far.
+ * @param isInterrupted no process works on the run, whatever its stored phase says.
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
  */
-export async function toolOutput({ store, repository, run: wanted, other: line }: View): Promise<CommandResult> {
+export async function toolOutput(
+  { store, repository, run: wanted, other: line }: View,
+  isInterrupted = false,
+): Promise<CommandResult> {
   if (wanted === undefined || line === undefined) throw usageError('A run id and a line id are required.');
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
@@ -41,16 +45,19 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
       run: run.id,
       line,
       toolOutput: text,
-      ...(isRunning && { running: true }),
+      ...(isRunning && (isInterrupted ? { interrupted: true } : { running: true })),
       ...(jobs.length > 1 && { jobs }),
       ...(diff === undefined ? {} : { diff }),
     },
     text: ({ paint }) =>
-      `${jobsText(jobs)}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}${isRunning ? runningNote : ''}`,
+      `${jobsText(jobs)}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}${isRunning ? unfinishedNote(isInterrupted) : ''}`,
   };
 }
 
-const runningNote = '… the line is still running …\n';
+const unfinishedNote = (isInterrupted: boolean): string =>
+  isInterrupted
+    ? '… the run was interrupted, and this is the line’s last report …\n'
+    : '… the line is still running …\n';
 
 const jobsText = (jobs: readonly string[]): string =>
   jobs

@@ -9,8 +9,12 @@ import { isoNow } from '../../../shared/time/timestamps.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { repository } from '../../../test/support/harness/harness.ts';
 import { otherSecret, type ReportingRun, reportingRun } from '../../../test/support/harness/progress.ts';
+import type { State } from '../backends/backend.ts';
+import type { CommandContext } from '../commands/command.ts';
+import { toolOutputCommand } from '../commands/tool-output.ts';
 import { toolOutput } from '../queries/tool-output.ts';
 import type { View } from '../queries/view.ts';
+import { plainScreen } from './queries/display.ts';
 import { runView } from './queries/run.ts';
 
 const minute = 60_000;
@@ -40,6 +44,20 @@ test('a running stack shows its output and resources, until its complete output 
   await run.finish();
   expect(JSON.stringify(await outputOf(run))).not.toMatch(/so far|running/);
   expect((await lineOf(run))?.progress).toBeUndefined();
+});
+
+test('the line of an interrupted run is not called running', async () => {
+  const run = await reportingRun('command');
+  await run.report('so far\n');
+  const { store, flags } = viewOf(run);
+  const backend = {
+    read: (use: (state: State) => unknown) => use({ store, repository }),
+    waitingRuns: async () => [{ run: run.id }],
+  };
+  const input = { ...flags, plan: '', run: run.id, other: 'slow' };
+  const { document, text } = await toolOutputCommand(input, { backend } as unknown as CommandContext);
+  expect(document).toEqual({ run: run.id, line: 'slow', toolOutput: 'so far\n', interrupted: true });
+  expect(text(plainScreen)).toContain('the run was interrupted');
 });
 
 test('the worker masks secrets that the job does not know, whole or begun [SEC-1042]', async () => {

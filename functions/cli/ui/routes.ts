@@ -59,7 +59,12 @@ export function createQueries(source: QuerySource, cache: SummaryCache): Handler
     run: (query) => read((view) => runView(view, required(query, 'run'), source.lacksWorkers)),
     'tool-output': (query) =>
       read(async (view) =>
-        (await toolOutput({ ...view, run: required(query, 'run'), other: required(query, 'line') })).text(plainScreen),
+        (
+          await toolOutput(
+            { ...view, run: required(query, 'run'), other: required(query, 'line') },
+            await source.lacksWorkers?.(),
+          )
+        ).text(plainScreen),
       ),
     approval: (query) => read((view) => approvalView(view, required(query, 'digest'))),
     'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),

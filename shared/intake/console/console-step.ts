@@ -11,11 +11,13 @@ import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { assertNotMoved } from '../../store/moves/move-mark.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { findRun } from '../../store/runs/find-run.ts';
 import { deliveryKey } from '../../table/keys.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { answerOf } from '../requests/hold-command.ts';
 import { isServed } from '../requests/is-served.ts';
+import { recordHotfix } from '../requests/record-hotfix.ts';
 import { startRollback } from '../requests/start-rollback.ts';
 import { unlessTransient } from '../requests/transient.ts';
 import { answerConsoleRequest } from './answer.ts';
@@ -51,8 +53,13 @@ async function originOf(ports: Ports, { id, receivedAt, login, ...request }: Con
 }
 
 async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleAction): Promise<ConsoleAnswer> {
-  if (!('environment' in action)) return { texts: [await decideInConsole(ports, origin, action)] };
+  if ('digest' in action) return { texts: [await decideInConsole(ports, origin, action)] };
   const { repository, policy, person, id: start, receivedAt: at } = origin;
+  if (action.verb === 'hotfix') {
+    const waiting = await findRun(ports, repository.id, action.run);
+    const run = await recordHotfix(ports, policy, waiting, { person, reason: action.reason, at, start });
+    return { texts: ['The hotfix was recorded. It skips no approval.'], run };
+  }
   const { environment } = action;
   const place = { repository, policy, environment };
   switch (action.verb) {

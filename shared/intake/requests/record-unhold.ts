@@ -11,7 +11,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentsIn } from '../../policy/policy.ts';
-import { howToLift, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
+import { howToLift, votersText } from '../../render/text/hold-commands.ts';
 import { listHolds, updateHold } from '../../store/holds/holds.ts';
 import { checkSide } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -65,7 +65,7 @@ export async function recordUnhold(ports: HoldCommandPorts, place: HeldPlace, vo
       ),
     ),
     ...byCause(newer, ({ id }) => id).map((same) =>
-      about(place, same, `This vote does not cover it. To vote on it too, run \`${unholdCommand(environment)}\`.`),
+      about(place, same, `This vote does not cover it. To vote on it too, ${howToLift(policy, environment)}.`),
     ),
   ];
   const name = vote.plan === undefined ? environment : `Plan ${vote.plan} in ${environment}`;

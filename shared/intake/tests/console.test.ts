@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { answer, putPolicy, throughAws } from '../../../test/support/harness/approvals.ts';
 import { actInConsole, sendFromConsole } from '../../../test/support/harness/console.ts';
 import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
+import { chainPolicy, createChain } from '../../../test/support/harness/promotion.ts';
 import { handleDeadStep } from '../../dispatch/dead-letter.ts';
 import { channelsOf } from '../../policy/policy.ts';
 import { policyFrom, readPolicy } from '../../policy/read.ts';
@@ -148,7 +149,7 @@ describe('a decision in the console', () => {
   });
 });
 
-describe('holds and rollbacks in the console', () => {
+describe('holds, hotfixes and rollbacks in the console', () => {
   const hold = { verb: 'hold', environment: 'production', reason: 'errors are up' } as const;
 
   it('sets a hold, and a vote lifts only the hold that was on screen', async () => {
@@ -195,6 +196,29 @@ describe('holds and rollbacks in the console', () => {
     expect([started, run?.phase, liveIn(harness)]).toMatchObject([{ run: run?.id }, 'awaiting', 'v3']);
     await actInConsole(harness, 'robin', decisionOn(run as NonNullable<typeof run>, 'approve'));
     expect(liveIn(harness)).toBe('v2');
+  });
+
+  it('lets an approver’s hotfix skip the soak, but not the approval', async () => {
+    const approvers = [{ github: 'robin' }];
+    const chain = createChain(
+      chainPolicy({ ...withConsole, approvers, after: { environment: 'staging', soak: '30m' } }),
+    );
+    chain.harness.code.repository = { id: repository.id, defaultBranch: 'main' };
+    chain.harness.code.people.set('robin', 'write').set('sam', 'write');
+    await chain.merge('one');
+    const hotfix = async (login: string) => {
+      const action = {
+        verb: 'hotfix',
+        run: chain.runs('production')[0]?.id ?? '',
+        reason: 'checkout is down',
+      } as const;
+      const answered = await sendFromConsole(chain.harness, login, action);
+      await chain.settle();
+      return answered();
+    };
+    expect(await hotfix('sam')).toMatchObject(refusal('NOT_AN_APPROVER', 'sam'));
+    expect(await hotfix('robin')).toMatchObject({ run: chain.awaiting()?.id ?? 'a waiting run' });
+    expect(chain.commitIn('production')).toBeUndefined();
   });
 
   it('answers a request that was dead-lettered, and does not perform it later', async () => {

@@ -16,11 +16,14 @@ export const holdEffectText = (policy: Policy, environment: string): string =>
 /** What approvers must do. Votes need a channel with commands, and `approval_channels` may allow none. */
 export function howToLift(policy: Policy, environment: string): string {
   const channels = channelsOf(policy, [environment]);
-  if (channels?.includes('aws') ?? true) return `run \`${unholdCommand(environment)}\``;
-  if (channels?.includes('comment'))
-    return `comment \`/lockkeeper unhold --env ${shellQuote(environment)}\` on a pull request`;
-  if (channels?.includes('console')) return 'press Lift hold in the console';
-  return channels?.includes('slack') ? 'press Lift hold in Slack' : 'approve the next release that changes something';
+  const other =
+    (channels?.includes('aws') ?? true)
+      ? `run \`${unholdCommand(environment)}\``
+      : channels?.includes('comment')
+        ? `comment \`/lockkeeper unhold --env ${shellQuote(environment)}\` on a pull request`
+        : channels?.includes('slack') && 'press Lift hold in Slack';
+  const ways = [channels?.includes('console') && 'press Lift hold in the console', other].filter(Boolean);
+  return ways.join(' or ') || 'approve the next release that changes something';
 }
 
 const maxNamedAuthors = 5;

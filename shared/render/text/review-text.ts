@@ -33,12 +33,20 @@ function holdTexts({ heldBy = [] }: Pick<ReportedApprovalRequest, 'heldBy'>): st
   return more > 0 ? [`There ${more === 1 ? 'is 1 older hold' : `are ${more} older holds`} too.`, ...shown] : shown;
 }
 
+/** The holds and cautions of an open request. */
+export function objectionTexts(
+  request: Pick<ReportedApprovalRequest, 'heldBy' | 'cautions'>,
+  of: 'release' | 'preview',
+): string[] {
+  const anew = 'No earlier approval counts while a hold lasts. This plan needs approvals of its own.';
+  return [...holdTexts(request), ...(request.cautions ?? []), ...(request.heldBy && of === 'release' ? [anew] : [])];
+}
+
 /** What stands against an open request, what it took over, and how it differs from an approved plan. May suggest a command. */
 export function carriedTexts({ status, approvalRequest }: Pick<RunReport, 'status' | 'approvalRequest'>): string[] {
   if (status !== 'awaiting' || !approvalRequest) return [];
-  const { difference, notes = [], cautions = [], heldBy, digest } = approvalRequest;
-  const anew = heldBy ? ['No earlier approval counts while a hold lasts. This plan needs approvals of its own.'] : [];
-  const against = [...holdTexts(approvalRequest), ...cautions, ...anew];
+  const { difference, notes = [], digest } = approvalRequest;
+  const against = objectionTexts(approvalRequest, 'release');
   if (!difference) return [...against, ...notes];
   const whole = `Run \`lockkeeper show ${digest.slice(0, 12)}\` to see the whole plan, which your decision covers.`;
   return [
@@ -65,7 +73,7 @@ export function reviewTexts(report: Pick<RunReport, 'review' | 'approvalRequest'
       `Rejected by ${review.rejectedBy.join(', ')}. A release with the same changes is rejected too. To ask the approvers again, push a commit or re-run the check. No rule will release this pull request.`,
     ];
   if (allowedBy) return ['Rules allow this plan, so it needs no approval. It can still be rejected.'];
-  const against = [...holdTexts({ heldBy }), ...cautions];
+  const against = objectionTexts({ heldBy, cautions }, 'preview');
   const outcome = heldBy.every(({ cause }) => cause === 'pull-request')
     ? 'If the merge plans the same changes and nothing is held then, they need no second approval.'
     : 'While the hold lasts, the release needs its own approval after the merge.';

@@ -190,6 +190,7 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     const robin = await visit('robin', `${link.split('#')[0]}#/approvals/${run.approval.request?.digest}`);
     await click(robin, 'Approve');
     await audit(robin, 'You allow');
+    await robin.getByRole('dialog').getByText('errors are up').waitFor();
     sim.control.edit('github.role', { login: 'robin', role: null });
     await click(robin, 'Approve plan');
     await audit(robin, 'Run unavailable');

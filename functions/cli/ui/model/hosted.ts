@@ -29,5 +29,6 @@ export interface HostedQueries {
 export interface HostedActions {
   readonly hold: Badge;
   readonly unhold: Badge;
+  readonly hotfix: Badge & { readonly run?: string };
   readonly 'sign-out': object;
 }

@@ -179,6 +179,8 @@ export interface RunView extends RunSummary {
   readonly summary: string | undefined;
   /** The button that takes this release back, and its confirmation. */
   readonly rollback: { readonly label: string; readonly title: string; readonly text: string } | undefined;
+  /** What a hotfix would skip, if a signed-in user can ask for one. */
+  readonly hotfix?: string | undefined;
   /** The preview's addresses. */
   readonly links: readonly string[];
   readonly unmanaged: { readonly summary: string; readonly names: readonly string[] } | undefined;
@@ -211,7 +213,11 @@ export interface ApprovalView extends Place {
   readonly replacedBy: string | undefined;
   readonly previous: { readonly digest: string; readonly reason: string; readonly comparison: string } | undefined;
   readonly details: readonly Pair[];
+  /** What speaks against approving it, such as a hold or a revert. */
+  readonly objections: readonly string[];
   readonly warnings: readonly string[];
+  /** See {@link RunView.hotfix}. */
+  readonly hotfix?: string | undefined;
   readonly notes: readonly Pair[];
   /** Most destructive first. */
   readonly changes: readonly ChangeView[];

@@ -1,12 +1,17 @@
 import { expect, test } from 'vitest';
-import type { RunWithRequest } from '../../../../shared/model/run/run.ts';
+import { command, configure, send } from '../../../../shared/intake/tests/holds.fixture.ts';
+import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
+import { runAwaitingApproval } from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
+import { chainPolicy, createChain } from '../../../../test/support/harness/promotion.ts';
 import {
   decideOn,
   enableReviewOnce,
   requestingRun,
   reviewedPull,
 } from '../../../../test/support/harness/review-once.ts';
+import { approvalRequestOf } from '../../../../test/support/harness/stored-run.ts';
+import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { approvalView } from './approval.ts';
 
 /** Line `a` was approved on the pull request, and the merge adds line `b`. Returns the release's digest. */
@@ -32,4 +37,35 @@ test('a plan that differs from an approved preview has the difference and all it
   expect(changes.map(({ line }) => line)).toEqual(['a', 'b']);
   expect(difference?.changes.map(({ line }) => line)).toEqual(['b']);
   expect(difference?.texts[0]).toContain('on pull request #7');
+});
+
+const viewOf = (harness: Harness) => ({
+  store: harness.world(),
+  repository,
+  flags: { sim: false, local: false, stateDir: '.lockkeeper' },
+});
+
+test('a plan says that its environment is held, whether since before its request or after', async () => {
+  const harness = createHarness();
+  configure(harness);
+  await command(harness, 'alex', 'hold production', { reason: 'the first reason' });
+  const { digest } = approvalRequestOf(await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]));
+  const objections = async () => (await approvalView(viewOf(harness), digest)).objections.join(' ');
+  expect(await objections()).toMatch(/the first reason.*No earlier approval counts/);
+  await send(harness, 'alex', 'hold production', { reason: 'the second reason' });
+  await harness.deliver(harness.queues.waiting().at(-1) as Queued);
+  expect(await objections()).toMatch(/the first reason.*the second reason.*will ask again/);
+});
+
+test('a promoted plan says where it comes from, and that a newer commit has overtaken it', async () => {
+  const chain = createChain(chainPolicy({ after: { environment: 'staging', soak: '30m' } }));
+  await chain.merge('one');
+  await chain.pass(45);
+  const { digest } = approvalRequestOf(chain.awaiting() as Run);
+  await chain.merge('two');
+  const { objections, warnings } = await approvalView(viewOf(chain.harness), digest);
+  expect([objections, warnings]).toEqual([
+    [expect.stringContaining('A newer commit')],
+    [expect.stringContaining('Promoted from staging')],
+  ]);
 });

@@ -9,12 +9,10 @@ import { effectStyle, inPlanOrder, lineNotes, pathText } from '../../../../share
 import {
   approvalsText,
   approversText,
-  freezeConsequenceText,
   resourceLabelsOf,
   stopText,
 } from '../../../../shared/render/text/approval-text.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
-import { leftOutText } from '../../../../shared/render/text/left-out.ts';
 import { type ChangeType, changeTypes } from '../../../../shared/render/text/planned-changes.ts';
 import { placeText } from '../../../../shared/render/text/review-text.ts';
 import { rollbackTexts } from '../../../../shared/render/text/rollback-text.ts';
@@ -24,7 +22,6 @@ import { unreleasedText } from '../../../../shared/render/text/unreleased-text.t
 import { isToolLine } from '../../../../shared/render/text/values-hint.ts';
 import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
-import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
 import { runKindOf } from '../../output/approval-list.ts';
@@ -33,7 +30,8 @@ import { diffPlans, showPlan } from '../../queries/plans.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { ApprovalView, Badge, ChangeView, FieldView, Pair } from '../model/views.ts';
-import { changeTone, fieldView, pairsOf, placeOf, plainScreen, runBadge } from './display.ts';
+import { objectionsTo, remainderTexts, requestTexts } from './approval-warnings.ts';
+import { changeTone, fieldView, pairsOf, placeOf, placeOfRun, plainScreen, runBadge } from './display.ts';
 
 /** @throws LockkeeperError as {@link findPlan} does. */
 export async function approvalView(view: View, wanted: string): Promise<ApprovalView> {
@@ -51,8 +49,9 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const pending = isOpen ? report?.approvalRequest : undefined;
   const changes = changesOf(plan);
   const unreleased = unreleasedText(pending);
+  const completed = (text: string): string => withFlags(text, flags, report);
   return {
-    ...placeOf({ ...document, plan: document.plan.name }),
+    ...(run ? placeOfRun(run) : placeOf({ ...document, plan: document.plan.name })),
     digest,
     kind: run && !isPreview ? runKindOf(run) : (document.kind ?? 'apply'),
     commit: document.commit,
@@ -82,16 +81,14 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
       })),
       ...decisions.map(decisionPair),
     ],
+    objections: (isOpen && report ? await objectionsTo(view, run, report) : []).map(completed),
     warnings: [
-      ...(report ? rollbackTexts(report).map((text) => withFlags(text, flags, report)) : []),
+      ...(report ? rollbackTexts(report) : []),
       ...selectionTexts(report?.selection ?? document.selection),
-      ...(report ? [leftOutText(report) ?? []].flat() : []),
-      ...(unreleased?.rejections ?? []),
-      ...(isOpen && report?.frozen
-        ? [`${freezeText(report.frozen)} ${withFlags(freezeConsequenceText(report), flags)}`]
-        : []),
+      ...(isOpen && report ? requestTexts(report) : []),
+      ...(report ? remainderTexts(report) : []),
       ...(report?.warnings.map(({ message }) => message) ?? document.warnings ?? []),
-    ],
+    ].map(completed),
     notes: notesOf(plan),
     changes,
     difference: differenceView(plan, pending?.difference),
@@ -173,9 +170,9 @@ function notesOf({ document, shown }: PlanWithRequests): Pair[] {
   });
 }
 
-function decisionPair({ verdict, person, at, ignored, withdrawn, from }: Decision): Pair {
+function decisionPair({ verdict, person, at, ignored, withdrawn, from, reason }: Decision): Pair {
   const remark = withdrawn ? ' (withdrawn)' : ignored ? ` (does not count: ${ignored})` : '';
-  const value = `${person.name} at ${formatUtc(at)}${from ? `, as ${placeText(from)}` : ''}${remark}`;
+  const value = `${person.name} at ${formatUtc(at)}${from ? `, as ${placeText(from)}` : ''}${remark}${reason ? `: ${reason}` : ''}`;
   return { name: verdict === 'approve' ? 'Approved by' : 'Rejected by', value };
 }
 

@@ -4,7 +4,7 @@ import { codes } from '../../../../shared/errors/codes.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { ShownField } from '../../../../shared/model/op/resource.ts';
 import { isIdle, phaseLabels } from '../../../../shared/model/phase/phase.ts';
-import { dashboardRequestOf } from '../../../../shared/model/run/purpose.ts';
+import { dashboardRequestOf, hasPurpose } from '../../../../shared/model/run/purpose.ts';
 import type { RunStatus } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { runAddress } from '../../../../shared/model/run/run-scope.ts';
@@ -13,7 +13,7 @@ import { painter } from '../../../../shared/render/terminal/paint.ts';
 import { type ChangeType, isDestructive } from '../../../../shared/render/text/planned-changes.ts';
 import { sideText } from '../../../../shared/render/text/side.ts';
 import type { Screen } from '../../model/result.ts';
-import { runKindOf } from '../../output/approval-list.ts';
+import { approvalsOf, runKindOf } from '../../output/approval-list.ts';
 import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } from '../model/views.ts';
 
 export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
@@ -31,6 +31,14 @@ export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Pla
   return { plan, environment, scope, title };
 }
 
+/** Merge previews all plan the default branch, so the pull request tells them apart. */
+export function placeOfRun(run: Run): Place {
+  const place = placeOf(runAddress(run));
+  const pull = run.approval.review?.pullRequest;
+  const merged = pull === undefined ? 'a merge' : `pull request #${pull}`;
+  return hasPurpose(run, 'merge-preview') ? { ...place, title: `${place.title} after ${merged}` } : place;
+}
+
 const statusTones: Partial<Record<RunStatus, Tone>> = {
   complete: 'good',
   partial: 'warn',
@@ -43,13 +51,15 @@ export const statusBadge = (status: RunStatus): Badge => ({ text: status, tone: 
 
 export function runBadge(run: Run): Badge {
   if (run.phase === 'done' && run.outcome) return statusBadge(run.outcome);
+  const { approved } = run.phase === 'awaiting' ? approvalsOf(run) : {};
+  if (approved) return { text: approved.length > 0 ? 'approved, not applied yet' : 'waiting to start', tone: 'warn' };
   return { text: phaseLabels[run.phase], tone: isRunning(run) ? 'info' : 'warn' };
 }
 
 export const isRunning = (run: Run): boolean => !isIdle(run) && run.phase !== 'awaiting';
 
 export const runSummary = (run: Run): RunSummary => ({
-  ...placeOf(runAddress(run)),
+  ...placeOfRun(run),
   run: run.id,
   kind: runKindOf(run),
   commit: run.commit,

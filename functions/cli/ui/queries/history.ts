@@ -22,7 +22,7 @@ export async function historyView(view: View, project: Project, limit?: number):
       releases: one.releases.map((release) => releaseView(release, project.remote ?? '')),
       more: one.more,
     })),
-    notes: [...warnings, ...missingCommitNotes(histories), ...hiddenNotes(hidden)],
+    notes: [...warnings, ...(project.describe ? missingCommitNotes(histories) : []), ...hiddenNotes(hidden)],
   };
 }
 

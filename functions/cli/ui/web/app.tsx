@@ -5,7 +5,7 @@ import { Empty, Loaded, Problem } from './components/feedback.tsx';
 import { PageHeader } from './components/layout.tsx';
 import { Prose } from './components/text.tsx';
 import { TopBar } from './components/top-bar.tsx';
-import { storeCsrfToken, storeToken, useQuery } from './lib/api.ts';
+import { storeToken, storeUser, useQuery } from './lib/api.ts';
 import { type Route, useRoute } from './lib/router.ts';
 import { Announce, Session } from './lib/session.ts';
 import { isInRepository, markSignedIn, signInOnce } from './lib/sign-in.ts';
@@ -50,7 +50,7 @@ function App(): VNode {
   useLayoutEffect(() => {
     if (!session.data) return;
     hadSession.current = true;
-    storeCsrfToken(session.data.user?.csrf);
+    storeUser(session.data.user);
     markSignedIn();
   }, [session.data]);
   const [message, announce] = useState<Badge>();

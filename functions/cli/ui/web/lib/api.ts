@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { HostedActions, HostedQueries } from '../../model/hosted.ts';
-import type { Actions as LocalActions, Queries as LocalQueries, ProblemView } from '../../model/views.ts';
+import type { Actions as LocalActions, Queries as LocalQueries, ProblemView, SessionView } from '../../model/views.ts';
 import { currentRoute, withParam } from './router.ts';
 
 type Queries = LocalQueries & HostedQueries;
@@ -22,18 +22,18 @@ export function storeToken(): boolean {
   return true;
 }
 
-/** Set once the user is signed in to an installation's console. */
-let csrfToken: string | undefined;
+/** The user whom the page shows, in an installation's console. */
+let user: SessionView['user'];
 
-export function storeCsrfToken(token: string | undefined): void {
-  csrfToken = token;
+export function storeUser(shown: SessionView['user']): void {
+  user = shown;
 }
 
 async function request<T>(path: string, init: RequestInit = {}): Promise<Result<T>> {
   const token = localStorage.getItem('token');
   const headers = {
     ...(token && { authorization: `Bearer ${token}` }),
-    ...(csrfToken && { 'x-csrf-token': csrfToken }),
+    ...(user && { 'x-csrf-token': user.csrf }),
   };
   try {
     const response = await fetch(path, { ...init, headers });
@@ -54,12 +54,16 @@ async function request<T>(path: string, init: RequestInit = {}): Promise<Result<
 /** Relative, because each repository of an installation has its own path. */
 const pathOf = (name: string, params: Params): string => `api/${name}?${new URLSearchParams(params)}`;
 
-export const post = <Name extends keyof Actions>(
+export async function post<Name extends keyof Actions>(
   name: Name,
   params: Params,
   body: Blob | null = null,
-): Promise<Result<Actions[Name]>> =>
-  request(pathOf(name, { ...params, click: crypto.randomUUID() }), { method: 'POST', body });
+): Promise<Result<Actions[Name]>> {
+  // Another tab may have renewed the session. If it is another person's now, the old token gets the action refused.
+  const current = user && (await request<SessionView>(pathOf('session', {}))).data?.user;
+  if (current && current.login === user?.login) user = current;
+  return request(pathOf(name, { ...params, click: crypto.randomUUID() }), { method: 'POST', body });
+}
 
 export const reloadQueries = (): void => void dispatchEvent(new Event('reload-queries'));
 

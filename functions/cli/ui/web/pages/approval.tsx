@@ -4,6 +4,7 @@ import type { ApprovalView } from '../../model/views.ts';
 import { Confirmation } from '../components/confirmation.tsx';
 import { Changes, ToolText } from '../components/diff.tsx';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
+import { HotfixButton } from '../components/hotfix-button.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Age, Commit, capitalize, count, PlanLink, Prose, placeText, RunLink, short } from '../components/text.tsx';
@@ -27,9 +28,19 @@ export function ApprovalPage({ id }: { id: string }): VNode {
 
 function Approval(plan: ApprovalView): VNode {
   const { digest, run, replacedBy, previous, notes } = plan;
+  const action = (
+    <>
+      {run && plan.hotfix && <HotfixButton run={run} skips={plan.hotfix} />}
+      {plan.expiresAt && (
+        <button type="button" class="narrow-only" onClick={() => document.getElementById('decision')?.focus()}>
+          Go to the decision
+        </button>
+      )}
+    </>
+  );
   return (
     <>
-      <PageHeader title={`Plan to ${plan.kind} ${placeText(plan)}`} badge={plan.badge}>
+      <PageHeader title={`Plan to ${plan.kind} ${placeText(plan)}`} badge={plan.badge} action={action}>
         <span>
           Plan <code>{short(digest)}</code>
         </span>
@@ -50,6 +61,7 @@ function Approval(plan: ApprovalView): VNode {
           </a>
         </div>
       )}
+      <Objections {...plan} />
       <Destructive {...plan} />
       <Warnings texts={plan.warnings} />
       <div class="columns">
@@ -75,6 +87,18 @@ function Approval(plan: ApprovalView): VNode {
     </>
   );
 }
+
+const Objections = ({ objections }: ApprovalView): VNode => (
+  <>
+    {objections.map((text) => (
+      <div key={text} class="notice bad">
+        <p>
+          <Prose text={text} />
+        </p>
+      </div>
+    ))}
+  </>
+);
 
 const Destructive = ({ destructive }: ApprovalView): VNode | null =>
   destructive === 0 ? null : (
@@ -150,10 +174,11 @@ const ToolDiffs = ({ digest }: { digest: string }): VNode => (
 );
 
 function Decision(plan: ApprovalView): VNode {
-  const [verdict, setVerdict] = useState<Verdict>();
+  // The dialog keeps the request as it was shown, while the page may refresh to a later one.
+  const [asked, setAsked] = useState<Omit<VerdictProps, 'onClose'>>();
   const { refusals = {} } = plan;
   return (
-    <div class="decision">
+    <div class="decision" id="decision" tabIndex={-1}>
       <Panel title="Decision">
         <div class="padded stack">
           <code class="digest">{plan.digest}</code>
@@ -164,12 +189,12 @@ function Decision(plan: ApprovalView): VNode {
               </p>
               <div class="inline">
                 {!refusals.approve && (
-                  <button type="button" class="primary grow" onClick={() => setVerdict('approve')}>
+                  <button type="button" class="primary grow" onClick={() => setAsked({ plan, verdict: 'approve' })}>
                     Approve
                   </button>
                 )}
                 {!refusals.reject && (
-                  <button type="button" class="grow" onClick={() => setVerdict('reject')}>
+                  <button type="button" class="grow" onClick={() => setAsked({ plan, verdict: 'reject' })}>
                     Reject
                   </button>
                 )}
@@ -179,7 +204,7 @@ function Decision(plan: ApprovalView): VNode {
                   <Prose text={refusals.approve} />
                 </p>
               )}
-              {verdict && <ConfirmVerdict plan={plan} verdict={verdict} onClose={() => setVerdict(undefined)} />}
+              {asked && <ConfirmVerdict {...asked} onClose={() => setAsked(undefined)} />}
             </>
           ) : (
             <p class="muted">This plan is not waiting for approval.</p>
@@ -205,7 +230,11 @@ function ConfirmVerdict({ plan, verdict, onClose }: VerdictProps): VNode {
   }
   const consequences = {
     approve: `You allow ${count(plan.changes.length, 'change')} in ${placeText(plan)}${isPreview ? ' after the merge' : ''}.`,
-    reject: isPreview ? 'The merge will not release this plan.' : 'The run ends without applying this plan.',
+    reject: isPreview
+      ? 'The merge will not release this plan.'
+      : plan.kind === 'apply'
+        ? 'The run ends without applying this plan, and the next release there needs a new approval.'
+        : 'The run ends without applying this plan.',
   };
   return (
     <Confirmation
@@ -216,6 +245,7 @@ function ConfirmVerdict({ plan, verdict, onClose }: VerdictProps): VNode {
       onClose={onClose}
     >
       <p>{consequences[verdict]}</p>
+      {verdict === 'approve' && <Objections {...plan} />}
       {verdict === 'approve' && <Destructive {...plan} />}
     </Confirmation>
   );

@@ -3,6 +3,7 @@ import type { LineView, RunView } from '../../model/views.ts';
 import { DependencyGraph } from '../components/dependency-graph.tsx';
 import { Changes } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
+import { HotfixButton } from '../components/hotfix-button.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { endedBadly, LineOutput } from '../components/line-output.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
@@ -44,6 +45,7 @@ function Run(view: RunView): VNode {
   const action = (
     <>
       {planLink}
+      {view.hotfix && <HotfixButton run={run} skips={view.hotfix} />}
       {view.rollback && <RollbackButton run={run} {...view.rollback} />}
     </>
   );
