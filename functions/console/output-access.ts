@@ -23,25 +23,27 @@ export function requirePush({ permission, repository }: Access, what: string): v
     throw new Refusal(403, `${what} needs push access to ${repository.owner}/${repository.name}.`);
 }
 
-/** @throws Refusal; LockkeeperError NOT_FOUND, POLICY_INVALID */
-export async function requireOutputAccess(access: Access, wanted: string, line: string): Promise<void> {
+/** @returns the run's full id. @throws Refusal; LockkeeperError NOT_FOUND, POLICY_INVALID */
+export async function requireOutputAccess(access: Access, wanted: string, line: string): Promise<string> {
   const run = await findRun(access.ports, access.repository.id, wanted);
   if (hasPurpose(run, 'exec')) throw new Refusal(403, 'The console shows nothing of what `exec` read.');
   const writes = (await readRunLine(access.ports.table, run.id, line))?.spec.writes;
   const environments = guardedEnvironments(await access.policy(), run, writes);
   await requireReader(access, 'Tool output', environments, () => shownReport(access, run));
+  return run.id;
 }
 
-/** Runs with the same digest share its diffs, so the strictest one decides. @throws as {@link requireOutputAccess} does. */
-export async function requireDiffAccess(access: Access, digest: string): Promise<void> {
+/** Runs with the same digest share its diffs, so the strictest one decides. @returns the full digest. @throws as {@link requireOutputAccess} does. */
+export async function requireDiffAccess(access: Access, wanted: string): Promise<string> {
   const { ports, repository } = access;
-  const { document, approvalRequests, shown } = await findPlan(ports, repository.id, digest);
+  const { digest, document, approvalRequests, shown } = await findPlan(ports, repository.id, wanted);
   const policy = await access.policy();
   const runs = await Promise.all(approvalRequests.map(({ run }) => readIntactRun(ports.table, run)));
   const environments = (runs.length > 0 ? runs : [undefined]).flatMap((run) =>
     run ? guardedEnvironments(policy, run) : document.environment,
   );
   await requireReader(access, 'The complete diff', environments, async () => shown);
+  return digest;
 }
 
 /** Those whose approvers alone may read. An environment counts if it is protected now, or was when the run was prepared. */

@@ -15,7 +15,7 @@ import { requireDiffAccess, requireOutputAccess, requirePush } from './output-ac
 import type { Access } from './viewer.ts';
 
 interface Rule<View> {
-  /** Throws to refuse. Every collaborator gets this far. */
+  /** Throws to refuse. Every collaborator gets this far. It must replace a prefix that it has judged, which could name another run a moment later. */
   allow(access: Access, query: URLSearchParams): void | Promise<void>;
   /** Fits the answer to the user. */
   show?(view: View, access: Access): View | Promise<View>;
@@ -36,9 +36,12 @@ const rules: { readonly [Name in RepositoryQuery]: Rule<Queries[Name]> } = {
   drift: { allow: (access) => requirePush(access, 'Reading a drift scan') },
   receipts: { allow: (access) => requirePush(access, 'Reading receipts') },
   'tool-output': {
-    allow: (access, query) => requireOutputAccess(access, required(query, 'run'), required(query, 'line')),
+    allow: async (access, query) =>
+      query.set('run', await requireOutputAccess(access, required(query, 'run'), required(query, 'line'))),
   },
-  'tool-diff': { allow: (access, query) => requireDiffAccess(access, required(query, 'digest')) },
+  'tool-diff': {
+    allow: async (access, query) => query.set('digest', await requireDiffAccess(access, required(query, 'digest'))),
+  },
 };
 
 type Query = (access: Access, query: URLSearchParams) => Promise<unknown>;
