@@ -141,6 +141,24 @@ export const runEvents = {
       only: z.array(text).optional().describe('The lines of a partial release.'),
     })
     .describe('A run ended.'),
+  'run.waiting': z
+    .object({ ...ofRun, line: text, reason: text.describe('manual-step or interrupted-command.') })
+    .describe('A line waits for a person. Only sent as a notification.'),
+  'job.failed': z
+    .object({
+      id: ofRun.id,
+      repository: ofRun.repository,
+      plan: text.describe('The name of the plan or, without a run, what the job passed to `--plan`.'),
+      environment: text,
+      scope: text,
+      commit: text,
+      run: text.optional().describe('The run that the job left unfinished, if it had one.'),
+      url: ofRun.url,
+      code: text.describe('The error code. INTERRUPTED for a cancelled job.'),
+    })
+    .describe(
+      'A CI job failed before it had a run, or was cancelled while its run wrote. Only sent as a notification.',
+    ),
   'drift.found': z
     .object({
       ...ofScan,

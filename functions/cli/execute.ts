@@ -5,7 +5,7 @@ import { currentCommand } from './backends/current-command.ts';
 import { withOtherStateHint } from './backends/other-state.ts';
 import { checkPullRequestUrl } from './checkout/pull-request-url.ts';
 import { registerStateSecrets } from './checkout/state-variables.ts';
-import { sharingOf } from './ci/shared-job.ts';
+import { isSharedJob, sharingOf } from './ci/shared-job.ts';
 import { parseInvocation } from './command-line.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import { type CommandName, commandTable } from './command-table.ts';
@@ -62,6 +62,10 @@ export async function execute<Name extends CommandName>(
     const result = withWaitingRuns(explained, waiting, input, context.reporter);
     return input.sim && usesState ? markSimulated(result) : result;
   } catch (error) {
+    if (isSharedJob(input, context.environment)) {
+      const { notifyOfFailedJob } = await import('./backends/failed-job.ts');
+      await notifyOfFailedJob(error, { command: name, input: input as Input, backend }, context);
+    }
     throw await withOtherStateHint(error, input, selectBackend(name, { ...input, sim: !input.sim }, context));
   }
 }

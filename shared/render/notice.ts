@@ -1,5 +1,5 @@
 /** What a chat notification says, whatever the service. */
-import type { RunReport } from '../model/run/report.ts';
+import type { LineReport, RunReport } from '../model/run/report.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { formatUtc } from '../time/timestamps.ts';
 import { driftSummary } from './drift-notice.ts';
@@ -20,14 +20,15 @@ export const noticeLimits = { title: 200, row: 300, rows: 12 } as const;
 
 const maxListed = 5;
 
-type Subject = Pick<RunReport, 'repository' | 'environment' | 'commit' | 'run' | 'pullRequest'> & {
+type Subject = Pick<RunReport, 'repository' | 'environment' | 'commit' | 'pullRequest'> & {
+  readonly run?: string | undefined;
   readonly plan: string;
 };
 
 function noticeOf(glyph: string, subject: Subject, rows: readonly string[], by?: string): Notice {
   const { repository, environment, plan, pullRequest, commit, run } = subject;
   const place = [environment, plan !== 'main' && `plan ${plan}`, pullRequest && `pull request ${pullRequest}`];
-  const footer = [`Commit ${commit.slice(0, 7)}`, `run ${run.slice(0, 12)}`, by && `started by ${by}`];
+  const footer = [`Commit ${commit.slice(0, 7)}`, run && `run ${run.slice(0, 12)}`, by && `started by ${by}`];
   return {
     title: plain(
       `${glyph} ${repository.owner}/${repository.name}: ${place.filter(Boolean).join(', ')}`,
@@ -78,6 +79,16 @@ function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {
   const more = Math.max(0, rows.length - maxListed) + omitted;
   return [...rows.slice(0, maxListed), ...(more > 0 ? [`and ${count(more, noun)}`] : [])];
 }
+
+/** Describes a line that waits for a person. */
+export function waitNotice(report: RunReport, { id, problem }: LineReport, by: string | undefined): Notice {
+  const rows = [`Waiting for a person: line ${id}`, problem?.message ?? [], problem?.hint ?? []].flat();
+  return noticeOf('✋', { ...report, plan: report.plan.name }, rows, by);
+}
+
+/** Describes a CI job whose failure no run reports. */
+export const jobNotice = (subject: Subject, title: string, messages: readonly string[]): Notice =>
+  noticeOf('❌', subject, [title, ...firstOf(messages, 'more error')]);
 
 export const driftNotice = (findings: Findings, news: readonly LineFinding[]): Notice =>
   noticeOf('🔀', findings, driftSummary(findings, news));

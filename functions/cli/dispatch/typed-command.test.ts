@@ -53,6 +53,10 @@ it('[SEC-820] refuses a typed command that would print secrets, write a file or 
     expect(() => read(text), text).toThrow(/cannot (start|take)|must not see/);
 });
 
+it('lets a job test the notification secrets that it holds', () => {
+  expect(read('doctor --send-test')).toMatchObject({ command: 'doctor', sendTest: true });
+});
+
 it('does not advise --help, which the host cannot run', () => {
   const problem = expect.objectContaining({ hint: expect.stringContaining('docs/cli.md') });
   expect(() => read('freeze production')).toThrow(expect.objectContaining({ problem }));

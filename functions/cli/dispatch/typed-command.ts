@@ -14,7 +14,7 @@ const allowedFlags: ReadonlySet<string> = new Set([
   ...['--env', '--pr', '--branch', '--plan', '--sha', '--wait', '--wait-timeout', '--only', '--target', '--replace'],
   ...['--reconcile', '--recreate', '--unmanaged', '--all', '--orphans', '--yes', '--to', '--as', '--restore'],
   ...['--include', '--exclude', '--until', '--reason', '--skip', '--dry-run', '--history', '--limit'],
-  ...['--all-plans', '--member', '--read', '--resource', '--text', '--fail-on-drift'],
+  ...['--all-plans', '--member', '--read', '--resource', '--text', '--fail-on-drift', '--send-test'],
 ]);
 
 /** The parser would keep only the last value of each. */

@@ -59,7 +59,8 @@ async function onInstallation(name: string, { env, sendTest }: NotifyCheck, cont
   const installation = await openInstallation(name, context.environment);
   const { store } = installation;
   const repository = await knownRepository(store.table, owner, repositoryName);
-  const history = repository ? undeliveredFindings(await listUndelivered(store, repository.id)) : [];
+  const retry = 'The installation tries again by itself, for 24 hours.';
+  const history = repository ? undeliveredFindings(await listUndelivered(store, repository.id), retry) : [];
   if (!sendTest) return history;
   const id = await sendCommand(installation, {
     ...anyCheckout,
@@ -128,7 +129,11 @@ const unmergedFindings = ({ notify }: Policy, cwd: string, defaultBranch: string
 async function localHistory(input: NotifyCheck, context: Context): Promise<Finding[]> {
   try {
     const backend = await openLocalBackend({ ...input, command: 'doctor' }, context);
-    return undeliveredFindings(await backend.read(({ store, repository }) => listUndelivered(store, repository.id)));
+    const undelivered = await backend.read(({ store, repository }) => listUndelivered(store, repository.id));
+    return undeliveredFindings(
+      undelivered,
+      'The next apply or scan in the same environment tries again, if it is within 24 hours.',
+    );
   } catch (error) {
     context.log('cannot list the undelivered notifications', error);
     return [];
@@ -148,15 +153,22 @@ function testFindings(tested: readonly TestedReceiver[], environment: string | u
   );
 }
 
-function undeliveredFindings(undelivered: readonly Undelivered[]): Finding[] {
+/** @param retry a sentence that says what sends them again. */
+function undeliveredFindings(undelivered: readonly Undelivered[], retry: string): Finding[] {
   if (undelivered.length === 0) return [passed('undelivered notifications', `none in ${undeliveredDays} days`)];
   return [...Map.groupBy(undelivered, ({ receiver }) => receiver)].map(([receiver, all]) => {
     const { topic, run, why, at } = all[0] as Undelivered;
     const waiting = all.filter(({ isFinal }) => !isFinal).length;
     return warning(
       `undelivered to ${receiver}`,
-      `${count(all.length, 'notification')}, of which ${waiting} will be tried again. Latest: ${topic} of run ${run.slice(0, 12)}, at ${formatUtc(at)}: ${why}`,
-      'Correct the secret or the receiver, then run `lockkeeper doctor --send-test`.',
+      `${count(all.length, 'notification')}, of which ${waiting} will be tried again. Latest: ${topic}${run ? ` of run ${run.slice(0, 12)}` : ''}, at ${formatUtc(at)}: ${why}`,
+      [
+        'Correct the secret or the receiver. `lockkeeper doctor --send-test` checks that, but sends only a test.',
+        ...(waiting > 0 ? [`${retry} This note counts each until it arrives.`] : []),
+        ...(waiting < all.length
+          ? [`One that was given up is not sent again, and is listed for ${undeliveredDays} days.`]
+          : []),
+      ].join(' '),
     );
   });
 }

@@ -20,6 +20,7 @@ import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
 import { announceRefusal } from '../../reporting/publish/approval-events.ts';
 import { announcePromoted } from '../../reporting/publish/promotion-events.ts';
 import { announceRunEnd, notifyRunEnd } from '../../reporting/publish/run-settled.ts';
+import { notifyWaits } from '../../reporting/publish/run-waiting.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
@@ -140,6 +141,7 @@ export async function pauseRun(ports: Ports, run: Run, report: RunReport, key: s
     .filter((name) => !(name in timers))
     .map((name) => `timers.${name}` as const);
   await recordOpenRun(ports, run, 'waiting');
+  await notifyWaits(ports, run, report, lines);
   const change: RunChange = {
     phase: 'waiting',
     outcome: report.status,

@@ -2,6 +2,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publish } from '../../reporting/publish/publish.ts';
+import { notifyRunEnd } from '../../reporting/publish/run-settled.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropOpenRuns } from '../../store/ledger/head.ts';
@@ -34,6 +35,7 @@ export async function endWaiting(
   });
   const key = await storeReport(ports, report);
   await publish(ports, run, report);
+  await notifyRunEnd(ports, run, report);
   // Delete secrets first: a retry after a crash does not revisit an ended run.
   await deleteRunSecrets(ports, run);
   if (status === 'cancelled') await dropOpenRuns(ports, runScope(run), [run.id]);

@@ -1,5 +1,6 @@
 /** The notifications that a receiver has not got, for `doctor`. */
 import { z } from 'zod';
+import { definedFields } from '../../json/defined-fields.ts';
 import { always } from '../../ports/condition.ts';
 import type { Key } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -11,7 +12,7 @@ import type { NotificationItem } from './notification.ts';
 const undelivered = z.object({
   receiver: z.string(),
   topic: z.string(),
-  run: z.string(),
+  run: z.string().optional(),
   why: z.string(),
   isFinal: z.boolean(),
   /** The time of the last attempt, epoch ms. */
@@ -31,7 +32,14 @@ export async function recordUndelivered(
   failure: Pick<Undelivered, 'receiver' | 'why' | 'isFinal'>,
 ): Promise<void> {
   const at = ports.clock.now();
-  const put = { format: 1, ...failure, topic: item.topic, run: item.run, at, ttl: epochSeconds(at + keptMs) };
+  const put = {
+    format: 1,
+    ...failure,
+    topic: item.topic,
+    ...definedFields({ run: item.run }),
+    at,
+    ttl: epochSeconds(at + keptMs),
+  };
   await write(ports, keyOf(item, failure.receiver), { put }, always);
 }
 

@@ -19,7 +19,8 @@ export interface PublishedEvent {
 export interface NotificationItem extends OutboxItem {
   readonly topic: NotifyTopic;
   readonly environment: string;
-  readonly run: string;
+  /** Absent if a job failed before it had a run. */
+  readonly run?: string;
   readonly eventType: string;
   /** JSON. */
   readonly detail: string;
@@ -29,6 +30,8 @@ export interface NotificationItem extends OutboxItem {
   readonly request?: number;
   /** The names of the receivers that have accepted the event, or refused it for good. */
   readonly served?: ReadonlySet<string>;
+  /** By receiver's name, the earliest time of its next attempt, epoch ms. */
+  readonly retryAt?: Readonly<Record<string, number>>;
 }
 
 export interface Notification extends Pick<NotificationItem, 'topic' | 'request'> {

@@ -272,6 +272,18 @@ describe('delivery', () => {
     expect(harness.receivers.posted[1]?.url).toMatch(/\?wait=true$/);
   });
 
+  test('one receiver’s rate limit does not delay the retries of another', async () => {
+    const harness = hooked();
+    const limited = { status: 429, headers: { 'retry-after': '7200' } };
+    harness.receivers.answer = ({ pathname }) => (pathname.startsWith('/slack') ? { status: 500 } : limited);
+    await preview(harness, 'one');
+    harness.receivers.answer = () => ({ status: 200 });
+    await harness.sweep(60);
+    expect([slackSaid(harness).length, typesOf(harness)]).toEqual([1, []]);
+    await harness.sweep(120);
+    expect([slackSaid(harness).length, typesOf(harness)]).toEqual([1, ['run.settled']]);
+  });
+
   test('a request that was answered meanwhile is not posted late', async () => {
     const harness = hooked();
     harness.secrets.delete('HOOK_slack');

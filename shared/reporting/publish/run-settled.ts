@@ -37,11 +37,13 @@ export async function announceRunEnd(ports: Ports, run: Run, report: RunReport):
 }
 
 export async function notifyRunEnd(ports: Ports, run: Run, ended: RunReport): Promise<void> {
-  const topic = isRelease(run, ended) ? 'released' : isFailure(run, ended) ? 'failed' : undefined;
+  const topic = isRelease(run, ended) ? 'released' : isFailure(ports, run, ended) ? 'failed' : undefined;
   if (topic === undefined || !(await hasReceivers(ports, run, ended, topic))) return;
-  const report = topic === 'released' ? await withEarlierWrites(ports, run, ended) : ended;
+  const isCancelled = ended.status === 'cancelled';
+  const report = topic === 'released' || isCancelled ? await withEarlierWrites(ports, run, ended) : ended;
   // A run that changed nothing, such as a repeated CI job, is no news.
   if (topic === 'released' && !hasChanged(report)) return;
+  if (isCancelled && !mayHaveChanged(report)) return;
   // A destroy that failed is repeated in later rounds, and then every night.
   const subject = report.kind === 'destroy' && run.pullRequest !== undefined ? [runScope(run), run.commit] : run.id;
   const notice = runNotice(ports.redactor.maskJson(report), run.request.triggeredBy);
@@ -63,6 +65,16 @@ function isRelease(run: Run, { kind, status }: RunReport): boolean {
 const hasChanged = ({ lines, done = [] }: RunReport): boolean =>
   done.length > 0 || lines.some(({ status, earlier }) => status === 'applied' || earlier);
 
+/** Also counts removals, and lines that were stopped in the middle. */
+const mayHaveChanged = (report: RunReport): boolean =>
+  hasChanged(report) ||
+  report.stays !== undefined ||
+  report.lines.some(
+    ({ status, problem }) =>
+      ['failed', 'rollback_failed', 'destroyed', 'destroy_failed'].includes(status) ||
+      problem?.code === 'COMMAND_INTERRUPTED',
+  );
+
 /** A line whose worker crashed after its write reads as unchanged on the next attempt. The ledger knows better. */
 async function withEarlierWrites({ table }: Pick<Ports, 'table'>, run: Run, report: RunReport): Promise<RunReport> {
   if (hasChanged(report)) return report;
@@ -76,9 +88,11 @@ async function withEarlierWrites({ table }: Pick<Ports, 'table'>, run: Run, repo
 /** These only turn a command away, and its user is told. */
 const refusals: readonly string[] = ['LOCK_HELD', 'ENV_NOT_APPROVED', 'PROMOTION_PENDING', 'USAGE'];
 
-function isFailure(run: Run, report: RunReport): boolean {
+function isFailure(ports: Ports, run: Run, report: RunReport): boolean {
   const { status, problem } = report;
   if (traitsOf(run).onlyReads || refusals.includes(problem?.code ?? '')) return false;
+  // The ledger is read for earlier rounds only if somebody listens.
+  if (status === 'cancelled') return mayHaveChanged(report) || wantsNotification(ports, run, 'failed');
   return status === 'failed' || status === 'fenced-out' || ranOutOfTime(report);
 }
 
@@ -87,7 +101,7 @@ export const ranOutOfTime = ({ status, problem }: RunReport): boolean =>
   status === 'expired' && problem?.code === 'EXPIRED';
 
 /** Only a prepared apply has the policy's answer in its settings. If the policy cannot be read now, the outbox finds out later. */
-async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
+export async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
   if (wantsNotification(ports, run, topic)) return true;
   const isPrepared = appliesPlan(report.kind) && (report.lines.length > 0 || topic === 'released');
   if (!ports.receivers || isPrepared) return false;

@@ -1,5 +1,6 @@
 import { together } from '../../async/together.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Receiver } from '../../model/config/notify.ts';
 import type { Run } from '../../model/run/run.ts';
 import { receiverName, receiversOf } from '../../policy/notify.ts';
@@ -20,6 +21,14 @@ const retryForMs = 24 * 60 * minute;
 const backoffMinutes = [1, 5, 30, 60, 120];
 const lateAfterMs = 5 * minute;
 
+/** A receiver that is to be tried again. */
+interface Retry {
+  readonly receiver: string;
+  readonly why: string;
+  /** Not before this time, epoch ms. 0 for the next opportunity. */
+  readonly at: number;
+}
+
 /**
  * Sends a claimed item to each receiver that the policy lists now, and that has not had it.
  * @throws LockkeeperError if one is to be tried again.
@@ -28,13 +37,16 @@ export async function sendNotification(ports: Ports, item: NotificationItem): Pr
   const { receivers } = ports;
   if (!receivers) return {};
   const { repository, environment, topic } = item;
-  const [policy, run] = await together([loadNotifyPolicy(ports, repository), readIntactRun(ports.table, item.run)]);
+  const [policy, run] = await together([loadNotifyPolicy(ports, repository), readRunOf(ports, item)]);
   const posting = { ...ports, receivers, secrets: (run && ports.secretsFor?.(run)) ?? ports.secrets };
   const message = messageOf(item, ports.clock.now());
   const isTooOld = ports.clock.now() - item.changedAt > retryForMs;
   const isForChat = item.notice !== undefined && !isAnswered(item, run);
-  const serve = async (receiver: Receiver): Promise<PostFailure | undefined> => {
+  const serve = async (receiver: Receiver): Promise<Retry | undefined> => {
     if (receiver.format !== 'webhook' && !isForChat) return record(ports, item, receiver, undefined);
+    const name = receiverName(receiver);
+    const at = item.retryAt?.[name] ?? 0;
+    if (at > ports.clock.now()) return { receiver: name, why: `${name} is not due yet`, at };
     const failure = isTooOld
       ? { why: 'it could not be delivered within 24 hours', isFinal: true }
       : await postNotification(posting, { repository, policy, environment }, receiver, message);
@@ -42,9 +54,14 @@ export async function sendNotification(ports: Ports, item: NotificationItem): Pr
   };
   const waiting = receiversOf(policy, environment, topic).filter((one) => !item.served?.has(receiverName(one)));
   const left = (await together(waiting.map(serve))).flatMap((failure) => failure ?? []);
-  if (left.length > 0) throw retryError(ports, item, left);
-  return {};
+  if (left.length === 0) return {};
+  const retryAt = Object.fromEntries(left.map(({ receiver, at }) => [receiver, at]));
+  await write(ports, { pk: item.pk, sk: item.sk }, { set: { retryAt } }, present);
+  throw retryError(left);
 }
+
+const readRunOf = async ({ table }: Ports, { run }: NotificationItem): Promise<Run | undefined> =>
+  run === undefined ? undefined : readIntactRun(table, run);
 
 /** Nobody is asked for an approval that is no longer open. */
 const isAnswered = ({ request }: NotificationItem, run: Run | undefined): boolean =>
@@ -60,13 +77,13 @@ function messageOf({ eventType, detail, notice, changedAt }: NotificationItem, n
   };
 }
 
-/** Records each receiver at once, so that neither another's failure nor a crash repeats its message. Returns a failure that is not final. */
+/** Records each receiver at once, so that neither another's failure nor a crash repeats its message. */
 async function record(
   ports: Ports,
   item: NotificationItem,
   target: Receiver,
   failure: PostFailure | undefined,
-): Promise<PostFailure | undefined> {
+): Promise<Retry | undefined> {
   const receiver = receiverName(target);
   const isFinal = failure?.isFinal === true;
   if (failure) {
@@ -74,9 +91,13 @@ async function record(
     const why = `${receiver}: ${failure.why}`;
     // A command shows its user only errors.
     const level = isFinal || ports.mode === 'local' ? 'error' : 'warn';
-    ports.log[level](`a notification ${next}`, { repository: item.repository.id, run: item.run, why });
+    ports.log[level](`a notification ${next}`, {
+      repository: item.repository.id,
+      ...definedFields({ run: item.run }),
+      why,
+    });
     await recordUndelivered(ports, item, { receiver, why: failure.why, isFinal });
-    if (!isFinal) return failure;
+    if (!isFinal) return { receiver, why: failure.why, at: nextAttemptAt(ports, item, failure) };
   }
   await write(ports, { pk: item.pk, sk: item.sk }, { add: { served: [receiver] } }, present);
   if (!failure && (item.tries !== undefined || item.unsure)) await clearUndelivered(ports, item, receiver);
@@ -84,11 +105,19 @@ async function record(
 }
 
 /** Without a sweep only the next run retries, so there is no need to back off. */
-function retryError({ clock, mode }: Ports, { tries = 0 }: NotificationItem, left: PostFailure[]): LockkeeperError {
-  const backoff = mode === 'local' ? [] : [clock.now() + (backoffMinutes[tries] ?? 240) * minute];
-  const times = [...backoff, ...left.flatMap(({ notBefore }) => notBefore ?? [])];
+function nextAttemptAt(
+  { clock, mode }: Ports,
+  { tries = 0 }: NotificationItem,
+  { notBefore = 0 }: PostFailure,
+): number {
+  return Math.max(notBefore, mode === 'local' ? 0 : clock.now() + (backoffMinutes[tries] ?? 240) * minute);
+}
+
+/** The item is due when its first receiver is. */
+function retryError(left: readonly Retry[]): LockkeeperError {
+  const at = Math.min(...left.map((retry) => retry.at));
   const message = left.map(({ why }) => why).join('; ');
-  return times.length === 0
+  return at === 0
     ? codedError('PROVIDER_TRANSIENT', message)
-    : new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { at: Math.max(...times) } });
+    : new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { at } });
 }

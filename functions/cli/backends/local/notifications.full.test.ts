@@ -39,6 +39,7 @@ test('a receiver that never answers fails no command, and the next run sends wha
     { check: 'notify webhook env://HOOK_webhook', ok: true },
     { check: 'undelivered to webhook env://HOOK_webhook', says: expect.stringContaining('1 will be tried again') },
   ]);
+  expect(JSON.stringify((await run('doctor', '', [])).document)).toMatch(/sends only a test.*The next apply or scan/);
   receiver.status = 202;
   await run('apply');
   expect(receiver.events).toHaveLength(1);

@@ -15,7 +15,7 @@ export function watchNotifications({ receivers, memory }: Harness): () => Promis
     const faults: string[] = [];
     for (const { body } of receivers.posted.splice(0)) {
       const { type, data }: WebhookEvent = JSON.parse(body);
-      const what = [type, data['run'], data['status'] ?? data['request']].join(' ');
+      const what = [type, data['run'], data['status'] ?? data['request'] ?? (data['line'] && data['id'])].join(' ');
       if (seen.size === seen.add(what).size) faults.push(`${what} was sent twice`);
       const run = await readRun(memory.table, String(data['run']));
       if (data['status'] === 'complete' && run?.phase === 'done' && run.outcome !== 'complete')
