@@ -18,8 +18,8 @@ export async function notifyWaits(ports: Ports, run: Run, report: RunReport, lin
     const { topic, reason } = line.problem?.code === 'COMMAND_INTERRUPTED' ? interruptedCommand : manualStep;
     if (!(await hasReceivers(ports, run, report, topic))) continue;
     const type = 'run.waiting';
-    const step = lines.find(({ spec }) => spec.id === line.id)?.result?.manual?.shown ?? '';
-    const id = eventIdOf(type, [runScope(run), run.commit, line.id, step]);
+    const step = lines.find(({ spec }) => spec.id === line.id)?.result?.manual?.shown;
+    const id = eventIdOf(type, [runScope(run), run.commit, line.id, JSON.stringify(step ?? null)]);
     const detail = { id, ...aboutRun(ports, run), line: line.id, reason };
     const notice = waitNotice(report, ports.redactor.maskJson(line), run.request.triggeredBy);
     await queueNotification(ports, run, { topic, event: { type, detail }, notice });

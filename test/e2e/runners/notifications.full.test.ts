@@ -73,7 +73,7 @@ test('a release job with an invalid plan notifies once, and a pull request’s j
     { type: 'job.failed', data: { code: 'PLAN_MISSING' } },
   ]);
   expect(
-    faultsOfEvent({ source: 'lockkeeper', 'detail-type': 'job.failed', detail: receiver.events[0]?.data }),
+    faultsOfEvent({ source: 'lockkeeper', 'detail-type': 'job.failed', detail: { ...receiver.events[0]?.data } }),
   ).toEqual([]);
   expect(await statuses()).toEqual([]);
 });
