@@ -8,6 +8,7 @@ import type { Decision } from '../../shared/model/approval/decision.ts';
 import { isAwaitingApproval } from '../../shared/model/phase/phase.ts';
 import { isHeldBack } from '../../shared/model/promotion/promotion.ts';
 import { type Run, type RunWithRequest, requestKeyOf } from '../../shared/model/run/run.ts';
+import { findTakeover } from '../../shared/reporting/status/taken-over.ts';
 import { accountOf, readDecisions } from '../../shared/store/approvals/decision.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
 import { findActiveFreeze } from '../../shared/store/freezes/active-freeze.ts';
@@ -65,7 +66,12 @@ const gateNames = { order: 'the promotion order', window: 'the release window' }
 /** What a hotfix would skip. Undefined unless one of those stops the run now, and the user is an approver who may use the console. */
 export async function hotfixOffer(access: Access, run: Run): Promise<string | undefined> {
   const isStopped = isHeldBack(run) || (isAwaitingApproval(run) && (await findActiveFreeze(access.ports, run))?.window);
-  if (!isStopped || (await holdRefusal(access, run.environment)) !== undefined) return undefined;
+  if (
+    !isStopped ||
+    (await findTakeover(access.ports.table, run)) ||
+    (await holdRefusal(access, run.environment)) !== undefined
+  )
+    return undefined;
   return (
     gatesAhead(await access.policy(), run)
       .map((gate) => gateNames[gate])

@@ -47,5 +47,6 @@ async function openRequests({ ports, repository, isOpen }: Access): Promise<Pend
     listOpenReviews(ports, repository.id, ports.clock.now()),
   ]);
   const open = await inBatches(previews, ({ run }) => isOpen(run.approval.review?.pullRequest ?? 0));
-  return [...pending, ...previews.filter((_, at) => open[at])];
+  // The sweep ends an expired request up to a quarter of an hour later.
+  return [...pending.filter(({ expiresAt }) => expiresAt > ports.clock.now()), ...previews.filter((_, at) => open[at])];
 }

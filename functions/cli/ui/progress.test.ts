@@ -9,6 +9,7 @@ import { isoNow } from '../../../shared/time/timestamps.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { repository } from '../../../test/support/harness/harness.ts';
 import { otherSecret, type ReportingRun, reportingRun } from '../../../test/support/harness/progress.ts';
+import { serveUi } from '../../../test/support/ui/serve.ts';
 import type { State } from '../backends/backend.ts';
 import type { CommandContext } from '../commands/command.ts';
 import { toolOutputCommand } from '../commands/tool-output.ts';
@@ -181,4 +182,16 @@ test('progress leaves the result of a later run on the check', async () => {
   await showOnCheck(ports, later, result, originOfProgress(later, ports.clock.now()));
   await run.wait(3 * minute);
   expect([...run.harness.code.checks.values()].filter(({ status }) => status !== 'completed')).toEqual([]);
+});
+
+test('a run that waits for its scope names the run ahead, and a page shows no colour codes', async () => {
+  const ahead = await reportingRun('command');
+  const { harness } = ahead;
+  await ahead.report('\u001b[31mfailed\u001b[0m\n');
+  harness.pull(7, 'two', [commandLine('slow')]);
+  const id = await harness.event('synchronize', 7, 'two');
+  await ahead.wait(5000);
+  expect(await runView(viewOf(ahead), id)).toMatchObject({ badge: { text: 'queued' }, other: { run: ahead.id } });
+  const ui = await serveUi(harness);
+  expect(await ui.get('tool-output', { run: ahead.id, line: 'slow' })).toMatch(/^failed\n/);
 });

@@ -43,6 +43,9 @@ export interface UiSource extends QuerySource {
   rollBack(release: Run): Promise<RunReport>;
 }
 
+/** A terminal's colour codes, as `printable` has escaped them. */
+const escapedColours = /\\u001b\[[\d;]*m/g;
+
 type Handler<T> = (query: URLSearchParams, body: Buffer) => T | Promise<T>;
 type Handlers<Responses> = { readonly [Name in keyof Responses]: Handler<Responses[Name]> };
 
@@ -58,14 +61,10 @@ export function createQueries(source: QuerySource, cache: SummaryCache): Handler
     history: (query) => read((view) => historyView(view, source, query.get('all') ? maxReceiptsSearched : undefined)),
     run: (query) => read((view) => runView(view, required(query, 'run'), source.lacksWorkers)),
     'tool-output': (query) =>
-      read(async (view) =>
-        (
-          await toolOutput(
-            { ...view, run: required(query, 'run'), other: required(query, 'line') },
-            await source.lacksWorkers?.(),
-          )
-        ).text(plainScreen),
-      ),
+      read(async (view) => {
+        const wanted = { ...view, run: required(query, 'run'), other: required(query, 'line') };
+        return (await toolOutput(wanted, await source.lacksWorkers?.())).text(plainScreen).replace(escapedColours, '');
+      }),
     approval: (query) => read((view) => approvalView(view, required(query, 'digest'))),
     'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),
     scans: () => read((view) => listScans(view, cache)),

@@ -45,6 +45,8 @@
  *   a re-run adds a check run with a higher id. Order from the docs. Not verified.
  * - G26 A deployment merges the default branch unless `auto_merge` is false, and needs passing checks unless `required_contexts` is given. A
  *   status has up to 140 characters. Success ends earlier lasting, non-production deployments unless `auto_inactive` is false. Docs. Not verified.
+ * - G27 A sign-in's code is used once, with PKCE, and is refused with status 200. A user's token lists only the App's repositories in which the
+ *   user has a role, public or not, and `permissions` gives that role. Docs. Not verified.
  */
 
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';

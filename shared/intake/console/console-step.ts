@@ -4,9 +4,11 @@ import {
   type ConsoleRequest,
   consoleRequest,
 } from '../../../events/console-request.ts';
-import { codedError } from '../../errors/error.ts';
+import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isProtected } from '../../policy/policy.ts';
+import { findTakeover, takeoverText } from '../../reporting/status/taken-over.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { assertNotMoved } from '../../store/moves/move-mark.ts';
@@ -57,6 +59,7 @@ async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleActio
   const { repository, policy, person, id: start, receivedAt: at } = origin;
   if (action.verb === 'hotfix') {
     const waiting = await findRun(ports, repository.id, action.run);
+    await assertNotTakenOver(ports, waiting, start);
     const run = await recordHotfix(ports, policy, waiting, { person, reason: action.reason, at, start });
     return { texts: ['The hotfix was recorded. It skips no approval.'], run };
   }
@@ -78,4 +81,11 @@ async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleActio
       return { texts, run: id };
     }
   }
+}
+
+/** An old link still shows the run that was held back. A second hotfix would replace the first, and drop its approvals. */
+async function assertNotTakenOver({ table }: Ports, run: Run, start: string): Promise<void> {
+  const other = await findTakeover(table, run);
+  if (!other || other.approval.hotfixes?.some((hotfix) => hotfix.start === start)) return;
+  throw usageError(takeoverText(other), 'No hotfix was recorded. Reload the page to open that run.');
 }

@@ -198,7 +198,7 @@ describe('holds, hotfixes and rollbacks in the console', () => {
     expect(liveIn(harness)).toBe('v2');
   });
 
-  it('lets an approver’s hotfix skip the soak, but not the approval', async () => {
+  it('lets an approver’s hotfix skip the soak, but not the approval, and takes no second one', async () => {
     const approvers = [{ github: 'robin' }];
     const chain = createChain(
       chainPolicy({ ...withConsole, approvers, after: { environment: 'staging', soak: '30m' } }),
@@ -216,9 +216,13 @@ describe('holds, hotfixes and rollbacks in the console', () => {
       await chain.settle();
       return answered();
     };
+    expect(chain.runs('production')[0]?.progress.problem?.hint).toContain('press Hotfix in the console or run');
     expect(await hotfix('sam')).toMatchObject(refusal('NOT_AN_APPROVER', 'sam'));
     expect(await hotfix('robin')).toMatchObject({ run: chain.awaiting()?.id ?? 'a waiting run' });
     expect(chain.commitIn('production')).toBeUndefined();
+    const first = chain.awaiting();
+    expect(await hotfix('robin')).toMatchObject(refusal('USAGE', `Run ${first?.id.slice(0, 12)} is releasing`));
+    expect(chain.awaiting()?.id).toBe(first?.id);
   });
 
   it('answers a request that was dead-lettered, and does not perform it later', async () => {

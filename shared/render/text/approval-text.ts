@@ -4,7 +4,7 @@ import type { CiReport } from '../../model/approval/decision.ts';
 import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
 import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
 import type { PlanStale, ReportedApprovalRequest, ReportedDecision, RunReport } from '../../model/run/report.ts';
-import { soonerText } from '../../store/freezes/active-freeze.ts';
+import { howToHotfix } from './hotfix-advice.ts';
 import { hotfixTexts } from './hotfix-text.ts';
 import { formatUtc } from './labels.ts';
 import { placeText } from './review-text.ts';
@@ -87,7 +87,10 @@ export const expiresDuringFreeze = ({
 export function freezeConsequenceText(
   report: Pick<RunReport, 'frozen' | 'approvalRequest' | 'run' | 'dashboardRequest'>,
 ): string {
-  if (report.frozen?.window) return `${windowConsequenceText(report.frozen)} ${soonerText(report.frozen, report.run)}`;
+  if (report.frozen?.window) {
+    const how = howToHotfix(report.approvalRequest?.channels, report.run);
+    return `${windowConsequenceText(report.frozen)}${how ? ` In an emergency, an approver can ${how}.` : ''}`;
+  }
   if (!expiresDuringFreeze(report)) return 'Approved changes wait until the freeze ends.';
   const { approvalRequest, frozen } = report;
   const ends = `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}`;

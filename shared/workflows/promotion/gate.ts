@@ -10,8 +10,9 @@ import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/p
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { environmentPolicy, isProtected } from '../../policy/policy.ts';
+import { channelsOf, environmentPolicy, isProtected } from '../../policy/policy.ts';
 import { isInChain, isPushed, soakIn, waitingFor } from '../../policy/promotion.ts';
+import { howToHotfix } from '../../render/text/hotfix-advice.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readStage } from '../../store/promotion/stage.ts';
 import { mayTrailTip } from '../../store/repositories/branch-order.ts';
@@ -38,13 +39,30 @@ export async function passPromotionGate<R extends Run>(
   const verdict = await judge(ports, run, loaded);
   if (verdict.status === 'verifying') return void (await freeStep(ports, run));
   if (verdict.status !== 'passed')
-    return void (await closeEarly(ports, run, verdict.status, verdict.problem.message, verdict.problem));
+    return void (await closeEarly(
+      ports,
+      run,
+      verdict.status,
+      verdict.problem.message,
+      withAllowedHotfix(ports, run, loaded, verdict.problem),
+    ));
   if (!run.settings.promotion && !isInChain(loaded.policy, run.environment) && !verdict.from) return run;
   if (run.scope !== mainScope && !verdict.from) return run;
   const concerns = await findConcerns(ports, run, loaded.policy, verdict.from);
   const promotion = definedFields({ from: verdict.from, soak: await planSoak(ports, run, loaded), concerns });
   if (run.settings.promotion && canonicalJson(run.settings.promotion) === canonicalJson(promotion)) return run;
   return { ...run, ...(await saveRunOrRetry<Run>(ports, run, { settings: { promotion } })) };
+}
+
+/** The usual advice names the CLI, which `approval_channels` may exclude. Local runs have no channels. */
+function withAllowedHotfix({ mode }: Ports, run: Run, { policy }: LoadedPlan, problem: Problem): Problem {
+  const channels = channelsOf(policy, [run.environment]);
+  if (mode === 'local' || !channels || !problem.hint) return problem;
+  const how = howToHotfix(channels, run.id);
+  return {
+    ...problem,
+    hint: problem.hint.replace(hotfixHint, how ? `To release it now, an approver can ${how}.` : '').trim(),
+  };
 }
 
 const isWhole = (run: Run): boolean => run.scope === mainScope && !traitsOf(run).isPartial;

@@ -83,6 +83,11 @@ export const notDriven: Readonly<Record<string, string>> = {
   // Sent by `setup`, whose own tests cover them.
   'github PATCH /app/hook/config': 'G22',
   'github POST /app-manifests/*/conversions': 'G22',
+  // Sent by the console, as in test/e2e/ui.
+  'github POST /login/oauth/access_token': 'G27',
+  'github DELETE /applications/*/token': 'G27',
+  'github GET /user/installations': 'G27',
+  'github GET /user/installations/*/repositories': 'G27',
   // Validated in shared/adapters/vercel/branch-domain.test.ts.
   'vercel POST /v10/projects/*/domains': 'V30',
   'vercel POST /v9/projects/*/domains/*/verify': 'V31',

@@ -92,6 +92,13 @@ it('replaces a stored client secret only on request, or if it belongs to another
   expect(stored()).toEqual({ clientId, clientSecret, sessionKey });
 });
 
+it('fails if it was asked to replace the client secret and got none', async () => {
+  await registerEarlier();
+  secrets['console'] = JSON.stringify({ clientId, clientSecret, sessionKey });
+  await expect(setUp({ replaceClientSecret: true, yes: true })).rejects.toThrow('was not replaced');
+  expect(stored()).toEqual({ clientId, clientSecret, sessionKey });
+});
+
 it('generates a session key that was deleted', async () => {
   await registerEarlier();
   secrets['console'] = JSON.stringify({ clientId, clientSecret });

@@ -42,10 +42,9 @@ export async function connectConsole(session: SetupSession, target: ConsoleTarge
   session.open('Open the App’s settings', `${site}${settingsPath}`);
   reporter.note(`Add this callback URL, and save the changes:\n  ${callbackUrlOf(consoleUrl)}`);
   const clientSecret = await readClientSecret(session);
-  if (!clientSecret)
-    return reporter.note(
-      `No client secret was stored. Generate one on that page, and run the command again with --secret-from ${clientSecretInput}=VARIABLE.`,
-    );
+  const remedy = `Generate one on that page, and run the command again with --secret-from ${clientSecretInput}=VARIABLE.`;
+  if (!clientSecret && input.replaceClientSecret) throw setupFailed('The client secret was not replaced.', remedy);
+  if (!clientSecret) return reporter.note(`No client secret was stored. ${remedy}`);
   session.redactor.register(clientSecret, clientSecretInput);
   if (!(await target.acceptsClient({ clientId, clientSecret })))
     throw setupFailed(`GitHub does not accept this client secret for App ${key.appId}. It was not stored.`);

@@ -179,6 +179,8 @@ export interface RunView extends RunSummary {
   readonly summary: string | undefined;
   /** The button that takes this release back, and its confirmation. */
   readonly rollback: { readonly label: string; readonly title: string; readonly text: string } | undefined;
+  /** The run that this one waits for, or that has taken its place. */
+  readonly other: { readonly run: string; readonly text: string } | undefined;
   /** What a hotfix would skip, if a signed-in user can ask for one. */
   readonly hotfix?: string | undefined;
   /** The preview's addresses. */

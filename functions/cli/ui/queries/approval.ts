@@ -24,14 +24,23 @@ import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
-import { runKindOf } from '../../output/approval-list.ts';
 import { withFlags } from '../../output/next-command.ts';
 import { diffPlans, showPlan } from '../../queries/plans.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { ApprovalView, Badge, ChangeView, FieldView, Pair } from '../model/views.ts';
 import { objectionsTo, remainderTexts, requestTexts } from './approval-warnings.ts';
-import { changeTone, fieldView, pairsOf, placeOf, placeOfRun, plainScreen, runBadge } from './display.ts';
+import {
+  changeTone,
+  fieldView,
+  kindText,
+  pairsOf,
+  placeOf,
+  placeOfRun,
+  plainScreen,
+  runBadge,
+  runSummary,
+} from './display.ts';
 
 /** @throws LockkeeperError as {@link findPlan} does. */
 export async function approvalView(view: View, wanted: string): Promise<ApprovalView> {
@@ -53,7 +62,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   return {
     ...(run ? placeOfRun(run) : placeOf({ ...document, plan: document.plan.name })),
     digest,
-    kind: run && !isPreview ? runKindOf(run) : (document.kind ?? 'apply'),
+    kind: run && !isPreview ? kindText(run) : (document.kind ?? 'apply'),
     commit: document.commit,
     run: run?.id,
     badge:
@@ -69,7 +78,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     previous: report && (await previousPlan(view, digest, report)),
     details: [
       ...pairsOf({
-        'Started by': run?.request.triggeredBy ?? run?.request.options.localUser,
+        'Started by': run && runSummary(run).by,
         Approvers: pending && (flags.installation === undefined ? 'You, as the local user' : approversText(pending)),
         Approvals: pending && approvalsText(pending),
         'Carried over': pending?.notes?.join(' '),

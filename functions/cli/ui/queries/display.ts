@@ -5,6 +5,7 @@ import type { Problem } from '../../../../shared/errors/error.ts';
 import type { ShownField } from '../../../../shared/model/op/resource.ts';
 import { isIdle, phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import { dashboardRequestOf, hasPurpose } from '../../../../shared/model/run/purpose.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import type { RunStatus } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { runAddress } from '../../../../shared/model/run/run-scope.ts';
@@ -49,7 +50,13 @@ const statusTones: Partial<Record<RunStatus, Tone>> = {
 
 export const statusBadge = (status: RunStatus): Badge => ({ text: status, tone: statusTones[status] ?? 'neutral' });
 
+/** Set while the run waits for its scope. */
+export function leaseWaitOf({ timers: { leaseWait }, round, phase }: Run): Run['timers']['leaseWait'] {
+  return leaseWait?.round === round && leaseWait.phase === phase ? leaseWait : undefined;
+}
+
 export function runBadge(run: Run): Badge {
+  if (leaseWaitOf(run)) return { text: 'queued', tone: 'info' };
   if (run.phase === 'done' && run.outcome) return statusBadge(run.outcome);
   const { approved } = run.phase === 'awaiting' ? approvalsOf(run) : {};
   if (approved) return { text: approved.length > 0 ? 'approved, not applied yet' : 'waiting to start', tone: 'warn' };
@@ -58,10 +65,16 @@ export function runBadge(run: Run): Badge {
 
 export const isRunning = (run: Run): boolean => !isIdle(run) && run.phase !== 'awaiting';
 
+/** A release has no kind until it has asked GitHub whether its pull request is open. */
+export function kindText(run: Run): string {
+  if (hasPurpose(run, 'dashboard-repair')) return 'repair';
+  return run.kind === undefined ? traitsOf(run).word : runKindOf(run);
+}
+
 export const runSummary = (run: Run): RunSummary => ({
   ...placeOfRun(run),
   run: run.id,
-  kind: runKindOf(run),
+  kind: kindText(run),
   commit: run.commit,
   startedAt: run.request.startedAt,
   by: dashboardRequestOf(run)?.by ?? run.request.triggeredBy ?? run.request.options.localUser,

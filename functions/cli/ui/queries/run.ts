@@ -19,6 +19,7 @@ import { releaseTexts } from '../../../../shared/render/text/promotion.ts';
 import { rollbackOffer } from '../../../../shared/render/text/rollback-offer.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
 import { isUnmanaged, unmanagedText } from '../../../../shared/render/text/unmanaged.ts';
+import { findTakeover, takeoverText } from '../../../../shared/reporting/status/taken-over.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
@@ -29,7 +30,7 @@ import { reportWithFlags, withFlags } from '../../output/next-command.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { Badge, LineView, RunView } from '../model/views.ts';
-import { changeTone, fieldView, isRunning, pairsOf, problemView, runSummary } from './display.ts';
+import { changeTone, fieldView, isRunning, leaseWaitOf, pairsOf, problemView, runSummary } from './display.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
 export async function runView(
@@ -49,11 +50,13 @@ export async function runView(
       : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
   ]);
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
-  const problem = report ? report.problem : run.progress.problem;
+  const takeover = await findTakeover(store.table, run);
+  const problem = takeover ? undefined : report ? report.problem : run.progress.problem;
   return {
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
     summary: report && outcomeOf(report).title,
+    other: takeover ? { run: takeover.id, text: takeoverText(takeover) } : runAhead(run),
     rollback: report && rollbackOffer(report),
     links: (report?.previews ?? []).map(({ url }) => url).filter(isLinkable),
     unmanaged: unmanagedView(report?.drift.filter(isUnmanaged) ?? []),
@@ -71,6 +74,12 @@ export async function runView(
     ].map(eventView),
     ...(isInterrupted && interruption(run, flags)),
   };
+}
+
+function runAhead(run: Run): RunView['other'] {
+  const holder = leaseWaitOf(run)?.holder;
+  const text = `This run starts once run ${holder?.slice(0, 12)} has finished. One run at a time may change a scope.`;
+  return holder === undefined ? undefined : { run: holder, text };
 }
 
 const unmanagedView = (found: RunReport['drift']): RunView['unmanaged'] =>

@@ -36,7 +36,8 @@ function Run(view: RunView): VNode {
   const running = lines.filter(({ progress }) => progress);
   const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? running[0] ?? lines[0];
   // What a visitor came for stands above the graph.
-  const featured = running.find(({ line }) => line === wanted) ?? lines.find(endedBadly) ?? running[0];
+  const featured =
+    lines.find(({ line, hasToolOutput }) => hasToolOutput && line === wanted) ?? lines.find(endedBadly) ?? running[0];
   const planLink = digest && (
     <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
       {activity === 'paused' ? 'Review plan' : 'View plan'}
@@ -64,6 +65,14 @@ function Run(view: RunView): VNode {
         </span>
         <span>{view.summary}</span>
       </PageHeader>
+      {view.other && (
+        <div class="notice">
+          <p>{view.other.text}</p>
+          <a class="button" href={`#/runs/${view.other.run}`}>
+            Open that run
+          </a>
+        </div>
+      )}
       {view.links.length > 0 && (
         <Panel title="Preview">
           <div class="padded">
@@ -108,7 +117,7 @@ function Run(view: RunView): VNode {
         </>
       ) : (
         <Panel title="Lines">
-          <Empty title={activity === 'running' ? 'The run is loading its plan' : 'This run has no lines'} />
+          <Empty title={activity === 'running' ? 'The run has not loaded its plan yet' : 'This run has no lines'} />
         </Panel>
       )}
       {view.unmanaged && (
