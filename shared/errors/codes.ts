@@ -606,7 +606,7 @@ export const codes = {
   ),
   SURFACE_FAILED: note(
     'the comment, check, Slack card or notification could not be sent',
-    'No run is affected. Lockkeeper tries again every 15 minutes, except after a test.',
+    'No run is affected. An installation tries again by itself, and a local or CI run at the next apply. A test is not repeated.',
   ),
   YAML_ANCHOR: note(
     'a file uses YAML anchors',

@@ -2,7 +2,7 @@
 import type { ChatFormat } from '../model/config/notify.ts';
 import { type Notice, noticeLimits } from './notice.ts';
 import { context, section, sections } from './slack/block-kit.ts';
-import { link, mrkdwn } from './slack/mrkdwn.ts';
+import { link, message } from './slack/mrkdwn.ts';
 
 const ZERO_WIDTH_SPACE = '\u200B';
 const linkLabel = 'Open the run';
@@ -13,7 +13,7 @@ const inert = (text: string): string =>
 
 /** `text` is what a phone's notification shows. */
 function slack({ title, rows, footer }: Notice, url: string | undefined): object {
-  const escaped = (text: string): string => inert(mrkdwn(text, noticeLimits.row));
+  const escaped = (text: string): string => inert(message(text, noticeLimits.row));
   return {
     text: [title, ...rows.slice(0, 1)].map(escaped).join('\n'),
     blocks: [

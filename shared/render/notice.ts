@@ -1,11 +1,13 @@
 /** What a chat notification says, whatever the service. */
-import type { LineReport, RunReport } from '../model/run/report.ts';
+import type { RunReport } from '../model/run/report.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { formatUtc } from '../time/timestamps.ts';
 import { driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf } from './text/outcome.ts';
+import { placeOf, qualifyCommands, qualifyReport } from './text/qualify-commands.ts';
+import type { ShownReport } from './text/shown-report.ts';
 
 /** Masked text without markup. All of it is untrusted, and each format escapes it. */
 export interface Notice {
@@ -81,8 +83,14 @@ function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {
 }
 
 /** Describes a line that waits for a person. */
-export function waitNotice(report: RunReport, { id, problem }: LineReport, by: string | undefined): Notice {
-  const rows = [`Waiting for a person: line ${id}`, problem?.message ?? [], problem?.hint ?? []].flat();
+export function waitNotice(report: ShownReport, line: string, by: string | undefined): Notice {
+  const qualified = qualifyReport(report, report.installation !== undefined);
+  const { problem } = qualified.lines.find(({ id }) => id === line) ?? {};
+  // One sentence a row, so that no command is cut.
+  const advice = qualifyCommands(problem?.hint ?? '', placeOf(qualified))
+    .split(/(?<=\.) (?=[A-Z])/)
+    .filter(Boolean);
+  const rows = [`Waiting for a person: line ${line}`, problem?.message ?? [], advice].flat();
   return noticeOf('✋', { ...report, plan: report.plan.name }, rows, by);
 }
 

@@ -43,7 +43,12 @@ const maxUnsent = 50;
 /** Changes the records of the run's scope. Returns why GitHub refused the write, which will be repeated. */
 export function submitDeployments(
   ports: OutboxPorts,
-  { repository, plan, environment, scope }: Run,
+  {
+    repository,
+    plan,
+    environment,
+    scope,
+  }: Pick<Run, 'repository' | 'environment' | 'scope'> & { readonly plan: Pick<Run['plan'], 'name'> },
   change: (records: readonly DeploymentRecord[]) => readonly DeploymentRecord[],
 ): Promise<Problem | undefined> {
   const requestFor = async (known: DeploymentsItem | undefined) => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Repository as Hosted } from '../../../infra/simulator/github/state.ts';
 import { directCloud } from '../../../test/simulation/history/hosts/direct-cloud.ts';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
-import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
+import { commitOf, createHarness, type Harness, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { createRollbacks, policyFor, setting } from '../../../test/support/harness/rollbacks.ts';
 import { consoleUrl } from '../../../test/support/invariants/console-links.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -274,4 +274,12 @@ describe('writing a GitHub deployment', () => {
     expect((await harness.release(7, 'two', things('2'))).outcome).toBe('complete');
     expect(github.states().at(-1)).toBe('two: in_progress success');
   });
+});
+
+it('a renamed plan’s GitHub deployment ends with the first release under its new name', async () => {
+  const { releases, github } = withReleases('staging');
+  await releases.release('one', [setting('a', '1')]);
+  releases.policy = { ...releases.policy, plans: [{ name: 'shop', path: planPath }] };
+  await releases.release('two', [setting('a', '1')]);
+  expect(github.states()).toEqual(['one: in_progress success inactive', 'two: in_progress success']);
 });

@@ -10,6 +10,9 @@ import type { RunSettings } from '../../model/run/run-settings.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Deployment, DeploymentStatus } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { listHeads } from '../../store/ledger/head.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
 import {
   applying,
   type DeploymentRecord,
@@ -20,6 +23,7 @@ import {
   withEnded,
   withRecord,
 } from './deployment-records.ts';
+import { formerPlans } from './former-plans.ts';
 import { type Origin, originOfProgress, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
 import { submitDeployments } from './outbox-deployments.ts';
@@ -72,12 +76,26 @@ const tierOf = ({ scope, environment }: Run): Deployment['tier'] =>
  * Ends the deployments that a run without one of its own has outdated: a destroy, an undo, or a release after `github_deployments` was
  * turned off. Call it under the lease, for a scope that has had deployments.
  */
-export async function endDeployments(ports: OutboxPorts, run: Run, report: RunReport, fence: number): Promise<void> {
+export async function endDeployments(ports: Ports, run: Run, report: RunReport, fence: number): Promise<void> {
   if (report.status !== 'complete') return;
+  await tryPublish(ports, run, () => endFormerPlans(ports, run));
   const end = async (status: DeploymentStatus, ends: (record: DeploymentRecord) => boolean): Promise<void> =>
     logRefusal(ports, run, await submitDeployments(ports, run, (all) => withEnded(all, status, ends)));
   if (report.kind === 'destroy') return end(removed, (one) => one.fence <= fence);
   if (report.undoes !== undefined) return end(undone, (one) => one.deployment.run === report.undoes);
   if (appliesPlan(report.kind) && deploysCommit(run) && !run.settings.deployment)
     return end(replaced, (one) => one.fence < fence);
+}
+
+/** A renamed plan's resources have passed to its new name, and no run under the old one will come. */
+async function endFormerPlans(ports: Ports, run: Run): Promise<void> {
+  const isFormer = formerPlans(ports, run.repository);
+  for (const head of await listHeads(ports.table, run.repository.id, run.scope)) {
+    const address = head['address'] as ScopeAddress;
+    const isOther =
+      address.environment === run.environment && address.scope === run.scope && address.plan !== run.plan.name;
+    if (!isOther || !head['hasDeployments'] || !(await isFormer(address))) continue;
+    const former = { ...run, plan: { name: address.plan } };
+    await logRefusal(ports, run, await submitDeployments(ports, former, (all) => withEnded(all, replaced, () => true)));
+  }
 }

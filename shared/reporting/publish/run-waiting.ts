@@ -1,4 +1,5 @@
 /** The notification `run.waiting`: a run has stopped until a person acts. */
+import { definedFields } from '../../json/defined-fields.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -21,7 +22,8 @@ export async function notifyWaits(ports: Ports, run: Run, report: RunReport, lin
     const step = lines.find(({ spec }) => spec.id === line.id)?.result?.manual?.shown;
     const id = eventIdOf(type, [runScope(run), run.commit, line.id, JSON.stringify(step ?? null)]);
     const detail = { id, ...aboutRun(ports, run), line: line.id, reason };
-    const notice = waitNotice(report, ports.redactor.maskJson(line), run.request.triggeredBy);
+    const shown = { ...ports.redactor.maskJson(report), ...definedFields({ installation: ports.installation }) };
+    const notice = waitNotice(shown, line.id, run.request.triggeredBy);
     await queueNotification(ports, run, { topic, event: { type, detail }, notice });
   }
 }
