@@ -1,5 +1,6 @@
 import { readStatus } from '../../shared/reporting/status/read-status.ts';
 import { inBatches } from '../../shared/table/in-batches.ts';
+import { listed } from '../../shared/text/quoted.ts';
 import { withFlags } from '../cli/output/next-command.ts';
 import type { HeldEnvironment } from '../cli/ui/model/hosted.ts';
 import { holdRefusal } from './offers.ts';
@@ -9,11 +10,13 @@ import type { Access } from './viewer.ts';
 export async function holdsView(access: Access): Promise<HeldEnvironment[]> {
   const all = await readStatus(access.ports, access.repository.id, await access.policy());
   return inBatches([...Map.groupBy(all, ({ environment }) => environment)], async ([name, plans]) => {
-    const holds = new Map(plans.flatMap(({ releaseHolds = [] }) => releaseHolds).map((one) => [one.id, one]));
-    return {
-      name,
-      holds: [...holds.values()].map(({ id, text }) => ({ id, text: withFlags(text, access.ports.flags) })),
-      refusal: await holdRefusal(access, name),
-    };
+    const held = plans.flatMap(({ plan, releaseHolds = [] }) => releaseHolds.map((one) => ({ ...one, plan })));
+    const holds = [...Map.groupBy(held, ({ id }) => id)].map(([id, same]) => {
+      const only = same.length < plans.length ? `Only for plan ${listed(same.map(({ plan }) => plan))}. ` : '';
+      return { id, text: `${only}${withFlags(same[0]?.text ?? '', access.ports.flags)}` };
+    });
+    const heldPlans = new Set(held.map(({ plan }) => plan)).size;
+    const state = heldPlans === 0 ? 'not held' : heldPlans < plans.length ? 'partly held' : 'held';
+    return { name, state, holds, refusal: await holdRefusal(access, name) };
   });
 }

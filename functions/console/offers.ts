@@ -1,6 +1,6 @@
 /** Which buttons a user gets. This only spares them a refusal: the controller authorizes every action again. */
 import { decidedRun, loadEligibleApprovers } from '../../shared/approvals/eligible-approvers.ts';
-import { checkEligibility } from '../../shared/approvals/evaluate-decisions.ts';
+import { checkEligibility, type EligibleApprovers } from '../../shared/approvals/evaluate-decisions.ts';
 import { authorizeHold } from '../../shared/approvals/hold-voters.ts';
 import { hasCode, problemOf } from '../../shared/errors/error.ts';
 import { gatesAhead } from '../../shared/intake/requests/record-hotfix.ts';
@@ -17,36 +17,49 @@ import type { Access } from './viewer.ts';
 
 type Refusals = Partial<Record<Decision['verdict'], string>>;
 
-/** Why the user cannot approve or reject the run's open request. */
-export async function decisionRefusals(
-  access: Access,
-  run: RunWithRequest,
-  where: 'console' | 'any channel' = 'console',
-): Promise<Refusals> {
+/** Undefined while the policy is invalid. */
+async function approversOf(access: Access, run: RunWithRequest): Promise<EligibleApprovers | undefined> {
   const { ports, person, approvers } = access;
   const policy = await access.policy().catch((error: unknown) => {
     if (!hasCode(error, 'POLICY_INVALID')) throw error;
   });
-  if (!policy) {
-    const why = 'No decision counts until lockkeeper.yaml on the default branch is fixed.';
-    return { approve: why, reject: why };
-  }
+  if (!policy) return undefined;
   const shown = run.settings.ruled && (await findPlan(ports, run.repository.id, run.approval.request.digest)).shown;
-  const target = { ...decidedRun(run), reviews: currentReviews(policy, shown) };
-  const known = await loadEligibleApprovers(approvers, policy, target, [person]);
-  const eligible = where === 'console' ? known : { ...known, channelRefusal: () => undefined };
-  const refusal = (verdict: Decision['verdict']): Refusals => {
-    const eligibility = checkEligibility(person, verdict, eligible);
-    return eligibility.allowed ? {} : { [verdict]: eligibility.why };
-  };
-  const hasApproved = (await readDecisions(ports.table, requestKeyOf(run))).some(
+  return loadEligibleApprovers(approvers, policy, { ...decidedRun(run), reviews: currentReviews(policy, shown) }, [
+    person,
+  ]);
+}
+
+const hasApproved = async ({ ports, person }: Access, run: RunWithRequest): Promise<boolean> =>
+  (await readDecisions(ports.table, requestKeyOf(run))).some(
     (one) => accountOf(one.person) === accountOf(person) && one.verdict === 'approve' && one.ignored === undefined,
   );
-  return {
-    ...refusal('approve'),
-    ...refusal('reject'),
-    ...(hasApproved && { approve: 'You have approved this plan.' }),
+
+/** Why the user cannot approve or reject the run's open request in the console. */
+export async function decisionRefusals(access: Access, run: RunWithRequest): Promise<Refusals> {
+  const eligible = await approversOf(access, run);
+  const refusal = (verdict: Decision['verdict']): Refusals => {
+    if (!eligible) return { [verdict]: 'No decision counts until lockkeeper.yaml on the default branch is fixed.' };
+    const eligibility = checkEligibility(access.person, verdict, eligible);
+    return eligibility.allowed ? {} : { [verdict]: eligibility.why };
   };
+  const repeated = (await hasApproved(access, run)) && { approve: 'You have approved this plan.' };
+  return { ...refusal('approve'), ...refusal('reject'), ...repeated };
+}
+
+/** Whether the user's approval, through any channel, is among those that the request still lacks. */
+export async function isAwaited(access: Access, run: RunWithRequest): Promise<boolean> {
+  const eligible = await approversOf(access, run);
+  if (!eligible || (await hasApproved(access, run))) return false;
+  const counts = (as: Partial<EligibleApprovers>): boolean =>
+    checkEligibility(access.person, 'approve', { ...eligible, channelRefusal: () => undefined, ...as }).allowed;
+  const { partial, request } = run.approval;
+  const waitsFor = partial?.q === request.q ? partial.waitsFor : undefined;
+  if (!waitsFor) return counts({});
+  return waitsFor.some(({ rule }) => {
+    const listed = eligible.reviews?.find((one) => one.rule === rule)?.approvers;
+    return counts({ reviews: [], ...(listed && { approvers: [listed] }) });
+  });
 }
 
 /** Why the user cannot hold the environment or roll it back. */

@@ -89,12 +89,29 @@ async function runFor(view: RunView, access: Access): Promise<RunView> {
     ...view,
     lines: showsOutputs ? view.lines : view.lines.map((line) => ({ ...line, outputs: [] })),
     hotfix: run && (await hotfixOffer(access, run)),
-    rollback: view.rollback && (await holdRefusal(access, view.environment)) === undefined ? view.rollback : undefined,
+    rollback: view.rollback && (await rollbackFor(view.rollback, view, access)),
   };
+}
+
+async function rollbackFor(
+  offer: NonNullable<RunView['rollback']>,
+  { plan, environment }: RunView,
+  access: Access,
+): Promise<RunView['rollback']> {
+  if ((await holdRefusal(access, environment)) !== undefined) return undefined;
+  const hasOthers = (await access.policy()).plans.some(({ name }) => name !== plan);
+  return hasOthers
+    ? { ...offer, text: `${offer.text} Only plan ${plan} goes back and is held. The others go on.` }
+    : offer;
 }
 
 async function approvalFor(view: ApprovalView, access: Access): Promise<ApprovalView> {
   const run = view.expiresAt && view.run ? await readIntactRun(access.ports.table, view.run) : undefined;
   if (!run || !hasRequest(run)) return view;
+  const pull = run.approval.review?.pullRequest;
+  if (pull !== undefined && !(await access.isOpen(pull))) {
+    const closed = { expiresAt: undefined, objections: [], warnings: [`Pull request #${pull} is closed or merged.`] };
+    return { ...view, ...closed, badge: { text: 'closed', tone: 'neutral' } };
+  }
   return { ...view, refusals: await decisionRefusals(access, run), hotfix: await hotfixOffer(access, run) };
 }

@@ -9,7 +9,7 @@ import { inBatches } from '../../shared/table/in-batches.ts';
 import type { RepositoryView } from '../cli/ui/model/hosted.ts';
 import { previewBadge } from '../cli/ui/queries/approval.ts';
 import { approvalSummary } from '../cli/ui/queries/overview.ts';
-import { decisionRefusals } from './offers.ts';
+import { isAwaited } from './offers.ts';
 import type { Access, Viewer } from './viewer.ts';
 
 /** The first page: each repository with its pending approvals. Those with something for the user come first. */
@@ -29,8 +29,7 @@ async function approvalsOf(access: Access): Promise<Pick<RepositoryView, 'approv
   try {
     const approvals = await inBatches(await openRequests(access), async (one) => {
       const summary = { ...approvalSummary(one), ...(one.run.approval.review && { badge: previewBadge }) };
-      const { approve } = await decisionRefusals(access, one.run, 'any channel');
-      return { ...summary, isYours: approve === undefined && !summary.isApproved };
+      return { ...summary, isYours: !summary.isApproved && (await isAwaited(access, one.run)) };
     });
     return { approvals };
   } catch (error) {

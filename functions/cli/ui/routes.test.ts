@@ -4,6 +4,7 @@ import { failedRead, readDocument } from '../../../shared/drift/format/read-docu
 import { driftLine, driftStart, encodeDriftLine } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { rollbackOffer } from '../../../shared/render/text/rollback-offer.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { parseReceipt } from '../../../shared/store/receipts/codec.ts';
 import { saveRun } from '../../../shared/store/runs/run-store.ts';
@@ -250,6 +251,14 @@ describe('drift', () => {
     for (const text of ['', '[]', '{"format_version":"1.2"}'])
       await expect(open(text)).rejects.toMatchObject({ code: 'DRIFT_INPUT_INVALID' });
   });
+});
+
+test('the rollback button of a named plan says that it covers only that plan', async () => {
+  const { id } = await answer(harness, await runAwaitingApproval(harness, planOf('1'), 'one'));
+  const report = await harness.report(id);
+  expect(rollbackOffer({ ...report, plan: { ...report.plan, name: 'api' } })?.text).toMatch(
+    /^production \(plan api\) returns/,
+  );
 });
 
 test('a preview’s run cannot be rolled back', async () => {

@@ -14,7 +14,7 @@ import { protectedFrom } from '../../policy/promotion.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { holdIdOf, readActiveHolds, setHold } from '../../store/holds/holds.ts';
+import { holdIdOf, readActiveHolds, setHold, updateHold } from '../../store/holds/holds.ts';
 import { readStage } from '../../store/promotion/stage.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
@@ -236,14 +236,20 @@ export async function place(
       since,
       planned,
     });
-    placed.push(
-      await setHold(ports, repository, {
-        ...hold,
-        ...where,
-        refused,
-        ...(!isWritten && { upstream: run.environment }),
-      }),
-    );
+    const stored = await setHold(ports, repository, {
+      ...hold,
+      ...where,
+      refused,
+      ...(!isWritten && { upstream: run.environment }),
+    });
+    // A preview that was rejected after its merge has left this hold dormant.
+    const isDue = stored.state === 'dormant' && hold.state === 'active';
+    const woken =
+      isDue &&
+      (await updateHold(ports, holdAddress(run, environment), hold.id, ({ state }) =>
+        state === 'dormant' ? { state: 'active', commit: run.commit } : undefined,
+      ));
+    placed.push(woken || stored);
   }
   if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return placed;
   await wakeAfterHold(ports, repository, environments, run);

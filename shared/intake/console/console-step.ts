@@ -17,7 +17,7 @@ import { findRun } from '../../store/runs/find-run.ts';
 import { deliveryKey } from '../../table/keys.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
-import { answerOf } from '../requests/hold-command.ts';
+import { answerOf, placeName } from '../requests/hold-command.ts';
 import { isServed } from '../requests/is-served.ts';
 import { recordHotfix } from '../requests/record-hotfix.ts';
 import { startRollback } from '../requests/start-rollback.ts';
@@ -75,7 +75,7 @@ async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleActio
     case 'rollback': {
       const { id, run } = await startRollback(ports, place, { person, start }, { plan: action.plan, of: action.of });
       const texts = [
-        `The rollback of ${environment} to commit ${run.commit.slice(0, 7)} has started.`,
+        `The rollback of ${placeName(policy, [{ plan: action.plan, environment }])} to commit ${run.commit.slice(0, 7)} has started.`,
         ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
       ];
       return { texts, run: id };

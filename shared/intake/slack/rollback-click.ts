@@ -2,6 +2,7 @@ import type { RollbackClick } from '../../../events/slack-click.ts';
 import { isProtected } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { placeName } from '../requests/hold-command.ts';
 import { startRollback } from '../requests/start-rollback.ts';
 import { answerClick } from './environment-click.ts';
 
@@ -16,7 +17,7 @@ export function handleRollbackClick(ports: Ports, chat: Chat, click: RollbackCli
       flags,
     );
     const texts = [
-      `The rollback of ${environment} to commit ${run.commit.slice(0, 7)} has started.`,
+      `The rollback of ${placeName(policy, [{ plan: flags.plan, environment }])} to commit ${run.commit.slice(0, 7)} has started.`,
       ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
       `To follow it, run \`lockkeeper log ${id.slice(0, 12)}\`.`,
     ];

@@ -20,7 +20,7 @@ export function rollbackOffer(report: RunReport): RollbackOffer | undefined {
     return undefined;
   const isHalfDone = (status === 'failed' || status === 'cancelled') && !rollback && leftChanges(report);
   if (status !== 'complete' && !isHalfDone) return undefined;
-  const name = plain(report.environment, 60);
+  const name = plain(`${report.environment}${report.plan.name === 'main' ? '' : ` (plan ${report.plan.name})`}`, 60);
   if (rollback) {
     const text = `${name} returns to commit ${rollback.from.commit.slice(0, 7)}, which this rollback took back, and is held. ${consequence}`;
     return { label: 'Undo rollback', title: 'Undo this rollback?', text };

@@ -73,6 +73,11 @@ const requestOf = ({ id: run, approval: { request } }: Run) => ({
   q: String(request?.q),
 });
 
+const yours = async (login: string) =>
+  (await (await as(login)).get('repositories', {}, null)).body.flatMap(({ approvals }) =>
+    approvals.map(({ isYours }) => isYours),
+  );
+
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'lockkeeper-console-'));
   const tool = recordedTool(folder, created);
@@ -240,10 +245,6 @@ describe('reading', () => {
   });
 
   test('the first page says whose approval is missing', async () => {
-    const yours = async (login: string) =>
-      (await (await as(login)).get('repositories', {}, null)).body.flatMap(({ approvals }) =>
-        approvals.map(({ isYours }) => isYours),
-      );
     expect([await yours('robin'), await yours('rita'), await yours('kim'), await yours('rae')]).toEqual([
       [true],
       [true],
@@ -308,8 +309,11 @@ describe('acting', () => {
       status: 422,
       body: { code: 'NOT_AN_APPROVER' },
     });
-    for (const one of [robin, rita])
-      expect((await one.post('approve', requestOf(mergePreview))).body.tone).toBe('good');
+    expect((await robin.post('approve', requestOf(mergePreview))).body.tone).toBe('good');
+    await harness.emulator.idle({ ignoreDelayed: true });
+    // The environment has its approval, and only the rule still lacks one.
+    expect([await yours('tam'), await yours('rita')]).toEqual([[false], [true]]);
+    expect((await rita.post('approve', requestOf(mergePreview))).body.tone).toBe('good');
     expect((await robin.get('approval', requestOf(mergePreview))).body.refusals).toEqual({
       approve: 'You have approved this plan.',
     });

@@ -14,6 +14,8 @@ export interface RepositoryView {
 
 export interface HeldEnvironment {
   readonly name: string;
+  /** A hold can cover only some of its plans. */
+  readonly state: 'not held' | 'partly held' | 'held';
   readonly holds: readonly { readonly id: string; readonly text: string }[];
   /** Why the user cannot hold it. */
   readonly refusal: string | undefined;

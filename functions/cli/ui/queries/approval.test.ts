@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { command, configure, send } from '../../../../shared/intake/tests/holds.fixture.ts';
+import { command, configure, holdsOf, send } from '../../../../shared/intake/tests/holds.fixture.ts';
 import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { runAwaitingApproval } from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
@@ -67,5 +67,24 @@ test('a promoted plan says where it comes from, and that a newer commit has over
   expect([objections, warnings]).toEqual([
     [expect.stringContaining('A newer commit')],
     [expect.stringContaining('Promoted from staging')],
+  ]);
+});
+
+test('a preview that is rejected just after its merge holds the environment at once', async () => {
+  const harness = createHarness();
+  const lines = [{ id: 'a', things: { x: '1' } }];
+  harness.secrets.set('READ_TOKEN', 'read-only-token');
+  const reviewed = enableReviewOnce(harness);
+  harness.pull(reviewedPull, 'head', lines);
+  await harness.event('opened', reviewedPull, 'head');
+  await harness.quiet();
+  reviewed.merge('bob', lines);
+  await harness.push('one');
+  await harness.quiet();
+  await decideOn(harness, requestingRun(harness, 'head') as RunWithRequest, 'ann', 'reject');
+  await harness.sweep();
+  expect([requestingRun(harness, 'one')?.outcome, await holdsOf(harness)]).toMatchObject([
+    'rejected',
+    [{ state: 'active' }],
   ]);
 });

@@ -2,6 +2,7 @@ import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
 import { withoutToolOutputAdvice } from '../../../../shared/engine/stacks/diagnostics.ts';
 import { everyProblem } from '../../../../shared/errors/details.ts';
 import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
+import { checkWaitOf } from '../../../../shared/model/run/check-wait.ts';
 import { runningLine } from '../../../../shared/model/run/line-progress.ts';
 import { selectionOf } from '../../../../shared/model/run/purpose.ts';
 import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
@@ -11,6 +12,7 @@ import type { RunLine } from '../../../../shared/model/run/run-line.ts';
 import { storedToolOutput } from '../../../../shared/model/run/run-line.ts';
 import { isLinkable } from '../../../../shared/plan/preview-address.ts';
 import { resourceLabelsOf, shortDigest, stopText } from '../../../../shared/render/text/approval-text.ts';
+import { checkWaitText } from '../../../../shared/render/text/check-wait.ts';
 import { lineStyle, type StatusStyle, statusStyles } from '../../../../shared/render/text/labels.ts';
 import { leftOutText } from '../../../../shared/render/text/left-out.ts';
 import { isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
@@ -50,6 +52,7 @@ export async function runView(
       : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
   ]);
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
+  const checkWait = checkWaitOf(run);
   const takeover = await findTakeover(store.table, run);
   const problem = takeover ? undefined : report ? report.problem : run.progress.problem;
   return {
@@ -67,7 +70,9 @@ export async function runView(
       problem && !report?.lines.some((line) => isProblemOf(line, problem))
         ? everyProblem(problem).map(problemView)
         : [],
-    notes: report ? notesOf(report) : selectionTexts(selectionOf(run)),
+    notes: report
+      ? notesOf(report)
+      : [...selectionTexts(selectionOf(run)), ...(checkWait ? [checkWaitText(checkWait)] : [])],
     events: [
       { at: run.request.startedAt, event: 'created', round: 1 } as const,
       ...events.filter(({ event }) => event !== 'created'),

@@ -23,7 +23,7 @@ export const Holds = (): VNode => (
   </Panel>
 );
 
-function Environment({ name: environment, holds, refusal }: HeldEnvironment): VNode {
+function Environment({ name: environment, state, holds, refusal }: HeldEnvironment): VNode {
   const act = useAct();
   const [asked, setAsked] = useState<'hold' | HeldEnvironment['holds'][number]>();
   const close = (): void => setAsked(undefined);
@@ -31,7 +31,7 @@ function Environment({ name: environment, holds, refusal }: HeldEnvironment): VN
     <li class="stack tight">
       <div class="inline">
         <strong class="grow">{environment}</strong>
-        <span class={`badge ${holds.length > 0 ? 'bad' : 'neutral'}`}>{holds.length > 0 ? 'held' : 'not held'}</span>
+        <span class={`badge ${holds.length > 0 ? 'bad' : 'neutral'}`}>{state}</span>
         {!refusal && (
           <button type="button" aria-label={`Hold ${environment}`} onClick={() => setAsked('hold')}>
             Hold
