@@ -130,7 +130,17 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await harness.emulator.idle();
     expect((await stateOf(harness, fixed)).checks).toMatchObject([{ conclusion: 'success' }]);
     const release = await merge(pull.number);
+    // The first answer is that of the moment after the run began to wait and before its request was stored.
+    await kim.route(
+      /api\/approval\?/,
+      async (route) => {
+        const { run: _, expiresAt: __, refusals: ___, ...plan } = await (await route.fetch()).json();
+        await route.fulfill({ json: { ...plan, badge: { text: 'closed', tone: 'neutral' } } });
+      },
+      { times: 1 },
+    );
     await kim.goto(`${link.split('#')[0]}#/approvals/${release.approval.request?.digest}`);
+    await kim.getByText('This plan is not waiting for approval').waitFor();
     await audit(kim, 'and may not approve it');
     expect(await kim.getByRole('button', { name: 'Approve' }).count()).toBe(0);
 

@@ -16,8 +16,9 @@ type Verdict = 'approve' | 'reject';
 
 /** The address names one digest, so a refresh never swaps the plan that the user is reading. */
 export function ApprovalPage({ id }: { id: string }): VNode {
-  const result = useQuery('approval', { digest: id }, ({ expiresAt, badge }) =>
-    expiresAt || badge.tone === 'info' ? 5000 : undefined,
+  // A run names its plan just before its request is stored, so a plan without a run may be about to get one.
+  const result = useQuery('approval', { digest: id }, ({ expiresAt, badge, run }) =>
+    expiresAt || badge.tone === 'info' || !run ? 5000 : undefined,
   );
   return (
     <Loaded result={result} title="Plan">
