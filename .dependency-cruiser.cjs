@@ -1,4 +1,4 @@
-/** Import rules, checked by `npm run deps`. Biome finds cycles between files. See docs/architecture.md. */
+/** Import rules, checked by `npm run deps`. Biome finds cycles between files. See docs/contributing/architecture.md. */
 const { existsSync, readdirSync } = require('node:fs');
 const swc = require('@swc/core');
 

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { emulatedMachineUnkept, fauxqsUnkept, machineUnkeptBy, memoryQueuesUnkept } from './known-differences.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/reference/reliability.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/contributing/reliability.md'), 'utf8');
 const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
-test('docs/reference/reliability.md lists exactly the known emulator differences', () => {
+test('docs/contributing/reliability.md lists exactly the known emulator differences', () => {
   const lists = {
     MiniStack: machineUnkeptBy('MiniStack 1.5.33'),
     'local emulator': emulatedMachineUnkept,

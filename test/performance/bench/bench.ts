@@ -18,7 +18,7 @@ Measures the CLI's wall time and memory, and what a line costs on AWS.
   --runs      runs per measurement, in the same parts
   --json      as JSON
   --record    records the bundle sizes that --check compares against
-  --write     regenerates docs/bench; with --only, keeps the results of the other parts`;
+  --write     regenerates docs/contributing/bench; with --only, keeps the results of the other parts`;
 
 interface Options extends CliOptions {
   readonly check: boolean;

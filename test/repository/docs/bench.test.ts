@@ -5,7 +5,7 @@ import { kinds } from '../../performance/bench/cost/measure.ts';
 import { pagesOf } from '../../performance/bench/cost/page.ts';
 import { readRecord, recordFile } from '../../performance/bench/cost/recorded.ts';
 
-test.each(Object.entries(pagesOf(readRecord())))('docs/bench/%s says what was recorded', (name, text) => {
+test.each(Object.entries(pagesOf(readRecord())))('docs/contributing/bench/%s says what was recorded', (name, text) => {
   expect(readFileSync(new URL(`./${name}`, recordFile), 'utf8')).toBe(text);
 });
 

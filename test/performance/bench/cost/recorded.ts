@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Cost, kinds } from './measure.ts';
 
 /** The last recorded results and their environment. */
-export const recordFile = new URL('../../../../docs/bench/results.json', import.meta.url);
+export const recordFile = new URL('../../../../docs/contributing/bench/results.json', import.meta.url);
 
 const number = z.number();
 const cost = z.strictObject({

@@ -5,7 +5,7 @@ import { measureCosts } from './cost.ts';
 import { pagesOf } from './page.ts';
 import { type BenchRecord, readRecord, recordFile } from './recorded.ts';
 
-/** Writes the record and regenerates docs/bench. If `only` names parts, the results of the others are kept. */
+/** Writes the record and regenerates docs/contributing/bench. If `only` names parts, the results of the others are kept. */
 export async function writeRecord(measured: readonly Row[], only: readonly string[]): Promise<void> {
   const earlier = only.length > 0 ? readRecord() : undefined;
   const rows = [...new Map([...(earlier?.rows ?? []), ...measured].map((row) => [row.what, row])).values()];
