@@ -1,9 +1,5 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
+import { outputOf, runGit } from '../../../shared/platform/git/git-process.ts';
 import { type Facts, withoutEmpty } from './facts.ts';
-
-const run = promisify(execFile);
 
 export interface LocalGit {
   readonly root: string;
@@ -13,14 +9,8 @@ export interface LocalGit {
 }
 
 /** Returns undefined if git is missing, fails or prints nothing. */
-async function git(folder: string, ...args: string[]): Promise<string | undefined> {
-  const options = { timeout: 10_000, encoding: 'utf8', env: offlineGitEnvironment() } as const;
-  try {
-    return (await run('git', ['-C', folder, ...args], options)).stdout.trim() || undefined;
-  } catch {
-    return undefined;
-  }
-}
+const git = async (folder: string, ...args: string[]): Promise<string | undefined> =>
+  outputOf(await runGit({ folder, args })) || undefined;
 
 /** Returns undefined outside a git repository. */
 export async function localGit(folder: string): Promise<LocalGit | undefined> {

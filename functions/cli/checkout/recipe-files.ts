@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
@@ -8,7 +7,7 @@ import { maxBytes } from '../../../shared/input/limits.ts';
 import { type RecipeRead, readRecipe } from '../../../shared/plan/read-recipe.ts';
 import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
 import { namePattern, recipeFolder, recipePath } from '../../../shared/plan/recipes/schema.ts';
-import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
+import { runGitSync } from '../../../shared/platform/git/git-process.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { repositoryRoot } from './project-folder.ts';
 
@@ -34,10 +33,14 @@ const defaultBranches = ['origin/HEAD', 'origin/main', 'main', 'origin/master', 
 /** One git process tries every usual name of the default branch. */
 function onDefaultBranch(folder: string, provider: string): Buffer | undefined {
   const input = defaultBranches.map((branch) => `${branch}:${recipePath(provider)}\n`).join('');
-  const options = { input, timeout: 10_000, maxBuffer: 2 * maxBytes.recipe, env: offlineGitEnvironment() };
-  // Output beyond the buffer is a copy on another branch, or the rest of a file that is refused for its size.
-  const { status, stdout, error } = spawnSync('git', ['-C', folder, 'cat-file', '--batch'], options);
-  const hasOutput = status === 0 || (error as NodeJS.ErrnoException | undefined)?.code === 'ENOBUFS';
+  const { end, status, stdout } = runGitSync({
+    folder,
+    args: ['cat-file', '--batch'],
+    input,
+    maxBytes: 2 * maxBytes.recipe,
+  });
+  // Output beyond the limit is a copy on another branch, or the rest of a file that is refused for its size.
+  const hasOutput = status === 0 || end === 'output-limit';
   const header = hasOutput ? /^(?:.* missing\n)*\w+ blob (\d+)\n/.exec(stdout.toString('latin1')) : null;
   return header ? stdout.subarray(header[0].length, header[0].length + Number(header[1])) : undefined;
 }

@@ -1,11 +1,10 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { messageRuleAdvice, singleValueRules } from '../../../shared/model/iac/rego-heads.ts';
-import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
+import { runGitSync } from '../../../shared/platform/git/git-process.ts';
 import { matchesPaths } from '../../../shared/policy/path-patterns.ts';
 import { capitalize, quoted } from '../../../shared/text/quoted.ts';
 import { repositoryRoot } from './project-folder.ts';
@@ -64,8 +63,7 @@ export function booleanRuleWarnings(cwd: string, { environments }: Policy): Prob
 
 /** Includes files that are not committed yet, or are outside a sparse checkout. */
 function listFiles(root: string): string[] | undefined {
-  const list = ['-C', root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const options = { timeout: 30_000, maxBuffer: 64 * 1024 * 1024, env: offlineGitEnvironment() };
-  const { status, stdout } = spawnSync('git', list, { ...options, encoding: 'utf8' });
-  return status === 0 ? stdout.split('\0').filter(Boolean) : undefined;
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  const { status, stdout } = runGitSync({ folder: root, args, timeoutMs: 30_000, maxBytes: 64 * 1024 * 1024 });
+  return status === 0 ? stdout.toString('utf8').split('\0').filter(Boolean) : undefined;
 }

@@ -1,12 +1,11 @@
 /** Decides whether a file that a plugin loads is code that the default branch has. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
-import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
+import { outputOf, runGitSync } from '../../../shared/platform/git/git-process.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { PluginFile } from './import-plugin.ts';
 
@@ -74,10 +73,8 @@ async function baselineOf(root: string, defaultBranch: string, planFile: string 
 }
 
 /** Module hooks cannot wait for a promise. Empty if git fails. */
-function gitNow(root: string, ...args: string[]): string {
-  const options = { cwd: root, env: offlineGitEnvironment(), timeout: 10_000, stdio: 'pipe' } as const;
-  return orUndefined(() => String(execFileSync('git', ['--literal-pathspecs', ...args], options)).trim()) ?? '';
-}
+const gitNow = (folder: string, ...args: string[]): string =>
+  outputOf(runGitSync({ folder, args: ['--literal-pathspecs', ...args] })) ?? '';
 
 /** Compares the content, because `git diff` skips files that are untracked, ignored or marked as unchanged. */
 function isMerged(root: string, commit: string, path: string): boolean {

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runsPrograms, type Usage } from '../../../shared/iac/checkout/walk.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
@@ -31,7 +31,16 @@ export function provideGit(source: string, commit: string | undefined, { texts }
         message: `${path} reads the git repository (.git), but a job has no git history, branches or index. Pass the value as a variable instead.`,
       });
   }
-  if (!usesGit || commit === undefined) return;
+  if (usesGit && commit !== undefined) writeRepository(source, commit);
+}
+
+/** Terragrunt's `get_repo_root()` and its relatives ask git for the top folder. */
+export function provideRepository(source: string): void {
+  if (!existsSync(join(source, '.git'))) writeRepository(source, 'ref: refs/heads/main');
+}
+
+/** The least that git accepts as a repository. */
+function writeRepository(source: string, head: string): void {
   for (const folder of ['objects', 'refs']) mkdirSync(join(source, '.git', folder), { recursive: true });
-  writeFileSync(join(source, '.git', 'HEAD'), `${commit}\n`);
+  writeFileSync(join(source, '.git', 'HEAD'), `${head}\n`);
 }

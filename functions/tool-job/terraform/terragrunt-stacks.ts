@@ -9,8 +9,9 @@ import { pathInSource } from '../checkout/source.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { JobContext } from '../driver/driver.ts';
 import { isSuccess } from '../process/run-tool.ts';
+import { provideRepository } from '../stack/git-folder.ts';
 import { callFailed } from './call-result.ts';
-import { isUnit, listUnits, provideRepository } from './terragrunt-units.ts';
+import { isUnit, listUnits } from './terragrunt-units.ts';
 
 type Job = JobContext<ToolWork>;
 
@@ -27,7 +28,7 @@ export function unitGenerator(job: Job, tree: SourceTree): (() => Promise<void>)
 async function generateUnits(job: Job): Promise<void> {
   const { source, work, log } = job;
   const run = job.runIn(source);
-  await provideRepository(run, source);
+  provideRepository(source);
   const generated: string[] = [];
   const units = new Set([work.root.path]);
   for (const unit of units) {

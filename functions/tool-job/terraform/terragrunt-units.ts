@@ -9,11 +9,6 @@ import { callFailed } from './call-result.ts';
 export const isUnit = (folder: string): boolean =>
   ['terragrunt.hcl', 'terragrunt.hcl.json'].some((name) => existsSync(join(folder, name)));
 
-/** `get_repo_root()` and its relatives ask git for the top folder. */
-export async function provideRepository(run: RunTool, source: string): Promise<void> {
-  if (!existsSync(join(source, '.git'))) await run({ program: 'git', args: ['init', '--quiet', source] });
-}
-
 /** @throws ToolFailed `init-failed` */
 export async function listUnits(run: RunTool, log: ToolLog, folder: string): Promise<FoundUnit[]> {
   const end = await run({ program: 'terragrunt', ...findUnits, args: [...findUnits.args, '--working-dir', folder] });

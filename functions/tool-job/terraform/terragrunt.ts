@@ -10,12 +10,13 @@ import {
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
 import type { PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
+import { provideRepository } from '../stack/git-folder.ts';
 import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
 import { terraformDriver } from './driver.ts';
 import { configurationFiles, removeMockOutputs } from './remove-mocks.ts';
 import { rejectExcludedUnit, unitExcluded } from './terragrunt-exclusion.ts';
-import { isUnit, provideRepository } from './terragrunt-units.ts';
+import { isUnit } from './terragrunt-units.ts';
 
 /** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
 export function terragruntDriver(job: StackContext): StackDriver {
@@ -29,7 +30,7 @@ export function terragruntDriver(job: StackContext): StackDriver {
         cause: 'source-unusable',
         message: `There is no terragrunt.hcl in ${job.work.root.path}. Set \`path\` to a single Terragrunt unit.`,
       });
-    await provideRepository(job.run, job.source);
+    provideRepository(job.source);
     const files = configurationFiles(job.source);
     // A destroy writes no input, and may need mocks once its dependency is gone.
     hadMocks = !job.work.destroys && removeMockOutputs(files);

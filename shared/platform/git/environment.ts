@@ -12,3 +12,12 @@ export function offlineGitEnvironment(
   }
   return kept;
 }
+
+/** Credentials that git may need for its credential helpers, SSH or a proxy. */
+const remoteCredentials = /^(GH_TOKEN|GITHUB_TOKEN|GIT_\w+|SSH_\w+|(https?|all)_proxy)$/i;
+
+/** The variables of a git command that may call a remote. It never asks for a password. */
+export const remoteGitEnvironment = (): Record<string, string | undefined> => ({
+  ...withoutCredentials(process.env, remoteCredentials),
+  GIT_TERMINAL_PROMPT: '0',
+});

@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError, permanentError } from '../../errors/error.ts';
-import { foreignText } from '../../text/foreign-text.ts';
-import { offlineGitEnvironment } from './environment.ts';
+import { type GitCall, type GitEnd, runGit } from './git-process.ts';
 
 /** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
 interface GitResult {
@@ -24,9 +22,7 @@ export interface Git {
   readonly inRepository: () => boolean;
 }
 
-const TIMEOUT_MS = 10_000;
-/** Matches the limit on files read from GitHub. */
-const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
+const largeTimeoutMs = 30_000;
 
 /** What every command gets: variables (undefined removes one), `-c` arguments, and standard input. */
 export interface GitOptions {
@@ -36,38 +32,20 @@ export interface GitOptions {
 }
 
 export function gitIn(folder: string, { environment, settings = [], input }: GitOptions = {}): Git {
-  const runWith = (
-    maxBuffer: number,
-    timeout: number,
-    tooLong: (() => Error) | 'cut' | undefined,
-    args: readonly string[],
-  ): Promise<GitResult> =>
-    new Promise((succeed, fail) => {
-      const env = { ...offlineGitEnvironment(), ...environment };
-      const options = { timeout, maxBuffer, encoding: 'buffer', env } as const;
-      const child = execFile('git', ['-C', folder, ...settings, ...args], options, (error, bytes, stderr) => {
-        if (error === null) return succeed({ yes: true, bytes });
-        if (error.code === 1) return succeed({ yes: false, bytes });
-        if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
-          return tooLong === 'cut' ? succeed({ yes: true, bytes }) : fail(tooLong());
-        const why = error.killed ? 'timed out' : describeFailure(error.code, stderr);
-        const message = `git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${why}`;
-        // Only a busy machine makes git time out, die of a signal or fail to start.
-        const mayPass = typeof error.code !== 'number' && error.code !== 'ENOENT';
-        fail(
-          mayPass
-            ? new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause: error })
-            : gitFailed(message, error),
-        );
-      });
-      // If git ends before it has read everything, its exit status says why.
-      child.stdin?.on('error', () => undefined).end(input);
-    });
-  const run = (...args: string[]): Promise<GitResult> => runWith(MAX_OUTPUT_BYTES, TIMEOUT_MS, undefined, args);
+  const start = (args: readonly string[], limits?: Pick<GitCall, 'maxBytes' | 'timeoutMs'>): Promise<GitEnd> =>
+    runGit({ folder, args: [...settings, ...args], environment, input, ...limits });
+  const run = async (...args: string[]): Promise<GitResult> => resultOf(await start(args), args);
   return {
     run,
-    runLarge: (maxBytes, tooLarge, ...args) => runWith(maxBytes, 3 * TIMEOUT_MS, tooLarge, args),
-    head: (maxBytes, ...args) => runWith(maxBytes, 3 * TIMEOUT_MS, 'cut', args),
+    async runLarge(maxBytes, tooLarge, ...args) {
+      const ended = await start(args, { maxBytes, timeoutMs: largeTimeoutMs });
+      if (ended.end === 'output-limit') throw tooLarge();
+      return resultOf(ended, args);
+    },
+    async head(maxBytes, ...args) {
+      const ended = await start(args, { maxBytes, timeoutMs: largeTimeoutMs });
+      return ended.end === 'output-limit' ? { yes: true, bytes: ended.stdout } : resultOf(ended, args);
+    },
     async line(...args) {
       const { yes, bytes } = await run(...args);
       return yes ? bytes.toString('utf8').trim() : undefined;
@@ -80,10 +58,13 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
 export const gitFailed = (message: string, cause?: unknown): LockkeeperError =>
   permanentError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
 
-function describeFailure(code: unknown, stderr: Buffer): string {
-  if (code === 'ENOENT') return 'failed: git is not installed';
-  const [first = ''] = stderr.toString('utf8').trim().split('\n');
-  return `failed: ${foreignText(first).replace(/^fatal: |\.$/g, '') || String(code)}`;
+function resultOf({ end, status, stdout, reason, cause }: GitEnd, args: readonly string[]): GitResult {
+  if (status === 0 || status === 1) return { yes: status === 0, bytes: stdout };
+  const why = end === 'timed-out' ? 'timed out' : `failed: ${reason.replace(/^fatal: |\.$/g, '')}`;
+  const message = `git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${why}`;
+  if (end === 'exited' || end === 'not-installed') throw gitFailed(message, cause);
+  // Only a busy machine makes git time out, die of a signal or fail to start.
+  throw new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
 }
 
 function foldersUp(folder: string): string[] {

@@ -23,6 +23,19 @@ const rules = [
     except: ['shared/time/timestamps.ts'],
   },
   {
+    rule: 'git is started in shared/platform/git/git-process.ts',
+    pattern:
+      /(\(|\b(program|command|file): |= |^\s*)\[?['"`](\S*\/)?git(\.exe)?['"`]\s*[,;)\]]|\b(exec|spawn)\w*\(['"`]git /,
+    refuses: [
+      "execFile('git', args)",
+      "run({ program: 'git', args })",
+      "const program = '/usr/bin/git';",
+      'execSync(`git show ${commit}`)',
+      "  'git',",
+    ],
+    except: ['shared/platform/git/git-process.ts'],
+  },
+  {
     rule: 'the details of a problem are read in shared/errors/details.ts',
     pattern: /\bdetails(\?\.)?\[|\bdetails as |= [\w.?()]+\.details \?\? \{\}|\.details \?\? \{\}\) as /,
     refuses: ["problem.details?.['at']", 'details as Edit', 'const { line } = problem.details ?? {};'],
