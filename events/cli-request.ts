@@ -1,4 +1,4 @@
-/** Request bodies of the IAM-authenticated routes that `--stack` calls. None has a field for the caller: API Gateway supplies that. */
+/** Request bodies of the IAM-authenticated routes that `--installation` calls. None has a field for the caller: API Gateway supplies that. */
 
 import { z } from 'zod';
 import { commandRecord } from './command-record.ts';

@@ -1,3 +1,4 @@
+import { named } from './command-spelling.ts';
 import { parseRelease, parseRollback } from './comment-release.ts';
 import { type CommandLine, findCommandLine } from './comment-text.ts';
 import type { InboundEventOf } from './inbound-event.ts';
@@ -48,7 +49,7 @@ const qualifier = /^(?:after|but|dry-run|except|excluding|if|not|once|only|unles
 export function parseComment(body: string): ParsedComment | undefined {
   const line = findCommandLine(body);
   if (!line) return undefined;
-  const [, first = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(line.text.trim()) ?? [];
+  const [, first = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(named(line.text.trim())) ?? [];
   const verb = bare(first).toLowerCase();
   if (['', 'help', '--help', '-h'].includes(verb)) return unclear('help');
   const isRelease = verb === 'plan' || verb === 'apply' || verb === 'rollback';

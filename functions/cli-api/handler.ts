@@ -3,7 +3,7 @@ import { createCodeHost } from '../runtime/code-hosts.ts';
 import { createBasePorts, createObjects } from '../runtime/ports.ts';
 import { type CliApiEvent, handleRequest } from './request.ts';
 
-/** Commands and decisions from `--stack`, behind `AWS_IAM` routes of the HTTP API. The CLI retries a 503. */
+/** Commands and decisions from `--installation`, behind `AWS_IAM` routes of the HTTP API. The CLI retries a 503. */
 export const handler = lambdaHandler(
   (event: CliApiEvent, context) => {
     const { env } = process;

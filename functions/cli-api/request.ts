@@ -80,7 +80,7 @@ function parseBody<T>(schema: z.ZodType<T>, { body = '', isBase64Encoded }: CliA
 const invalid = (reason: string): LockkeeperError =>
   usageError(
     `The installation rejected the request: ${reason}.`,
-    'Check the arguments. Run `lockkeeper doctor --stack <name>` to compare the CLI and installation versions.',
+    'Check the arguments. Run `lockkeeper doctor --installation <name>` to compare the CLI and installation versions.',
   );
 
 const json = (statusCode: number, body: object): CliApiResponse => ({

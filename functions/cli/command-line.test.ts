@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { findCommandName, parseCommandLine } from './command-line.ts';
+import { parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
-import { commands, commandTable } from './command-table.ts';
+import { commandTable } from './command-table.ts';
+import { findCommandName } from './command-words.ts';
 
 const parse = (...argv: string[]) => parseCommandLine(argv, '1.2.3');
 
@@ -129,6 +130,15 @@ describe('a command line', () => {
     [['log'], "Missing required argument 'run'."],
     [['validate', 'extra'], "Too many arguments for 'validate'. Expected 0 arguments but got 1: extra."],
     [['--sim'], 'No command given.'],
+    [['env'], 'No subcommand given. Choose one of hold, unhold, freeze, unfreeze, clean-up.'],
+    [['run', 'lst'], "Unknown command 'lst' (did you mean `run list`?)."],
+    [['retyr', 'abc'], "Unknown command 'retyr' (did you mean `run retry`?)."],
+    [['run', 'adopt', 'db'], "Unknown command 'adopt' (did you mean `resource adopt`?)."],
+    [['drift', 'reconcil', 'web'], "Unknown command 'reconcil' (did you mean `drift reconcile`?)."],
+    // Ignored, these would overwrite more than was asked for.
+    [['drift', 'reconcile', 'web', '--resource', 'A'], "Unknown option '--resource'."],
+    [['drift', '--resource', 'A', 'reconcile', 'web'], 'drift reconcile does not take the options of a drift scan.'],
+    [['plan', '--stack', 'A', '--installation', 'B'], 'Conflicting installations: B and A.'],
   ])('%j is refused as USAGE: %s', (argv, message) => {
     expect(refusal(...argv)).toMatchObject({ code: 'USAGE', message });
   });
@@ -136,10 +146,10 @@ describe('a command line', () => {
   it.each([
     [['apply', '--destroy'], '`lockkeeper destroy`'],
     [['apply', '--approved-by=kim'], '`lockkeeper approve <digest>`'],
-    [['apply', '--confirm', 'dns'], '`lockkeeper confirm <line>`'],
+    [['apply', '--confirm', 'dns'], '`lockkeeper run confirm <line>`'],
     [['--pr=42', 'apply', '--destroy=true', '--env', 'qa', '--sim'], '`lockkeeper destroy --env qa --pr 42 --sim`'],
-    [['apply', '--confirm=dns', '--branch', 'a b', '--json'], "`lockkeeper confirm <line> --branch 'a b'`"],
-    [['apply', '--approved-by', 'kim', '--stack', 'Live'], '`lockkeeper approve <digest> --stack Live`'],
+    [['apply', '--confirm=dns', '--branch', 'a b', '--json'], "`lockkeeper run confirm <line> --branch 'a b'`"],
+    [['apply', '--approved-by', 'kim', '--installation', 'Live'], '`lockkeeper approve <digest> --installation Live`'],
     [['apply', '--receipts', 'git-branch'], 'LOCKKEEPER_STATE_URL'],
   ])('answers %j with %s', (argv, command) => {
     expect(refusal(...argv)).toMatchObject({ code: 'USAGE', hint: expect.stringContaining(command) });
@@ -157,7 +167,7 @@ describe('a command line', () => {
   it('prints version and help instead of doing anything', () => {
     expect(parse('--version')).toEqual({ text: '1.2.3\n' });
     const { text } = parse('--help') as { text: string };
-    for (const command of Object.keys(commands)) expect(text).toContain(command);
+    expect(text).toContain('Usage: lockkeeper');
     expect((parse('apply', '--help') as { text: string }).text).toMatch(
       /Usage: lockkeeper apply[\s\S]*--reconcile[\s\S]*--state-dir/,
     );
@@ -169,13 +179,31 @@ describe('findCommandName', () => {
     expect(findCommandName(['--nothing', 'apply'])).toBe('apply');
     expect(findCommandName(['--nothing', 'toString'])).toBeNull();
   });
+
+  it.each([
+    ['--env run apply', 'apply'],
+    ['run --json list --x', 'runs'],
+    ['aws secrets set', 'secrets'],
+    ['state keys', 'keys'],
+    ['state init', 'state'],
+    ['state', 'state'],
+    ['drift ingest', 'drift'],
+  ])('names %s as %s', (line, name) => {
+    expect(findCommandName(line.split(' '))).toBe(name);
+  });
 });
 
 describe('help', () => {
-  it('groups the commands and ends with examples', () => {
-    expect(parse('--help')).toEqual({
-      text: expect.stringMatching(/Main commands:\n {2}init.*Drift:\n {2}drift.*Examples:/s),
-    });
+  it('fits one screen, with a summary for each of its 20 entries', () => {
+    const rows = (parse('--help') as { text: string }).text.trimEnd().split('\n');
+    expect(rows.length).toBeLessThanOrEqual(24);
+    expect(rows.filter((row) => row.length > 80)).toEqual([]);
+    expect(rows.filter((row) => /^ {2}[a-z]+( …)? +[A-Z]/.test(row))).toHaveLength(20);
+  });
+
+  it('of a group lists its commands', () => {
+    const { text } = parse('resource', '--help') as { text: string };
+    expect(text.match(/(?<=^ {2})[a-z]+/gm)).toEqual(['adopt', 'recreate', 'prune', 'forget', 'move']);
   });
 
   it.each(Object.keys(commandTable) as CommandName[])('of %s shows examples that parse', (name) => {
@@ -185,7 +213,7 @@ describe('help', () => {
     for (const example of examples)
       expect(parse(...(example.match(/"[^"]*"|\S+/g) ?? []))).toHaveProperty(
         'invocation.command',
-        expect.stringMatching(`^${name.split(' ')[0]}( |$)`),
+        expect.stringMatching(`^${name === 'words' ? 'tool-output' : name.split(' ')[0]}( |$)`),
       );
   });
 });

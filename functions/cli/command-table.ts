@@ -8,7 +8,7 @@ import { mainCommands } from './command-specs/main.ts';
 import { recoveryCommands } from './command-specs/recovery.ts';
 import { stateCommands } from './command-specs/state.ts';
 
-/** Every command and subcommand by its full name, in the order of `--help`. A command's module is loaded only when it runs. */
+/** Every command and subcommand by its name. `events/command-spelling.ts` says how it is typed. A command's module is loaded only when it runs. */
 export const commandTable = {
   ...mainCommands,
   ...execCommands,
@@ -22,6 +22,3 @@ export const commandTable = {
 };
 
 export type CommandName = keyof typeof commandTable;
-
-/** The top-level commands. */
-export const commands = Object.fromEntries(Object.entries(commandTable).filter(([name]) => !name.includes(' ')));

@@ -55,7 +55,7 @@ describe('simulate', () => {
     [['vercel.set', 'key=MODE'], 2, 'not a YAML map'],
     [['vercel.set', '{ key: ['], 2, 'not a YAML map'],
     [['vercel.set', '{ key: MODE }'], 2, 'vercel.set: value:'],
-    [['--stack', 'Lockkeeper'], 2, 'Remove --stack'],
+    [['--installation', 'Lockkeeper'], 2, 'Remove --installation'],
   ])('%j exits with %i', async (args, exit, text) => {
     expect(await newRepository().lockkeeper('simulate', ...args)).toMatchObject({
       exit,

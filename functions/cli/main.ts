@@ -6,8 +6,9 @@ import { createRedactor } from '../../shared/redact/redactor.ts';
 import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
 import { stateUrlOf, unwrapStateVariables } from './checkout/state-variables.ts';
 import { isSharedJob } from './ci/shared-job.ts';
-import { buildProgram, findCommandName, parseCommandLine } from './command-line.ts';
+import { parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
+import { findCommandName } from './command-words.ts';
 import type { Context } from './model/context.ts';
 import type { Invocation } from './model/input.ts';
 import { Interrupted, interruptedExit, interruptedProblem } from './model/interrupted.ts';
@@ -67,7 +68,7 @@ function withHintFlags(problem: Problem, argv: readonly string[]): Problem {
 async function run(argv: readonly string[], console: Console, context: Context): Promise<number> {
   if (argv[0] === '__complete') {
     const { completeWords } = await import('./completion/candidates.ts');
-    stdout.write(completeWords(buildProgram(context.version), argv.slice(1)));
+    stdout.write(completeWords(argv.slice(1)));
     return 0;
   }
   const parsed = parseCommandLine(argv, context.version);
@@ -107,7 +108,7 @@ async function exitAfterOutput(console: Console): Promise<number> {
   return (await stdout.flush()) ? codes.WRITE_FAILED.exit : 0;
 }
 
-function reportFailure(command: CommandName | null, console: Console, json: boolean, problem: Problem): number {
+function reportFailure(command: string | null, console: Console, json: boolean, problem: Problem): number {
   if (json) console.document(failureEnvelope(command, problem));
   else console.error((screen) => errorText(problem, screen));
   return codes[problem.code].exit || 1;

@@ -24,7 +24,7 @@ const tooLarge: Reply = {
   body: JSON.stringify({
     code: '',
     message: 'This is too large for the console.',
-    hint: 'Someone with access to the installation’s AWS account can read it with `lockkeeper ui --stack <name>`.',
+    hint: 'Someone with access to the installation’s AWS account can read it with `lockkeeper ui --installation <name>`.',
   }),
 };
 

@@ -124,7 +124,7 @@ const channels = [
   table(
     ['Channel', 'Used by', 'Identified by'],
     [
-      [code('aws'), code('lockkeeper approve <digest> --stack <name>'), 'AWS, from the request’s signature'],
+      [code('aws'), code('lockkeeper approve <digest> --installation <name>'), 'AWS, from the request’s signature'],
       [code('comment'), `${code('/lockkeeper approve')} on the pull request`, 'GitHub’s API'],
       [
         code('console'),

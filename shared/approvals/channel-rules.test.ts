@@ -140,7 +140,7 @@ describe('approval_channels', () => {
     ).not.toContain(buttonIds.approve);
     const text = approvalSection(report, 'check').items.join('\n');
     expect(text).toContain('/lockkeeper approve');
-    expect(text).not.toMatch(/--stack|\*\*Approve\*\*/);
+    expect(text).not.toMatch(/--installation|\*\*Approve\*\*/);
     const refusal = await authorizeRequester(
       harness.world(),
       policyFrom(policyText(limit)),

@@ -36,7 +36,7 @@ export async function reviewRefusal(
   const isTaken = (await readApprovalRequest(table, request.digest, run.id, request.q))?.takenBy !== undefined;
   // mutation-point: once.before-merge
   if (isTaken || (now?.mergedAt !== undefined && Date.parse(at) >= now.mergedAt))
-    return refusal(`${pull} is merged`, 'Its release has a plan of its own. Run `lockkeeper runs` to find it.');
+    return refusal(`${pull} is merged`, 'Its release has a plan of its own. Run `lockkeeper run list` to find it.');
   if (now?.open === false && now.mergedAt === undefined)
     return refusal(`${pull} is closed`, 'Reopen it to get a new preview.');
   if (!isAsReviewed(run, now))

@@ -59,11 +59,15 @@ export async function withdrawFrom(
   }
   if (outcome === 'consumed' && run.approval.review) {
     const message = `It is too late to withdraw your decision on plan ${plan}: its release has used it.`;
-    throw codedError('TOO_LATE', message, 'Run `lockkeeper runs` to find the release.');
+    throw codedError('TOO_LATE', message, 'Run `lockkeeper run list` to find the release.');
   }
   if (outcome === 'consumed') {
     const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? phaseLabels[run.phase]}.`;
-    throw codedError('TOO_LATE', message, `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.`);
+    throw codedError(
+      'TOO_LATE',
+      message,
+      `Run \`lockkeeper run cancel ${short}\` to stop the run before its next write.`,
+    );
   }
   await queueStep(ports, run);
   return run;

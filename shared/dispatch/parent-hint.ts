@@ -55,7 +55,7 @@ export async function withParentHint(
     run.kind === 'destroy' || entry.orphan === true || entry.run === (purposeIf(run, 'undo')?.run ?? run.id);
   const isWholeLine = entries.every(isUnwanted);
   if (!isWholeLine && (run.kind !== 'prune' || hasPurpose(run, 'undo'))) return result;
-  const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
+  const forget = `lockkeeper resource forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
   if (isBrokenRead(problem)) {
     const hint = `Try again later. If the resource was deleted with its parent, run \`${forget}\`.`;
     return { ...result, problem: { ...problem, hint } };

@@ -7,7 +7,7 @@ import type { CodeHost } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';
 
 /**
- * The ports for a run's control step. A run of `lockkeeper retire` needs no approval, so it checks again before each round that the repository
+ * The ports for a run's control step. A run of `lockkeeper aws retire` needs no approval, so it checks again before each round that the repository
  * is still gone.
  * @throws LockkeeperError USAGE, which fails the run, if the repository is back.
  */
@@ -30,7 +30,7 @@ const emptyCodeHost: CodeHost = {
     throw new LockkeeperError({
       code: 'PLAN_MISSING',
       message: 'The repository was deleted.',
-      hint: `Destroy it with its own tool from a copy of the source, then run \`lockkeeper retire ${id} --forget\`.`,
+      hint: `Destroy it with its own tool from a copy of the source, then run \`lockkeeper aws retire ${id} --forget\`.`,
     });
   },
   pullRequest: nothing,

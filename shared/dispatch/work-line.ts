@@ -275,7 +275,7 @@ function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number)
   return {
     ...emptyResult,
     status: failedStatus(run),
-    problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' },
+    problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper run retry` after the pause.' },
   };
 }
 

@@ -70,11 +70,11 @@ export const codes = {
   ),
   ENV_HELD: refused(
     'the environment is held, so an apply needs a new approval. It is a warning, except for a `prune` after a rollback',
-    'Apply and have the plan approved, or vote to lift the hold with `lockkeeper unhold <environment>`.',
+    'Apply and have the plan approved, or vote to lift the hold with `lockkeeper env unhold <environment>`.',
   ),
   FROZEN: refused(
     'the environment is frozen or outside its release window, so new applies are blocked',
-    'Wait, or end a freeze with `lockkeeper unfreeze <environment>`. If the run has ended, run `lockkeeper retry <run>`.',
+    'Wait, or end a freeze with `lockkeeper env unfreeze <environment>`. If the run has ended, run `lockkeeper run retry <run>`.',
   ),
   PROMOTION_PENDING: refused(
     'the commit has not passed the upstream environment, or another commit has its turn',
@@ -110,7 +110,7 @@ export const codes = {
   NOTHING_TO_ABSORB: run('the line has no drift to absorb', 'No action needed. The live state matches the last apply.'),
   CANNOT_ABSORB: run(
     'the drift cannot be written to the plan file',
-    'Edit the plan file manually, or revert the drift with `lockkeeper reconcile <line>`.',
+    'Edit the plan file manually, or revert the drift with `lockkeeper drift reconcile <line>`.',
   ),
   TICK_STALE: note(
     'the dashboard checkbox refers to changes that are out of date',
@@ -126,31 +126,31 @@ export const codes = {
   ),
   ALREADY_DECIDED: refused(
     'the user has already approved or rejected this plan',
-    'The earlier decision still applies. Run `lockkeeper log <run>` to see the result.',
+    'The earlier decision still applies. Run `lockkeeper run log <run>` to see the result.',
   ),
   REJECTED: run(
     'a user rejected the plan',
-    'The plan was not applied. Run `lockkeeper retry <run>` to plan again and request a new approval.',
+    'The plan was not applied. Run `lockkeeper run retry <run>` to plan again and request a new approval.',
   ),
   EXPIRED: run(
     'the plan expired before it was approved or fully applied',
-    'No further changes will be applied. Run `lockkeeper retry <run>` to plan again and request a new approval.',
+    'No further changes will be applied. Run `lockkeeper run retry <run>` to plan again and request a new approval.',
   ),
   CANCELLED: run(
     'a user cancelled the run',
-    'Changes already applied remain. Run `lockkeeper undo <run>` to remove the resources that the run created.',
+    'Changes already applied remain. Run `lockkeeper run undo <run>` to remove the resources that the run created.',
   ),
   RUN_OVER: refused(
     'the run is too far along to be cancelled or given a hotfix',
-    'Run `lockkeeper undo <run>` to remove the resources that the run created.',
+    'Run `lockkeeper run undo <run>` to remove the resources that the run created.',
   ),
   TOO_LATE: refused(
     'the decision cannot be withdrawn: it has taken effect, or is newer than the withdrawal comment',
-    'Run `lockkeeper cancel <run>` to stop the run before its next change.',
+    'Run `lockkeeper run cancel <run>` to stop the run before its next change.',
   ),
   QUESTION_UNKNOWN: refused(
     'no open approval request matches the digest',
-    'Run `lockkeeper runs` to see which runs are waiting for approval.',
+    'Run `lockkeeper run list` to see which runs are waiting for approval.',
   ),
   APPROVER_NOT_A_PERSON: refused(
     'the caller cannot be identified as a GitHub user',
@@ -229,11 +229,11 @@ export const codes = {
   ),
   STATE_CONFLICT: refused(
     'a copy of the state would give a scope or a resource two ledgers',
-    'Use `forget` on the scope or line that should give way, which keeps its resources. Then copy again.',
+    'Use `resource forget` on the scope or line that should give way, which keeps its resources. Then copy again.',
   ),
   STACK_EXISTS: refused(
     'the repository uses a deployed installation, and a local run would create a conflicting ledger',
-    'Add --stack <name> to use the installation. To run locally anyway, add `--local`; the receipt records this.',
+    'Add --installation <name> to use the installation. To run locally anyway, add `--local`; the receipt records this.',
   ),
   GATE_BYPASSED: note(
     'the provider releases new code without waiting for approval',
@@ -249,11 +249,11 @@ export const codes = {
   ),
   STACK_BYPASSED: note(
     'the run was local although the repository uses a deployed installation',
-    'Use --stack next time. The changes from this run are recorded only in the local ledger.',
+    'Use --installation next time. The changes from this run are recorded only in the local ledger.',
   ),
   STACK_UNKNOWN: refused(
     'no Lockkeeper installation has that name in this account and region',
-    'Check --stack, AWS_PROFILE and AWS_REGION, or run `lockkeeper doctor --stack <name>`.',
+    'Check --installation, AWS_PROFILE and AWS_REGION, or run `lockkeeper doctor --installation <name>`.',
   ),
   COMMIT_NOT_PUSHED: refused(
     'an installation can only run commits that have been pushed',
@@ -285,11 +285,11 @@ export const codes = {
   ),
   STATE_MISSING: note(
     'the state has nothing of this repository or scope',
-    'Set LOCKKEEPER_STATE or LOCKKEEPER_STATE_URL as in the job that applied, name its state folder with --state-dir, or use --stack.',
+    'Set LOCKKEEPER_STATE or LOCKKEEPER_STATE_URL as in the job that applied, name its state folder with --state-dir, or use --installation.',
   ),
   STATE_REQUIRED: refused(
     'the command needs the repository’s state, which this job, clone or installation does not have',
-    'Set LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY) as in the job that applied, restore its state folder, or use --stack.',
+    'Set LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY) as in the job that applied, restore its state folder, or use --installation.',
   ),
   STATE_MANAGED: line(
     'a line manages the database that holds the state, or receives its address',
@@ -321,20 +321,20 @@ export const codes = {
   ),
   STATE_EPHEMERAL: note(
     'local state in CI is lost when the job ends',
-    'Keep the state in PostgreSQL with LOCKKEEPER_STATE, use --stack, or save the state folder between jobs.',
+    'Keep the state in PostgreSQL with LOCKKEEPER_STATE, use --installation, or save the state folder between jobs.',
   ),
   CLEAN_UP_INCOMPLETE: run(
     'the clean-up could not check or remove a preview',
     'Fix the cause that it names. The next clean-up tries again.',
   ),
-  NOT_FOUND: refused('the requested item was not found', 'Run `lockkeeper runs` to list recorded runs.'),
+  NOT_FOUND: refused('the requested item was not found', 'Run `lockkeeper run list` to list recorded runs.'),
   RUN_NOT_OVER: refused(
     'the run has not finished, so it cannot be retried or undone',
-    'Wait for the run to finish. Run `lockkeeper log <run>` to see its progress.',
+    'Wait for the run to finish. Run `lockkeeper run log <run>` to see its progress.',
   ),
   ADOPT_REQUIRED: line(
     'the line would change an existing resource that Lockkeeper does not manage',
-    'Run `lockkeeper adopt <line>` to manage the resource, leave it unchanged with `{ keep: true }`, or use a different resource.',
+    'Run `lockkeeper resource adopt <line>` to manage the resource, leave it unchanged with `{ keep: true }`, or use a different resource.',
   ),
   NOTHING_TO_ACCEPT: line(
     'the line has no drift to accept',
@@ -346,11 +346,11 @@ export const codes = {
   ),
   DRIFT_CHANGED: line(
     'the resource was changed or replaced outside Lockkeeper',
-    'Run `lockkeeper reconcile <line>` to revert the change, `lockkeeper accept <line> --until 7d --reason "why"` to allow it for now, or `lockkeeper absorb <line>` to copy it into the plan file.',
+    'Run `lockkeeper drift reconcile <line>` to revert the change, `lockkeeper drift accept <line> --until 7d --reason "why"` to allow it for now, or `lockkeeper drift absorb <line>` to copy it into the plan file.',
   ),
   DRIFT_FOUND: run(
     'drift was detected and `--fail-on-drift` is set',
-    'Review the drift. Run `lockkeeper plan --reconcile` to preview reverting it, `lockkeeper absorb <line>` to copy it into the plan file, or `lockkeeper accept <line> --until 7d --reason "why"` to allow it temporarily.',
+    'Review the drift. Run `lockkeeper plan --reconcile` to preview reverting it, `lockkeeper drift absorb <line>` to copy it into the plan file, or `lockkeeper drift accept <line> --until 7d --reason "why"` to allow it temporarily.',
   ),
   DRIFT_NOT_READ: run(
     'the drift check cannot run with the given options',
@@ -421,7 +421,7 @@ export const codes = {
   ),
   MANUAL_STEP_PENDING: refused(
     'a line is waiting for a manual step',
-    'Follow the instructions, then run `lockkeeper confirm <line>` to resume the run.',
+    'Follow the instructions, then run `lockkeeper run confirm <line>` to resume the run.',
   ),
   MANUAL_STEP_REVERTED: note(
     'a manual step is back at its confirmed instructions, but a run showed others, or its undo, in between',
@@ -441,11 +441,11 @@ export const codes = {
   ),
   ROLLBACK_FAILED: line(
     'a newly created resource could not be rolled back',
-    'The listed resources still exist. Run `lockkeeper undo <run>` to remove them.',
+    'The listed resources still exist. Run `lockkeeper run undo <run>` to remove them.',
   ),
   DESTROY_FAILED: line(
     'a resource could not be deleted',
-    'The listed resources are still managed. When the provider is available, run `lockkeeper retry <run>`.',
+    'The listed resources are still managed. When the provider is available, run `lockkeeper run retry <run>`.',
   ),
   LINE_TOO_LARGE: line(
     'the line’s state exceeds the size limit of a ledger item, or its plan that of a stack',
@@ -465,7 +465,7 @@ export const codes = {
   ),
   COMMAND_INTERRUPTED: line(
     'a command was interrupted, so its outcome is unknown',
-    'Check what it did. Run `lockkeeper confirm <line>` if it finished, or `lockkeeper recreate <line>` to run it again.',
+    'Check what it did. Run `lockkeeper run confirm <line>` if it finished, or `lockkeeper resource recreate <line>` to run it again.',
   ),
   MIGRATIONS_CHANGED: line(
     'a migration that has run was edited or removed, or an older one was added, and the database is not rebuilt',
@@ -473,7 +473,7 @@ export const codes = {
   ),
   TOOL_DIFFERED: note(
     'an infrastructure tool reported changes that differ from the approved plan',
-    'Check the listed resources and run `lockkeeper tool-output <run> <line>`. These changes are not rolled back automatically.',
+    'Check the listed resources and run `lockkeeper run output <run> <line>`. These changes are not rolled back automatically.',
   ),
   INIT_INCOMPLETE: note(
     '`init` found something that it could not put in the plan',
@@ -501,7 +501,7 @@ export const codes = {
   ),
   STATE_CHANGED: line(
     'a stack’s state is not the one that Lockkeeper recorded, or holds resources that Lockkeeper must not delete',
-    'Correct the backend or restore the state, then run again. To start over with this state, run `lockkeeper forget <line>` first.',
+    'Correct the backend or restore the state, then run again. To start over with this state, run `lockkeeper resource forget <line>` first.',
   ),
   STATE_NOT_KEPT: line(
     'the stack’s state would be lost when the job ends, leaving its resources unmanaged',
@@ -553,11 +553,11 @@ export const codes = {
   },
   INTERRUPTED: line(
     'the job crashed repeatedly and reached the retry limit',
-    'Check `lockkeeper log <run>`, then run again. The next run completes or rolls back the unfinished work.',
+    'Check `lockkeeper run log <run>`, then run again. The next run completes or rolls back the unfinished work.',
   ),
   HEAD_UNVERIFIED: note(
     'GitHub was unavailable, so the approval check used the data stored when approval was requested',
-    'Check whether the branch or pull request has a newer commit. To release it, push again or run `lockkeeper retry <run>`.',
+    'Check whether the branch or pull request has a newer commit. To release it, push again or run `lockkeeper run retry <run>`.',
   ),
   STALE: {
     exit: 0,
@@ -584,11 +584,11 @@ export const codes = {
   ),
   RECEIPT_CORRUPT: run(
     'a stored receipt or item is corrupt',
-    'Resources are still treated as managed. Run `lockkeeper recover` to preview a restore from the latest valid receipt.',
+    'Resources are still treated as managed. Run `lockkeeper state recover` to preview a restore from the latest valid receipt.',
   ),
   LEDGER_LOST: run(
     'the scope’s receipts list resources that are missing from the ledger',
-    'Resources are still treated as managed. Run `lockkeeper recover` to preview a restore from the latest receipt.',
+    'Resources are still treated as managed. Run `lockkeeper state recover` to preview a restore from the latest receipt.',
   ),
   RECEIPT_VERSION: run('a stored receipt or item has a newer format', 'Update Lockkeeper.'),
   STORE_UNREACHABLE: run(
@@ -614,7 +614,7 @@ export const codes = {
   ),
   RECEIPTS_IGNORED: note(
     'the `receipts:` key is ignored',
-    'Remove the key. To share state, set LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY), or use --stack.',
+    'Remove the key. To share state, set LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY), or use --installation.',
   ),
   MESSAGE_UNREADABLE: {
     exit: 1,
@@ -628,7 +628,7 @@ export const codes = {
   ),
   KEY_CHANGED: run(
     'a key that the stored state was written with is missing or was replaced',
-    'Restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper keys reset` to see how to continue without it.',
+    'Restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper state keys reset` to see how to continue without it.',
   ),
   KEY_INVALID: run(
     'the fingerprint key or the sealing key cannot be used',

@@ -32,7 +32,9 @@ export async function withheldHosts(ports: PlanPorts, policy: Policy, run: Run):
   if (isUnmerged || run.scope !== mainScope)
     return {
       why: `${rule}, and this run is not on ${defaultBranch}`,
-      hint: isFromLedger ? 'Remove the resource at the server, then run `lockkeeper forget` for its line.' : hint,
+      hint: isFromLedger
+        ? 'Remove the resource at the server, then run `lockkeeper resource forget` for its line.'
+        : hint,
     };
   // The ledger and earlier releases have only what the default branch's scope has applied.
   // mutation-point: private-hosts.merged-file

@@ -37,9 +37,10 @@ export function policyOf(content: PolicyContent = { version: 1 }): Policy {
   const chain = chainTo('production', written);
   const blocks = content.events?.push ? written : withChainBlocks(chain, written, defaultEnvironments);
   const defaultEvents = eventsOf(content.events, { pullRequest: ['preview'], push: chain });
+  const installation = content.installation ?? content.stack;
   return {
-    ...(content.stack !== undefined && { installation: content.stack }),
-    ...(content.stack === undefined && content.state && { stateStore: content.state.store }),
+    ...(installation !== undefined && { installation }),
+    ...(installation === undefined && content.state && { stateStore: content.state.store }),
     plans: (content.plans ?? [defaultPlan]).map((plan) => ({
       name: plan.name,
       path: plan.path,

@@ -83,6 +83,10 @@ export function readPolicy(
   validatePrincipals(value, positionOf, add);
   validateSlackMembers(value, positionOf, add);
   validateNumbers(value, positionOf, add, leastLeaseMs);
+  if (value['stack'] !== undefined && (value['installation'] ?? value['stack']) !== value['stack']) {
+    const message = '`stack` is an alias of `installation`, and they differ. Remove `stack`.';
+    add(() => ({ code: 'POLICY_INVALID', message, at: positionOf(['stack']) }));
+  }
   if (!anyScheme) for (const problem of unknownSchemeProblems(value, positionOf)) add(() => problem);
   const ofAccess = accessProblems(value, positionOf);
   for (const problem of ofAccess) if (problem.code === 'POLICY_INVALID') add(() => problem);

@@ -100,7 +100,7 @@ function keepStepsText(
   const others = lines.length > 1 ? ' Do the same for the other lines.' : '';
   const typed = (words: string) =>
     as(completeCommand(`lockkeeper ${words}`, { ...at, environment, branch: repository.defaultBranch, line }), 600);
-  return `To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.${others}`;
+  return `To copy it into the plan file, run ${typed('drift absorb <line>')}. To allow it temporarily, run ${typed('drift accept <line> --until 7d --reason "why"')}.${others}`;
 }
 
 const revertSteps = {

@@ -13,7 +13,7 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 const timedOut = (text: string) => ({
   code: 'WAIT_TIMEOUT',
   message: expect.stringContaining(text),
-  hint: expect.stringContaining('lockkeeper retry'),
+  hint: expect.stringContaining('lockkeeper run retry'),
 });
 
 function rateLimitForEver(harness: Harness): void {

@@ -29,7 +29,7 @@ export function overdueLine(
   return {
     code: 'WAIT_TIMEOUT',
     message: `Line ${line} waited more than ${text}.${lastAnswer ? ` Last response: ${lastAnswer}` : ''}`,
-    hint: `Check ${check}, then run \`lockkeeper retry\`.`,
+    hint: `Check ${check}, then run \`lockkeeper run retry\`.`,
   };
 }
 
@@ -41,7 +41,7 @@ export function limitLeaseWait(run: string, holder: string, waitedMs: number): v
   throw permanentError({
     code: 'LOCK_HELD',
     message: `The run waited more than ${LEASE_WAIT_HOURS} hours for the lease, which run ${holder} holds.`,
-    hint: `Check \`lockkeeper log ${holder}\`, then run \`lockkeeper retry ${run}\`.`,
+    hint: `Check \`lockkeeper run log ${holder}\`, then run \`lockkeeper run retry ${run}\`.`,
   });
 }
 
@@ -57,6 +57,6 @@ export function limitHostWait(run: string, deadline: number, now: number): void 
   throw permanentError({
     code: 'WAIT_TIMEOUT',
     message: `GitHub was still unreachable at ${isoTime(deadline)}, so the run stopped waiting.`,
-    hint: `When GitHub responds again, run \`lockkeeper retry ${run}\`.`,
+    hint: `When GitHub responds again, run \`lockkeeper run retry ${run}\`.`,
   });
 }

@@ -7,7 +7,7 @@ import { deliverPull, openPull, planOf } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 import { signedIn } from './signed-in.ts';
 
-/** An approval, its withdrawal and a command, sent as `--stack` sends them. */
+/** An approval, its withdrawal and a command, sent as `--installation` sends them. */
 export async function throughCliApi(harness: EmulatorHarness): Promise<void> {
   const production = { required: 2, approvers: [{ github: 'robin', aws: roleOf('robin') }, { github: 'alex' }] };
   harness.sim.control.edit('github.push', {

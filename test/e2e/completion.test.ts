@@ -43,11 +43,11 @@ const typist = `zmodload zsh/zpty; zpty shell $1; shift
 for line in "PS1=REA''DY" "$@"; do zpty -w shell $line; zpty -r shell output '*READY*' || exit 1; done`;
 
 it.runIf(isInstalled('zsh')).each([
-  ['bash --norc', 'eval "$(lockkeeper completion bash)"', cases],
-  ['zsh -f', 'autoload -U compinit; compinit -uD; source <(lockkeeper completion zsh)', cases],
+  ['bash --norc', 'eval "$(lockkeeper tools completion bash)"', cases],
+  ['zsh -f', 'autoload -U compinit; compinit -uD; source <(lockkeeper tools completion zsh)', cases],
   [
     'zsh -f',
-    'lockkeeper completion zsh >functions/_lockkeeper; fpath+=(~/functions); autoload -U compinit; compinit -uD',
+    'lockkeeper tools completion zsh >functions/_lockkeeper; fpath+=(~/functions); autoload -U compinit; compinit -uD',
     cases.slice(0, 2),
   ],
 ])('completes in %s after %s', (shell, setup, lines) => {
@@ -60,7 +60,7 @@ it.runIf(isInstalled('zsh')).each([
 
 it.runIf(isInstalled('fish'))('completes in fish', () => {
   const script =
-    'lockkeeper completion fish | source; for line in $argv; echo (complete -C $line | string split -f1 \\t); end';
+    'lockkeeper tools completion fish | source; for line in $argv; echo (complete -C $line | string split -f1 \\t); end';
   const offered = run('fish', '--no-config', '-c', script, ...cases.map(([typed]) => `lockkeeper ${typed}`)).split(
     '\n',
   );
@@ -70,5 +70,5 @@ it.runIf(isInstalled('fish'))('completes in fish', () => {
 });
 
 it.runIf(isInstalled('shellcheck'))('passes shellcheck', () => {
-  expect(run('sh', '-c', 'lockkeeper completion bash | shellcheck --shell=bash - || true')).toBe('');
+  expect(run('sh', '-c', 'lockkeeper tools completion bash | shellcheck --shell=bash - || true')).toBe('');
 });

@@ -95,7 +95,7 @@ it('gets a pull request’s connection string from an installation, which keeps 
   harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy } });
   const { pull } = await openAndRun(harness, 'feat', planOf(db('feat')));
   const me = await developerOf(harness, policy);
-  const target = ['--pr', String(pull.number), '--stack', 'Lockkeeper'];
+  const target = ['--pr', String(pull.number), '--installation', 'Lockkeeper'];
   const { exit, stdout, stderr } = await me.run(...withUrl, ...target, '--', 'sh', '-c', 'echo "$URL"');
   expect(exit, stderr).toBe(0);
   const branch = harness.sim.state().neon.projects[0]?.branches.find(({ name }) => name === 'feat');

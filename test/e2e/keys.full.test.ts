@@ -1,4 +1,4 @@
-/** `lockkeeper keys` as a process, on a state folder and on the emulated installation. */
+/** `lockkeeper state keys` as a process, on a state folder and on the emulated installation. */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PutSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
@@ -66,7 +66,7 @@ it('rotates the keys of an installation whose functions are warm, and stops its 
   const harness = await openEmulatorHarness();
   onTestFinished(() => harness.stop());
   const me = await operatorOf(harness);
-  const keys = async (...args: string[]) => (await me.json('keys', ...args, '--stack', 'Lockkeeper')).document;
+  const keys = async (...args: string[]) => (await me.json('keys', ...args, '--installation', 'Lockkeeper')).document;
   const plan = (mode: string): string => planOf(db('keys'), env('keys', mode));
   const edit = (value: string) => harness.sim.control.edit('vercel.set', { key: 'APP_MODE', branch: 'keys', value });
   let { pull } = await openAndRun(harness, 'keys', plan('one'));

@@ -1,4 +1,4 @@
-/** The MCP SDK's client, connected to `lockkeeper mcp` over stdio. */
+/** The MCP SDK's client, connected to `lockkeeper tools mcp` over stdio. */
 import assert from 'node:assert/strict';
 import { type CallToolRequestOptions, Client, type ClientOptions } from '@modelcontextprotocol/client';
 import { StdioClientTransport, type StdioServerParameters } from '@modelcontextprotocol/client/stdio';

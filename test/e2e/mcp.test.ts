@@ -221,10 +221,13 @@ describe('an apply in progress', () => {
   });
 });
 
-it.each([['--sim', '--stack', 'Lockkeeper'], ['missing-folder']])('refuses to start with %s', async (...flags) => {
-  expect(await me.run('mcp', ...flags)).toMatchObject({
-    exit: 2,
-    stdout: '',
-    stderr: expect.stringContaining('USAGE'),
-  });
-});
+it.each([['--sim', '--installation', 'Lockkeeper'], ['missing-folder']])(
+  'refuses to start with %s',
+  async (...flags) => {
+    expect(await me.run('mcp', ...flags)).toMatchObject({
+      exit: 2,
+      stdout: '',
+      stderr: expect.stringContaining('USAGE'),
+    });
+  },
+);

@@ -59,11 +59,11 @@ const rolesOf = (calls: ReturnType<typeof tool.calls>): string[] =>
       `${call} as ${environment['AWS_SECRET_ACCESS_KEY']?.replace('secret-of-', '').split('/').at(-1)}`,
   );
 
-/** `show <digest> --full --stack` from a clone. */
+/** `show <digest> --full --installation` from a clone. */
 async function showFull(digest: string): Promise<unknown> {
   const clone = cloned({ 'README.md': '' });
   onTestFinished(clone.remove);
-  const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as {
+  const { invocation } = parseCommandLine(['show', digest, '--full', '--installation', 'Lockkeeper'], '1') as {
     invocation: Invocation;
   };
   const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };

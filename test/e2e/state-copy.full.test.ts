@@ -162,7 +162,7 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
     await deliverPull(harness, pull, 'reopened');
     const run = await untilLeaseReleased(harness, pull, await harness.runOf(sha, isReleased));
     expect(await statusesOf(harness, run)).toEqual(unchanged);
-    expect(await chain('--stack Lockkeeper')).toEqual({ links: 3, holds: true });
+    expect(await chain('--installation Lockkeeper')).toEqual({ links: 3, holds: true });
     const again = await pushAndRun(harness, neighbour.pull, planOf(callback('neighbour')), { 'notes.md': 'more' });
     expect(again.run.outcome).toBe('complete');
 
@@ -185,7 +185,7 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
 
     await team.run('state copy --from postgres --to stack:Lockkeeper', back);
     expect((await closeAndRun(harness, pull)).outcome).toBe('complete');
-    expect(await chain('--stack Lockkeeper')).toEqual({ links: 6, holds: true });
+    expect(await chain('--installation Lockkeeper')).toEqual({ links: 6, holds: true });
     const live = sim.state();
     const variables = live.vercel.projects[0]?.variables.filter(({ gitBranch }) => gitBranch === 'moving');
     expect(variables).toMatchObject([{ key: 'BANNER', value: 'theirs' }]);
@@ -263,7 +263,7 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
     await control.deliver(harness.webhookUrl, control.webhook('push', { branch: 'main' }), harness.webhookSecret);
     const released = await harness.runOf(team.git('rev-parse', 'HEAD'), isReleased);
     expect(await statusesOf(harness, released)).toEqual({ callback: 'unchanged' });
-    expect((await team.run('show --env production --stack Lockkeeper')).document['managed']).toHaveLength(1);
+    expect((await team.run('show --env production --installation Lockkeeper')).document['managed']).toHaveLength(1);
     expect((await closeAndRun(harness, pull)).outcome).toBe('complete');
     const live = harness.sim.state().clerk.redirects.map(({ url }) => new URL(url).hostname.split('.')[0]);
     expect([live.includes('sides'), live.includes('own')]).toEqual([true, false]);

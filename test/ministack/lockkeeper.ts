@@ -21,7 +21,7 @@ export const lockkeeperMcp = (
 ): Promise<Agent> =>
   connectAgent({
     command: process.execPath,
-    args: [main, 'mcp', '--stack', installation],
+    args: [main, 'mcp', '--installation', installation],
     cwd,
     env: { ...variablesOf(endpoint), ...credentials },
   });
@@ -40,7 +40,7 @@ export function startConsole(
   more: Readonly<Record<string, string>>,
   cwd: string,
 ): ChildProcessWithoutNullStreams {
-  return spawn(process.execPath, [main, 'ui', '--stack', installation, '--json'], {
+  return spawn(process.execPath, [main, 'ui', '--installation', installation, '--json'], {
     cwd,
     env: { ...shellOf(endpoint), ...more },
   });

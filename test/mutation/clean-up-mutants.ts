@@ -1,7 +1,7 @@
 import { replace, setCondition, setValue, skip } from './edits.ts';
 import type { GateMutant } from './gate-mutants.ts';
 
-/** `lockkeeper clean-up`, and the guard of the database that holds the state. */
+/** `lockkeeper env clean-up`, and the guard of the database that holds the state. */
 export const cleanUpMutants: readonly GateMutant[] = [
   {
     name: 'clean-up removes protected resources',

@@ -108,7 +108,7 @@ export function createFixture(cloud: ClockedCloud, scenario: Scenario): Scenario
   return fixture;
 }
 
-/** The flags of the last command. On an installation, every command has `--stack`. */
+/** The flags of the last command. On an installation, every command has `--installation`. */
 export const hintFlagsOf = ({ scenario, typed }: ScenarioFixture): HintFlags => ({
   sim: false,
   local: false,

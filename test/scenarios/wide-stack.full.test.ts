@@ -47,7 +47,7 @@ async function played(settings: object, plan: object, steps: object[]): Promise<
 }
 
 it('two wide stacks are approved, rechecked and destroyed, and no summary hides a deletion', async () => {
-  const summary = ['200 resources, such as', 'thing.zone', 'thing.zdb', 'lockkeeper receipt'];
+  const summary = ['200 resources, such as', 'thing.zone', 'thing.zdb', 'lockkeeper run receipt'];
   await played(
     { ...production, recheck: true },
     [stack('net', { ...all('1'), zone: '1' }), stack('app', { ...all('1'), zdb: '1' })],
@@ -82,7 +82,7 @@ it('an apply that fails half way names the command that lists what was and was n
     [
       { stack: { breaks: 120 } },
       { main: true },
-      { ...approve, expect: { status: 'failed', says: ['complete lists', '`lockkeeper tool-output'] } },
+      { ...approve, expect: { status: 'failed', says: ['complete lists', '`lockkeeper run output'] } },
       { command: 'tool-output $run net', expect: { says: ['Done (120):', 'Not done (80):', last] } },
       { stack: { breaks: null } },
       { main: true, expect: { status: 'awaiting', check: { title: '80 to create' } } },
@@ -113,7 +113,7 @@ it('wide drift is notified once, summarized on the dashboard and repaired from i
     { ...production, drift: { enabled: true, schedule: '1h' } },
     [stack('net', { ...all('1'), zone: '1' })],
     [
-      { main: true, expect: { dashboard: ['201 resources, such as', 'lockkeeper receipt'] } },
+      { main: true, expect: { dashboard: ['201 resources, such as', 'lockkeeper run receipt'] } },
       { ...approve, expect: { status: 'complete' } },
       { stack: { live: { ...all('by hand'), zone: null } } },
       {
@@ -122,7 +122,7 @@ it('wide drift is notified once, summarized on the dashboard and repaired from i
           status: 'complete',
           findings: { net: { news: 201 } },
           card: ['201 resources', 'thing.zone'],
-          dashboard: ['**Repair** 201 drifted', '200 resources, such as', 'thing.zone', 'lockkeeper receipt'],
+          dashboard: ['**Repair** 201 drifted', '200 resources, such as', 'thing.zone', 'lockkeeper run receipt'],
         },
       },
       { schedule: 60, expect: { findings: { net: { news: 0 } }, notices: [] } },

@@ -139,8 +139,8 @@ const cancellationProblem = ({ run }: Interrupted, step: Step | undefined): Prob
       : 'The job was cancelled. A run that has started continues in the installation.',
   hint:
     run === undefined
-      ? 'Find it with `lockkeeper runs`.'
-      : `To stop it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`,
+      ? 'Find it with `lockkeeper run list`.'
+      : `To stop it, run \`lockkeeper run cancel ${run.slice(0, 12)}\`.`,
 });
 
 /** Tries every file, and warns about those that cannot be written. Returns whether later steps get the outputs and the result file. */

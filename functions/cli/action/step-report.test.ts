@@ -41,7 +41,7 @@ it.each([
     outputs: { status: 'awaiting', 'exit-code': '2', digest: approvalRequest.digest },
   });
   expect(report.annotations).toMatchObject([
-    { level, message: expect.stringContaining('approve aaaaaaaaaaaa --stack Releases') },
+    { level, message: expect.stringContaining('approve aaaaaaaaaaaa --installation Releases') },
   ]);
   expect(report.summary).not.toContain('/lockkeeper approve');
 });

@@ -14,7 +14,7 @@ export interface Exported extends Pick<CommandResult, 'exit' | 'problem'> {
   readonly notes: readonly string[];
 }
 
-/** Runs `lockkeeper receipt` with these arguments on the harness's state. */
+/** Runs `lockkeeper run receipt` with these arguments on the harness's state. */
 export async function receipt(
   harness: Harness,
   args: readonly string[],

@@ -34,7 +34,8 @@ export async function exportTrail(
   input: ExportInput,
   { stdout, redactor, signal }: Pick<Context, 'stdout' | 'redactor' | 'signal'>,
 ): Promise<CommandResult> {
-  if (!stdout) throw usageError('--export works only on the command line.', 'Run `lockkeeper receipt --export csv`.');
+  if (!stdout)
+    throw usageError('--export works only on the command line.', 'Run `lockkeeper run receipt --export csv`.');
   const period = parsePeriod(input, store.clock.now());
   const query = queryOf(input, repository, period);
   const runs = await findTrail(store, query);

@@ -25,11 +25,11 @@ const where = (...argv: string[]) =>
   );
 
 describe('a repository assigned to an installation', () => {
-  it.each(['plan', 'apply', 'destroy'])('refuses %s without --stack and suggests the flag', async (command) => {
+  it.each(['plan', 'apply', 'destroy'])('refuses %s without --installation and suggests the flag', async (command) => {
     const refused = where(command);
     await expect(refused).rejects.toMatchObject({
       code: 'STACK_EXISTS',
-      problem: { hint: expect.stringContaining('--stack Releases'), details: { stack: 'Releases' } },
+      problem: { hint: expect.stringContaining('--installation Releases'), details: { stack: 'Releases' } },
     });
   });
 
@@ -48,8 +48,8 @@ describe('a repository assigned to an installation', () => {
     expect(await where('apply', '--local')).toBe('Releases');
   });
 
-  it('allows --stack', async () => {
-    expect(await where('apply', '--stack', 'Releases')).toBeUndefined();
+  it('allows --installation', async () => {
+    expect(await where('apply', '--installation', 'Releases')).toBeUndefined();
   });
 
   it('is detected from the working tree, HEAD or the default branch [SEC-95]', async () => {
@@ -71,16 +71,16 @@ describe('a repository assigned to an installation', () => {
   it('refuses another installation', () => {
     expect(wrongTargetError('Releases', 'Other')).toMatchObject({
       code: 'STACK_EXISTS',
-      problem: { hint: 'Use --stack Releases.' },
+      problem: { hint: 'Use --installation Releases.' },
     });
   });
 });
 
-describe('--stack', () => {
+describe('--installation', () => {
   it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3']])(
     'cannot be combined with %s',
     async (...flags) => {
-      await expect(where('apply', '--stack', 'Releases', ...flags)).rejects.toMatchObject({
+      await expect(where('apply', '--installation', 'Releases', ...flags)).rejects.toMatchObject({
         code: 'USAGE',
         message: expect.stringContaining(String(flags[0])),
       });

@@ -24,6 +24,6 @@ function rejectLocalFlags({ sim, local, stateDir, concurrency }: Target): void {
     ...(concurrency === undefined ? [] : ['--concurrency']),
   ];
   if (flag === undefined) return;
-  const message = `${flag} applies to local runs and cannot be combined with --stack.`;
+  const message = `${flag} applies to local runs and cannot be combined with --installation.`;
   throw usageError(message, 'Remove one of the two flags.');
 }

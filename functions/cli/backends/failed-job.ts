@@ -75,7 +75,7 @@ async function cancelledJob({ run: id }: Interrupted, job: Job, context: Context
   const run = policy.notify && (await job.backend.read(({ store }) => readRun(store.table, id)));
   if (run?.phase !== 'applying' && run?.phase !== 'rolling-back') return undefined;
   if (receiversOf(policy, run.environment, 'failed').length === 0) return undefined;
-  const message = `The next job for this scope and environment finishes the run. To do that now, run \`lockkeeper retry ${id.slice(0, 12)}\`.`;
+  const message = `The next job for this scope and environment finishes the run. To do that now, run \`lockkeeper run retry ${id.slice(0, 12)}\`.`;
   return {
     ...run,
     plan: run.plan.name,

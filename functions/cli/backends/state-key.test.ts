@@ -31,7 +31,7 @@ test.each([
   expect(() => parseStateKey(text)).not.toThrow(/canary|lockkeeper-keys/);
 });
 
-test('--stack and --sim never use the database', () => {
+test('--installation and --sim never use the database', () => {
   const environment = { LOCKKEEPER_STATE_URL: 'postgres://owner@127.0.0.1/state\n' };
   const urls = [{}, { sim: true }, { installation: 'Lockkeeper' }].map((target) => stateUrlOf(target, environment));
   expect(urls).toEqual(['postgres://owner@127.0.0.1/state', undefined, undefined]);

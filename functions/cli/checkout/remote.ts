@@ -63,5 +63,5 @@ const unreachableError = (remote: string, reason: string): LockkeeperError =>
   codedError(
     'CODE_HOST',
     `Cannot read from git remote ${remote}: ${reason}`,
-    'Check that `git fetch` works here. If the repository was deleted, see `lockkeeper retire --help`.',
+    'Check that `git fetch` works here. If the repository was deleted, see `lockkeeper aws retire --help`.',
   );

@@ -16,7 +16,7 @@ export type StateHome =
 
 /**
  * Reads lockkeeper.yaml in the working tree, at HEAD and on the last fetched default branch. Any of them counts, because
- * two ledgers must never manage the same resources. `stack` wins over `state`, and the default branch's id over the others.
+ * two ledgers must never manage the same resources. `installation` wins over `state`, and the default branch's id over the others.
  */
 export async function stateHome(folder: string, environment: Context['environment'] = {}): Promise<StateHome> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
@@ -43,10 +43,11 @@ export async function mergedPolicy(root: string, environment: Context['environme
 /** Finds the setting even if the rest of the policy is invalid. */
 export function homeIn(bytes: Buffer): StateHome {
   const read = readYaml(bytes, policyPath, policyFile, () => 'parsed');
-  const { stack, state } = 'tree' in read && isPlainMap(read.tree.value) ? read.tree.value : {};
+  const { installation, stack, state } = 'tree' in read && isPlainMap(read.tree.value) ? read.tree.value : {};
   const text = decodeText(bytes) ?? bytes.toString('latin1');
   const name =
-    policySchema.shape.stack.safeParse(stack).data ?? /^stack:\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(text)?.[1];
+    policySchema.shape.installation.safeParse(installation ?? stack).data ??
+    /^(?:installation|stack):\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(text)?.[1];
   if (name !== undefined) return { store: 'installation', name };
   if (state === undefined && !/^state:/m.test(text)) return { store: 'undeclared' };
   return { store: 'postgres', id: policySchema.shape.state.safeParse(state).data?.id };

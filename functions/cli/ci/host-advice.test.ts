@@ -25,7 +25,7 @@ it('names the form only for a command and an environment that the default branch
     'keys reset',
   ])
     expect(await adviceFor('qa.eu', refused), refused).toMatch(/^(?!.*Run workflow).*in a clone/);
-  expect(await adviceFor('qa.eu', 'reconcile db` or `lockkeeper absorb db')).toMatch(
+  expect(await adviceFor('qa.eu', 'reconcile db` or `lockkeeper drift absorb db')).toMatch(
     /Run workflow.*edit the plan file/,
   );
   expect(await adviceFor('preview', 'prune db')).toBeUndefined();

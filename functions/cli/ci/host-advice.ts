@@ -1,5 +1,6 @@
 /** Tells the reader of a job's log, annotation or comment how to run an advised command without the state's secrets. */
 
+import { named } from '../../../events/command-spelling.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
@@ -19,8 +20,9 @@ type JobContext = Pick<Context, 'cwd' | 'environment'>;
 const advisedCommands = (text: string): string[] => [
   ...new Set(
     withoutRefusedCommands(text)
-      .match(/(?<=\blockkeeper )[a-z-]+/g)
-      ?.filter((name) => dispatchRules.has(name)),
+      .match(/(?<=\blockkeeper )[a-z-]+(\s+[a-z-]+)?/g)
+      ?.map((words) => named(words.replace(/\s+/, ' ')).split(' ')[0] ?? '')
+      .filter((name) => dispatchRules.has(name)),
   ),
 ];
 

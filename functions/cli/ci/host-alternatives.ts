@@ -3,14 +3,14 @@
 const inClone = 'runs only in a clone with LOCKKEEPER_STATE';
 
 const alternatives: readonly (readonly [command: RegExp, advice: string])[] = [
-  [/\blockkeeper\s+tool-output\b/g, `\`tool-output\` can print data, so it ${inClone}.`],
+  [/\blockkeeper\s+run\s+output\b/g, `\`run output\` can print data, so it ${inClone}.`],
   [
     /\blockkeeper\s+show\b[^`\n]*--full\b/g,
     `\`show --full\` can print secrets, so it ${inClone}. Without one, list the values to show under \`drift.show\` in lockkeeper.yaml.`,
   ],
   [
-    /\blockkeeper\s+absorb\b/g,
-    `\`absorb\` ${inClone}. Without one, edit the plan file in a pull request, and give the line the live value.`,
+    /\blockkeeper\s+drift\s+absorb\b/g,
+    `\`drift absorb\` ${inClone}. Without one, edit the plan file in a pull request, and give the line the live value.`,
   ],
   [
     /\blockkeeper\s+exec\b/g,
@@ -21,8 +21,8 @@ const alternatives: readonly (readonly [command: RegExp, advice: string])[] = [
     '`state init` needs the database owner’s URL, which no job should have. Ask its administrator to run it in a clone. Environments and secrets can also be edited in the repository’s settings.',
   ],
   [
-    /\blockkeeper\s+(keys|unsaved-state|state\s+copy)\b/g,
-    `Each of \`keys\`, \`unsaved-state\` and \`state copy\` can write secrets to a file, so it ${inClone}. Ask whoever keeps that secret.`,
+    /\blockkeeper\s+state\s+(keys|unsaved|copy)\b/g,
+    `Each of \`state keys\`, \`state unsaved\` and \`state copy\` can write secrets to a file, so it ${inClone}. Ask whoever keeps that secret.`,
   ],
 ];
 

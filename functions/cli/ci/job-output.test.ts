@@ -41,13 +41,15 @@ it('offers only next steps that work without an installation, on the same state'
   const step = await run(`apply ${flags}`, { status: 'partial', pullRequest: 7, lines: [line as LineReport] });
   const expired = await run(`apply ${flags}`, { status: 'expired', pullRequest: 7 });
   expect(approval).toMatchObject({ exit: 2, text: expect.stringContaining('approve aaaaaaaaaaaa --state-dir kept`') });
-  expect(step.text).toMatch(/`lockkeeper confirm dns .*--state-dir kept`/);
-  expect(expired.text).toMatch(/`lockkeeper retry \S+ --state-dir kept`/);
+  expect(step.text).toMatch(/`lockkeeper run confirm dns .*--state-dir kept`/);
+  expect(expired.text).toMatch(/`lockkeeper run retry \S+ --state-dir kept`/);
   expect(approval.text + step.text + expired.text).not.toMatch(/\/lockkeeper |button/);
 });
 
-it('offers the check’s buttons with --stack', async () => {
-  expect((await run('apply --format markdown --stack Releases', awaiting)).text).toMatch(/buttons.*--stack Releases/);
+it('offers the check’s buttons with --installation', async () => {
+  expect((await run('apply --format markdown --installation Releases', awaiting)).text).toMatch(
+    /buttons.*--installation Releases/,
+  );
 });
 
 it('masks a secret before it is escaped, in a run, an error and other output', async () => {
@@ -85,7 +87,7 @@ it('keeps the run’s result if no comment can be written', async () => {
   });
 });
 
-it.each(['plan --format markdown --json', 'drift --format markdown -o out', 'apply --comment --stack Releases'])(
+it.each(['plan --format markdown --json', 'drift --format markdown -o out', 'apply --comment --installation Releases'])(
   'refuses %s',
   (line) => expect(run(line, {})).rejects.toThrow('cannot be combined'),
 );

@@ -72,7 +72,7 @@ function checkFlags({ format, json, stream, text, output, comment, installation,
     throw usageError(`--format markdown and ${flag} cannot be combined.`, 'Choose one output format.');
   if (comment && (installation !== undefined || sim))
     throw usageError(
-      `--comment cannot be combined with ${sim ? '--sim' : '--stack'}.`,
+      `--comment cannot be combined with ${sim ? '--sim' : '--installation'}.`,
       `Remove --comment: ${sim ? 'a simulated run changes nothing real' : 'the installation keeps its own comment'}.`,
     );
 }

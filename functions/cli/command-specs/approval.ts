@@ -12,11 +12,8 @@ import {
 } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Approvals and freezes:';
-
 export const approvalCommands = {
   approve: {
-    group,
     summary: 'Approve a plan and apply it',
     details:
       'Only the changes in that plan are applied. If the plan is out of date, Lockkeeper plans again and requests a new approval.',
@@ -26,7 +23,6 @@ export const approvalCommands = {
     load: async () => (await import('../commands/decide.ts')).decideCommand('approve'),
   },
   reject: {
-    group,
     summary: 'Reject a plan and end its run',
     arguments: [digest],
     options: [markdown],
@@ -34,7 +30,6 @@ export const approvalCommands = {
     load: async () => (await import('../commands/decide.ts')).decideCommand('reject'),
   },
   withdraw: {
-    group,
     summary: 'Withdraw your approval or rejection',
     details: 'Possible until the run acts on your decision. The approval request stays open.',
     arguments: [digest],
@@ -42,14 +37,12 @@ export const approvalCommands = {
     load: async () => (await import('../commands/withdraw.ts')).withdrawCommand,
   },
   confirm: {
-    group,
     summary: 'Confirm that a manual step is done, and resume its run',
     arguments: [line],
     examples: ['dns'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('confirm'),
   },
   hotfix: {
-    group,
     summary: 'Let one run skip the promotion order or a release window',
     details: 'Needs an approver. It does not skip approval, rules or a freeze. The receipt and Slack show the reason.',
     arguments: [run],
@@ -61,7 +54,6 @@ export const approvalCommands = {
     load: async () => (await import('../commands/hotfix.ts')).hotfixCommand,
   },
   hold: {
-    group,
     summary: 'Stop releases in an environment until approvers decide',
     details:
       'No rule or earlier approval releases anything there, so this also stops a commit that is soaking. Covers every plan unless you pass --plan. --sha names the commit in question; the default is the tip of the default branch.',
@@ -71,7 +63,6 @@ export const approvalCommands = {
     load: async () => (await import('../commands/hold.ts')).holdCommand('hold'),
   },
   unhold: {
-    group,
     summary: 'Vote to lift the holds of an environment',
     details:
       'A hold ends once as many approvers as the environment requires have voted, not counting the authors of what it holds. Covers every plan unless you pass --plan.',
@@ -80,7 +71,6 @@ export const approvalCommands = {
     load: async () => (await import('../commands/hold.ts')).holdCommand('unhold'),
   },
   freeze: {
-    group,
     summary: 'Block applies in an environment until a given time',
     details: 'You can still plan and approve during a freeze.',
     arguments: [environment],
@@ -92,7 +82,6 @@ export const approvalCommands = {
     load: async () => (await import('../commands/freeze.ts')).freezeCommand('freeze'),
   },
   unfreeze: {
-    group,
     summary: 'Lift a freeze and resume approved runs',
     arguments: [environment],
     examples: ['production'],

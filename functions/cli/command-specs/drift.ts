@@ -3,8 +3,6 @@ import { readEngines } from '../../../shared/drift/readers/engines.ts';
 import { flag, line, repeatable, required } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Drift:';
-
 const driftOutput = [
   repeatable('--show <type#path>', 'show the values of this attribute of a stack, and of its children'),
   flag('--stream', 'print NDJSON, one record per line'),
@@ -19,8 +17,7 @@ const driftOutput = [
 
 export const driftCommands = {
   drift: {
-    group,
-    summary: 'Detect changes made outside Lockkeeper',
+    summary: 'Detect changes made outside Lockkeeper, and resolve them',
     details:
       'Prints one record per resource and changes nothing. Without --sim, requires --env if the plan has several environments.',
     options: [
@@ -42,22 +39,19 @@ export const driftCommands = {
     load: async () => (await import('../commands/drift.ts')).driftCommand,
   },
   reconcile: {
-    group,
     summary: 'Apply, overwriting the drift of one line',
     arguments: [line],
     examples: ['web'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('reconcile'),
   },
   absorb: {
-    group,
     summary: 'Copy the live values of one line into the plan file',
-    details: 'With --stack, pushes the change to a branch for a pull request instead of editing your file.',
+    details: 'With --installation, pushes the change to a branch for a pull request instead of editing your file.',
     arguments: [line],
     examples: ['web'],
     load: async () => (await import('../commands/absorb.ts')).absorbCommand,
   },
   accept: {
-    group,
     summary: 'Keep the drift of one line until a given time, then apply',
     arguments: [line],
     options: [
@@ -68,7 +62,6 @@ export const driftCommands = {
     load: async () => (await import('../commands/run.ts')).applyLineCommand('accept'),
   },
   adopt: {
-    group,
     summary: 'Let one line take over existing resources, then apply',
     details: 'The previous values are stored encrypted.',
     arguments: [line],
@@ -76,7 +69,6 @@ export const driftCommands = {
     load: async () => (await import('../commands/run.ts')).applyLineCommand('adopt'),
   },
   simulate: {
-    group,
     summary: 'Edit a simulated provider, to try drift with --sim',
     details: 'Without arguments, lists the edits and their fields. No real provider is called.',
     arguments: [
@@ -88,7 +80,6 @@ export const driftCommands = {
     load: async () => (await import('../commands/simulate.ts')).simulateCommand,
   },
   'drift ingest': {
-    group,
     summary: 'Convert the output of another tool to drift records',
     details:
       'Reads `terraform show -json`, `tofu show -json`, `pulumi refresh --preview-only --json`, drift v1 documents and streams, and more, offline. With --env, also shows the values listed under `drift.show` in lockkeeper.yaml.',

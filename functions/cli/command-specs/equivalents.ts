@@ -8,18 +8,18 @@ const equivalents: ReadonlyMap<string, string> = new Map([
     '--approved-by',
     'A flag cannot approve. Leave it out; an approver or a CI job then runs `lockkeeper approve <digest>`.',
   ],
-  ['--confirm', 'To confirm a manual step, run `lockkeeper confirm <line>`.'],
+  ['--confirm', 'To confirm a manual step, run `lockkeeper run confirm <line>`.'],
   ['--receipts', 'Remove it. To share state between machines, set LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY.'],
 ]);
 
 type GlobalFlags = Partial<Pick<Invocation, 'env' | 'branch' | 'plan' | 'sim' | 'local' | 'stateDir'>> & {
   readonly pr?: number | false;
-  readonly stack?: string;
+  readonly installation?: string;
 };
 
 /** What to do in place of an unknown flag. The command repeats the user's flags, or it would act on another scope. */
-export function equivalentOf(flag: string, { env, pr, stack, ...others }: GlobalFlags): string | undefined {
+export function equivalentOf(flag: string, { env, pr, ...others }: GlobalFlags): string | undefined {
   const text = equivalents.get(flag);
-  const context = { ...others, environment: env, pullRequest: pr || undefined, installation: stack };
+  const context = { ...others, environment: env, pullRequest: pr || undefined };
   return text && completeCommands(text, context);
 }

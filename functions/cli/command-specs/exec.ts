@@ -3,7 +3,6 @@ import type { CommandSpec } from './spec.ts';
 
 export const execCommands = {
   exec: {
-    group: 'Main commands:',
     summary: 'Run a program with outputs of a preview in its environment',
     details:
       'The values are never printed, and each use is logged. Refused in protected environments. Exits with the exit code of the program.',
@@ -15,7 +14,7 @@ export const execCommands = {
     examples: [
       '--with DATABASE_URL=db.connection_string -- npm run dev',
       `--pr 42 --with URL=db.connection_string -- sh -c 'psql "$URL"'`,
-      '--log --stack Lockkeeper',
+      '--log --installation Lockkeeper',
     ],
     load: async () => (await import('../commands/exec.ts')).execCommand,
   },

@@ -1,10 +1,7 @@
 import { between, digest, flag, line, parsePositiveInteger, run } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Inspection:';
-
 const toolOutput = {
-  group,
   summary: 'Show what a tool such as Terraform printed in a run',
   details: 'Known secrets are masked. For a running line, shows the output so far.',
   arguments: [run, { ...line, field: 'other' }],
@@ -15,8 +12,7 @@ const toolOutput = {
 
 export const inspectionCommands = {
   status: {
-    group,
-    summary: 'Show the commit in each environment, and what the next one waits for',
+    summary: 'Show each environment’s commit, and what the next one waits for',
     details: 'Covers every plan on the default branch. Exits with 0 whatever it finds.',
     options: [
       flag('--history', 'list the past releases instead, newest first'),
@@ -24,22 +20,20 @@ export const inspectionCommands = {
         between(1, 200),
       ),
     ],
-    examples: ['', '--env production --stack Lockkeeper --json', '--history --env production'],
+    examples: ['', '--env production --installation Lockkeeper --json', '--history --env production'],
     access: 'read',
     load: async () => (await import('../commands/status.ts')).statusCommand,
   },
   ui: {
-    group,
     summary: 'Serve the web console on this machine',
     details: 'Shows runs, approvals, drift and receipts with your own permissions.',
     arguments: [{ field: 'driftFile', usage: '[file]', help: 'drift document or stream to open, or - for stdin' }],
     options: [flag('--port <number>', 'port on 127.0.0.1 (default: a free one)').argParser(parsePositiveInteger)],
-    examples: ['--sim', '--stack Lockkeeper', 'drift.json'],
+    examples: ['--sim', '--installation Lockkeeper', 'drift.json'],
     access: 'read',
     load: async () => (await import('../commands/ui.ts')).uiCommand,
   },
   show: {
-    group,
     summary: 'Show the resources and open runs of a scope, or a saved plan',
     arguments: [{ ...digest, usage: '[digest]' }],
     options: [flag('--full', 'with a digest: print the complete diff of each stack, with secrets masked')],
@@ -48,7 +42,6 @@ export const inspectionCommands = {
     load: async () => (await import('../commands/show.ts')).showCommand,
   },
   diff: {
-    group,
     summary: 'Compare two saved plans',
     arguments: [digest, { field: 'other', usage: '<other>', help: 'digest of the later plan' }],
     examples: ['3f2a9c81e4d0 9c56cc51b374'],
@@ -56,14 +49,12 @@ export const inspectionCommands = {
     load: async () => (await import('../commands/diff.ts')).diffCommand,
   },
   runs: {
-    group,
     summary: 'List pending approvals and recent runs',
-    examples: ['', '--stack Lockkeeper --json'],
+    examples: ['', '--installation Lockkeeper --json'],
     access: 'read',
     load: async () => (await import('../commands/runs.ts')).runsCommand,
   },
   log: {
-    group,
     summary: 'Show the log of a run',
     arguments: [run],
     examples: ['5d41402abc4b'],
@@ -71,7 +62,6 @@ export const inspectionCommands = {
     load: async () => (await import('../commands/log.ts')).logCommand,
   },
   receipt: {
-    group,
     summary: 'Show the latest receipt or that of a run, or export the audit trail',
     details:
       'Without a run, also verifies the receipt chain of the scope. An export covers every plan, environment and scope, unless --plan, --env, --pr, --branch or --sha narrows it.',
@@ -86,5 +76,5 @@ export const inspectionCommands = {
     load: async () => (await import('../commands/receipt.ts')).receiptCommand,
   },
   'tool-output': toolOutput,
-  words: { ...toolOutput, summary: 'Alias of tool-output' },
+  words: toolOutput,
 } satisfies Record<string, CommandSpec>;

@@ -1,10 +1,7 @@
 import { between, flag, parsePositiveInteger, repeatable } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Installation in AWS:';
-
 const secrets = {
-  group,
   summary: 'List or set the secrets that plans use in an installation',
   examples: ['list', 'set production/VERCEL_TOKEN'],
   access: 'read',
@@ -13,7 +10,6 @@ const secrets = {
 
 export const installationCommands = {
   setup: {
-    group,
     summary: 'Install, update or remove Lockkeeper in your AWS account',
     details:
       'Deploys, registers the GitHub App, stores secrets and runs doctor. Run it again to resume. With --sim, it rehearses on MiniStack and prints a first receipt.',
@@ -67,7 +63,6 @@ export const installationCommands = {
   },
   secrets,
   keys: {
-    group,
     summary: 'Show or rotate the fingerprint and sealing keys',
     details:
       'Also works on local state. `rotate` adds new keys, `retire` deletes the previous ones once nothing needs them, and `reset` continues after a loss.',
@@ -84,14 +79,13 @@ export const installationCommands = {
       flag('--force', 'with retire: lose what still needs a previous key'),
       flag('-o, --output <file>', 'in PostgreSQL: new file for the next LOCKKEEPER_STATE or LOCKKEEPER_STATE_KEY'),
     ],
-    examples: ['', 'rotate --stack Lockkeeper', 'retire --stack Lockkeeper', 'reset'],
+    examples: ['', 'rotate --installation Lockkeeper', 'retire --installation Lockkeeper', 'reset'],
     load: async () => (await import('../commands/keys.ts')).keysCommand,
   },
   doctor: {
-    group,
-    summary: 'Check an installation, a PostgreSQL state or notifications, and suggest fixes',
+    summary: 'Check an installation, a PostgreSQL state or notifications',
     options: [flag('--send-test', 'send a test to each receiver in the policy’s notify, or to those of --env')],
-    examples: ['--stack Lockkeeper', '--send-test'],
+    examples: ['--installation Lockkeeper', '--send-test'],
     access: 'read',
     load: async () => (await import('../commands/doctor.ts')).doctorCommand,
   },

@@ -1,41 +1,35 @@
 import { digestFile, flag, jobOutput } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Integrations:';
-
 export const integrationCommands = {
   mcp: {
-    group,
     summary: 'Serve tools to a coding agent over MCP on stdio',
     details:
       'The agent can validate, plan, apply and inspect. It cannot approve, confirm, reconcile or adopt, or override the flags given here.',
     arguments: [{ field: 'folder', usage: '[folder]', help: 'project folder (default: the working directory)' }],
-    examples: ['--sim', '--stack Lockkeeper', '~/storefront --env preview'],
+    examples: ['--sim', '--installation Lockkeeper', '~/storefront --env preview'],
     access: 'read',
     load: async () => (await import('../commands/mcp.ts')).mcpCommand,
   },
   dispatch: {
-    group,
     summary: 'In a CI job, run a command that a user typed',
     details:
       'The generated workflows use it. --env names the environment whose secrets the job has. For a pull request, it checks out the head commit, and refuses a fork.',
     arguments: [{ field: 'typed', usage: '<command>', help: 'the command with its flags, as one argument' }],
     options: [flag('--reviewed', 'only the environment’s reviewers can let this job run'), ...jobOutput, digestFile],
-    examples: ['--env preview "recreate migrate --pr 7"'],
+    examples: ['--env preview "resource recreate migrate --pr 7"'],
     load: async () => (await import('../commands/dispatch.ts')).dispatchCommand,
   },
   completion: {
-    group,
     summary: 'Print the tab completion script for a shell',
     arguments: [{ field: 'shell', usage: '<shell>', help: 'your shell', choices: ['bash', 'zsh', 'fish'] }],
     examples: ['bash', 'zsh', 'fish'],
     details:
-      'In bash or zsh, add `eval "$(lockkeeper completion <shell>)"` to your startup file. In fish, pipe the script to `source`.',
+      'In bash or zsh, add `eval "$(lockkeeper tools completion <shell>)"` to your startup file. In fish, pipe the script to `source`.',
     access: 'read',
     load: async () => (await import('../commands/completion.ts')).completionCommand,
   },
   schema: {
-    group,
     summary: 'Print a JSON Schema for editors',
     details: 'After an upgrade, use it to update the release.plan.schema.json that init wrote.',
     arguments: [

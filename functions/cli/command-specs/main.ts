@@ -1,8 +1,6 @@
 import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Main commands:';
-
 const recreate = repeatable('--recreate <line>', 'delete and recreate the resources of this line');
 
 const selection = [
@@ -13,7 +11,6 @@ const selection = [
 
 export const mainCommands = {
   init: {
-    group,
     summary: 'Create a plan file, or add unmanaged resources to it',
     options: [
       repeatable('--adopt <name>', 'adopt only this resource, by key, label or id'),
@@ -34,7 +31,6 @@ export const mainCommands = {
     load: async () => (await import('../commands/init.ts')).initCommand,
   },
   validate: {
-    group,
     summary: 'Check the plan file and lockkeeper.yaml for errors',
     details: 'Warns about what the policy would deny in each environment. Needs no credentials, state or network.',
     examples: ['', '--env production'],
@@ -42,7 +38,6 @@ export const mainCommands = {
     load: async () => (await import('../commands/validate.ts')).validate,
   },
   recipes: {
-    group,
     summary: 'List the provider recipes, with an example line for each',
     details: 'Includes the recipes in lockkeeper-recipes/.',
     arguments: [{ field: 'recipe', usage: '[name]', help: 'provider or recipe to show in detail' }],
@@ -51,7 +46,6 @@ export const mainCommands = {
     load: async () => (await import('../commands/recipes.ts')).recipesCommand,
   },
   plan: {
-    group,
     summary: 'Show the changes that apply would make',
     options: [
       ...selection,
@@ -60,11 +54,10 @@ export const mainCommands = {
       flag('--unmanaged', 'name the unmanaged resources instead of counting them'),
       ...jobOutput,
     ],
-    examples: ['', '--env production --stack Lockkeeper'],
+    examples: ['', '--env production --installation Lockkeeper'],
     load: async () => (await import('../commands/run.ts')).runCommand('plan'),
   },
   apply: {
-    group,
     summary: 'Create or update resources to match the plan file',
     details:
       'If the run fails, the resources it created are rolled back. Protected environments require approval first.',
@@ -80,13 +73,12 @@ export const mainCommands = {
     examples: [
       '--sim',
       '--pr 42 --wait',
-      '--env production --stack Lockkeeper',
+      '--env production --installation Lockkeeper',
       '--only app --replace aws_instance.web',
     ],
     load: async () => (await import('../commands/run.ts')).runCommand('apply'),
   },
   destroy: {
-    group,
     summary: 'Delete the resources that a scope manages',
     details: 'Adopted resources are kept. Needs no plan file.',
     options: [...waiting, ...jobOutput, digestFile],

@@ -12,11 +12,8 @@ import {
 } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const group = 'Recovery and cleanup:';
-
 export const recoveryCommands = {
   rollback: {
-    group,
     summary: 'Return an environment to an earlier release, and hold it',
     details:
       'Needs --env, and works from any branch. Lines that would delete something or run a command stay as they are. ' +
@@ -30,11 +27,10 @@ export const recoveryCommands = {
       markdown,
       digestFile,
     ],
-    examples: ['--env production', '--env production --to 3f2a9c8 --stack Lockkeeper'],
+    examples: ['--env production', '--env production --to 3f2a9c8 --installation Lockkeeper'],
     load: async () => (await import('../commands/rollback.ts')).rollbackCommand,
   },
   cancel: {
-    group,
     summary: 'Stop a run before its next change',
     details: 'Changes that were already applied are kept.',
     arguments: [run],
@@ -42,7 +38,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run-action.ts')).runActionCommand('cancel'),
   },
   retry: {
-    group,
     summary: 'Repeat a finished run, or continue one that waits',
     details: 'Uses the same commit, plan, environment and scope.',
     arguments: [run],
@@ -50,7 +45,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run-action.ts')).runActionCommand('retry'),
   },
   undo: {
-    group,
     summary: 'Delete the resources that a run created',
     details: 'Needs no plan file.',
     arguments: [run],
@@ -59,7 +53,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run-action.ts')).runActionCommand('undo'),
   },
   recreate: {
-    group,
     summary: 'Apply, deleting and recreating the resources of one line',
     details: 'Use it to replace a value that the provider returns only on creation, or to run a command line again.',
     arguments: [line],
@@ -67,7 +60,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),
   },
   prune: {
-    group,
     summary: 'List or delete resources that are no longer in the plan file',
     details: 'Without a line or --all, only lists them. Needs no plan file.',
     arguments: [{ ...line, usage: '[line]', help: 'delete the orphans of this line' }],
@@ -76,7 +68,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run.ts')).runCommand('prune'),
   },
   'clean-up': {
-    group,
     summary: 'Remove previews that are closed or have expired',
     details:
       'For a scheduled CI job on the default branch, with LOCKKEEPER_STATE_URL. Covers every plan and ' +
@@ -86,7 +77,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/clean-up.ts')).cleanUpCommand,
   },
   forget: {
-    group,
     summary: 'Stop managing the resources of a line, without deleting them',
     details: 'Remove the line from the plan file too. Protected environments require approval.',
     arguments: [{ ...line, usage: '[line]', help: 'line whose resources to forget' }],
@@ -98,7 +88,6 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run.ts')).runCommand('forget'),
   },
   move: {
-    group,
     summary: 'Transfer the resources of a line to another plan',
     details:
       'Changes nothing at the provider. --plan selects the plan that has them now. Protected environments require approval.',
@@ -112,25 +101,22 @@ export const recoveryCommands = {
     load: async () => (await import('../commands/run.ts')).runCommand('move'),
   },
   retire: {
-    group,
     summary: 'Destroy or forget the resources of a deleted repository',
     details:
       'Covers every scope in an installation, without approval. Only lists them without --yes. Needs the Retire IAM policy.',
     arguments: [{ field: 'repository', usage: '<repository>', help: 'its last owner/name, or its numeric id' }],
     options: [flag('--forget', 'leave the resources at the provider'), flag('--yes', 'act instead of listing')],
-    examples: ['acme/shop --stack Lockkeeper', 'acme/shop --yes --stack Lockkeeper'],
+    examples: ['acme/shop --installation Lockkeeper', 'acme/shop --yes --installation Lockkeeper'],
     access: 'read',
     load: async () => (await import('../commands/retire.ts')).retireCommand,
   },
   recover: {
-    group,
     summary: 'Rebuild a damaged ledger from the latest valid receipt',
     options: [flag('--yes', 'restore the ledger instead of showing a preview')],
     examples: ['', '--yes'],
     load: async () => (await import('../commands/run.ts')).runCommand('recover'),
   },
   'unsaved-state': {
-    group,
     summary: 'Download a state that Terraform or OpenTofu failed to save',
     arguments: [run, { ...line, field: 'other' }],
     options: [required('-o, --output <file>', 'new file to write the state to; it holds secrets in plain text')],

@@ -4,8 +4,6 @@ import type { FrontEndContext } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 
 export interface CommandSpec {
-  /** The heading under which `--help` lists the command. */
-  readonly group: string;
   readonly summary: string;
   readonly details?: string;
   readonly arguments?: readonly Positional[];

@@ -2,18 +2,8 @@ import { roleSides } from '../../../shared/table/side.ts';
 import { flag, repeatable, required } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
-const state = {
-  group: 'State in PostgreSQL:',
-  summary: 'Set up or move the state',
-  examples: ['init'],
-  access: 'files',
-  load: async () => (await import('../commands/state.ts')).stateCommand,
-} satisfies CommandSpec;
-
 export const stateCommands = {
-  state,
   'state init': {
-    ...state,
     summary: 'Create the schema, and a database role each for previews and production',
     details:
       'Asks for the administrator’s URL, or reads LOCKKEEPER_STATE_URL. Needs LOCKKEEPER_STATE_KEY if the database has state. Writes each role’s secret to a file, and offers to set up GitHub with gh. Safe to repeat.',
@@ -29,20 +19,21 @@ export const stateCommands = {
       flag('--replace', 'with --github: overwrite the state’s secrets, and those from --secret-from'),
     ],
     examples: ['', '--github --secret-from preview/NEON_API_KEY=KEY', '--new-password preview'],
+    access: 'files',
     load: async () => (await import('../commands/state-init.ts')).stateInitCommand,
   },
   'state copy': {
-    ...state,
     summary: 'Move this repository’s state to another store',
     details:
-      'A store is local, local:<folder>, postgres (LOCKKEEPER_STATE, or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY) or stack:<name>. Needs administrator rights. The source then refuses runs. Repeat the command to resume.',
+      'A store is local, local:<folder>, postgres (LOCKKEEPER_STATE, or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY) or installation:<name>. Needs administrator rights. The source then refuses runs. Repeat the command to resume.',
     options: [
       required('--from <store>', 'the store that has the state'),
       flag('--to <store>', 'the store that gets it'),
       flag('--dry-run', 'check both stores and list what would move'),
       flag('--abort', 'undo an unfinished copy; --to may be left out if that store is gone'),
     ],
-    examples: ['--from local --to postgres', '--from postgres --to stack:Lockkeeper --dry-run'],
+    examples: ['--from local --to postgres', '--from postgres --to installation:Lockkeeper --dry-run'],
+    access: 'files',
     load: async () => (await import('../commands/state-copy.ts')).stateCopyCommand,
   },
 } satisfies Record<string, CommandSpec>;

@@ -27,7 +27,7 @@ import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 
 /**
- * Copies a line's drifted values into the plan file. An installation runs only commits, so with `--stack` the change is pushed to a branch
+ * Copies a line's drifted values into the plan file. An installation runs only commits, so with `--installation` the change is pushed to a branch
  * instead.
  * @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB; errors from planning.
  */

@@ -86,7 +86,7 @@ async function checkJobRole(
     warn({
       code: 'STATE_ROLE',
       message: 'This is the production role’s secret, so the preview role’s previews were not checked.',
-      hint: 'Run `lockkeeper clean-up` with the preview role’s secret too.',
+      hint: 'Run `lockkeeper env clean-up` with the preview role’s secret too.',
     });
   return isProduction;
 }
@@ -94,14 +94,14 @@ async function checkJobRole(
 /** Returns the state's URL. */
 function checkInput(input: CleanUpInput, { environment }: Context): string {
   if ((input.pr ?? input.branch ?? input.sha ?? input.planGiven) !== undefined)
-    throw usageError('clean-up covers every plan and scope.', 'Remove --plan, --pr, --branch and --sha.');
+    throw usageError('env clean-up covers every plan and scope.', 'Remove --plan, --pr, --branch and --sha.');
   if (input.installation !== undefined)
     throw usageError('An installation cleans up by itself.', 'Remove the scheduled clean-up job.');
   const url = stateUrlOf(input, environment);
   if (url !== undefined) return url;
   const hint = 'Set LOCKKEEPER_STATE to a role’s secret. For a state folder, run `lockkeeper destroy`.';
   throw input.sim
-    ? usageError('clean-up cannot be simulated.', 'Use --dry-run instead of --sim.')
+    ? usageError('env clean-up cannot be simulated.', 'Use --dry-run instead of --sim.')
     : codedError(
         'STATE_REQUIRED',
         'clean-up needs state in PostgreSQL, but neither LOCKKEEPER_STATE nor LOCKKEEPER_STATE_URL is set.',

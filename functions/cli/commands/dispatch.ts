@@ -51,10 +51,10 @@ export async function dispatchCommand(input: DispatchInput, given: DispatchConte
 
 async function jobOf(input: DispatchInput, { cwd, environment, reporter }: DispatchContext): Promise<DispatchJob> {
   if (!isSharedJob(input, environment))
-    throw usageError('dispatch is for a CI job with LOCKKEEPER_STATE.', 'Anywhere else, run the command itself.');
+    throw usageError('tools dispatch is for a CI job with LOCKKEEPER_STATE.', 'Anywhere else, run the command itself.');
   if (input.env === undefined || (input.pr ?? input.branch ?? input.sha) !== undefined)
     throw usageError(
-      'dispatch takes the job’s environment, and no scope.',
+      'tools dispatch takes the job’s environment, and no scope.',
       'Pass --env, and put --pr into the command.',
     );
   const checkout = await resolveCheckout(cwd, environment);

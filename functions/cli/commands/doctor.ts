@@ -75,7 +75,8 @@ export async function doctor(
   }: Pick<Context, 'environment' | 'redactor' | 'version'> & Partial<Pick<Context, 'cwd'>>,
   more: () => Promise<Finding[]> = async () => [],
 ): Promise<CommandResult> {
-  if (!installation) throw usageError('doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.');
+  if (!installation)
+    throw usageError('doctor checks a deployed installation. Run `lockkeeper doctor --installation <name>`.');
   const probes = awsProbes(environment, redactor);
   try {
     const policy = cwd === undefined ? undefined : readPolicyFile(cwd)?.policy;

@@ -294,7 +294,7 @@ describe('unreadable input', () => {
   it.each([
     ['a missing file', ['nowhere.json', '--member', 'x']],
     ['a folder', ['.', '--member', 'x']],
-    ['a flag for live reads', ['plan.json', '--member', 'x', '--stack', 'lockkeeper']],
+    ['a flag for live reads', ['plan.json', '--member', 'x', '--installation', 'lockkeeper']],
     ['a flag of a read', ['plan.json', '--member', 'x', '--read', 'state']],
     ['one stdin for two', ['-', '--member', 'x', '--beside', '-']],
     ['two output formats', ['plan.json', '--member', 'x', '--text', '--stream']],

@@ -120,7 +120,7 @@ function checkFlags(input: DriftInput, cwd: string): void {
     '--read': read,
     '--resource': resource,
     '--components': components,
-    '--stack': installation,
+    '--installation': installation,
     '--sim': sim || undefined,
   };
   const [flag] = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));

@@ -141,12 +141,12 @@ describe('a successful read', () => {
     expect(failed.said.indexOf('~ db ')).toBeLessThan(failed.said.indexOf('DRIFT_FOUND'));
     expect(failed.said).toContain('lockkeeper plan --reconcile --env staging --sim');
     const fine = print(['--text', '--sim', '--env', 'staging', '--plan', 'x.yaml']);
-    expect(fine.printed).toContain('`lockkeeper absorb db --env staging --plan x.yaml --sim`');
+    expect(fine.printed).toContain('`lockkeeper drift absorb db --env staging --plan x.yaml --sim`');
     expect(print(['--text'], false, clean).printed).not.toContain('reconcile');
   });
 
   it.each<[string, Partial<DriftFields>]>([
-    ['lockkeeper adopt', { engine: 'kubernetes', status: 'unclaimed' }],
+    ['lockkeeper resource adopt', { engine: 'kubernetes', status: 'unclaimed' }],
     ['--reconcile', { engine: 'kubernetes', status: 'missing' }],
     ['import it', { engine: 'terraform', status: 'drifted', attributes: [{ path: 'policy', part: '5d0c7e1b92af' }] }],
   ])('suggests “%s” for a stack, and no command that it refuses', (step, fields) => {

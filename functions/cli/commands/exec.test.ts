@@ -35,7 +35,7 @@ beforeEach(async () => {
   started = [];
 });
 
-/** Runs the command as `--stack` does, and returns its error code. */
+/** Runs the command as `--installation` does, and returns its error code. */
 async function exec(argv: readonly string[], { as = 'ada', terminal = true, fault = () => {} } = {}) {
   const { invocation } = parseCommandLine(['exec', ...argv], 'test') as { invocation: Invocation };
   const store = { ...harness.world(), table: harness.memory.table };

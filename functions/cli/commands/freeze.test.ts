@@ -15,10 +15,10 @@ it('freeze reports its reach, the freeze it replaces and how to lift it', () => 
   expect(here).toContain(
     'This replaces the previous freeze: production is frozen until 2026-12-31 00:00 UTC by ada: a move.',
   );
-  expect(here).toContain('To lift the freeze, run `lockkeeper unfreeze production --sim`.');
+  expect(here).toContain('To lift the freeze, run `lockkeeper env unfreeze production --sim`.');
   const deployed = render({ current, before: undefined }, { installation: 'Lockkeeper' });
   expect(deployed).not.toMatch(/this folder|replaces/);
-  expect(deployed).toContain('`lockkeeper unfreeze production --stack Lockkeeper`');
+  expect(deployed).toContain('`lockkeeper env unfreeze production --installation Lockkeeper`');
 });
 
 it('unfreeze reports the resumed runs, or that nothing was frozen', () => {
@@ -29,7 +29,7 @@ it('unfreeze reports the resumed runs, or that nothing was frozen', () => {
     }),
   ];
   expect(render({ current: undefined, before: current, resumed })).toBe(
-    'production is no longer frozen.\nRun 5d41402abc4b: 1 line removed. See `lockkeeper receipt 5d41402abc4b`.\n',
+    'production is no longer frozen.\nRun 5d41402abc4b: 1 line removed. See `lockkeeper run receipt 5d41402abc4b`.\n',
   );
   expect(render({ current: undefined, before: undefined })).toBe('production was not frozen. Nothing changed.\n');
 });

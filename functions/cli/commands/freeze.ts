@@ -56,7 +56,7 @@ export function freezeResult(
         : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
       const runRows = runs.map(
         ({ run, outcome }) =>
-          `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, flags)}.`,
+          `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper run receipt ${run.slice(0, 12)}\``, flags)}.`,
       );
       return wrapLines(`${[...rows, ...runRows].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
     },
@@ -67,7 +67,7 @@ function reachText({ sim, installation, sharing }: HintFlags): string {
   if (installation !== undefined) return '';
   return sharing
     ? ' This affects every job and user of this state database.'
-    : ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.`;
+    : ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --installation.`;
 }
 
 function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlags): string[] {
@@ -75,6 +75,6 @@ function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlag
   return [
     `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${reachText(flags)}`,
     ...(before && !same ? [`This replaces the previous freeze: ${freezeText(before)}`] : []),
-    `To lift the freeze, run ${withFlags(`\`lockkeeper unfreeze ${current.environment}\``, flags)}.`,
+    `To lift the freeze, run ${withFlags(`\`lockkeeper env unfreeze ${current.environment}\``, flags)}.`,
   ];
 }

@@ -33,12 +33,12 @@ export function parseHoldChange(
 ): HoldChange {
   const named = chosenPlan(selector);
   if (verb === 'unhold' && sha !== undefined)
-    throw usageError('unhold votes on every hold of a plan, whatever its commit.', 'Leave out --sha.');
+    throw usageError('env unhold votes on every hold of a plan, whatever its commit.', 'Leave out --sha.');
   return { verb, environment, plan: named, sha, reason: maskUrlPasswords(mask(reason)).slice(0, 1000).toWellFormed() };
 }
 
 const ownFolderText =
-  'This affects only local runs in this folder. To hold an installation, use --stack. To hold CI, set LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY).';
+  'This affects only local runs in this folder. To hold an installation, use --installation. To hold CI, set LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY).';
 
 export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {
   const isOwnFolder = flags.installation === undefined && !flags.sharing && holds.some(({ lifted }) => !lifted);

@@ -57,7 +57,7 @@ async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandRes
   return resultOf(rows, document, input);
 }
 
-const retireHint = 'Nothing needs the previous keys. To delete them, run `lockkeeper keys retire`.';
+const retireHint = 'Nothing needs the previous keys. To delete them, run `lockkeeper state keys retire`.';
 
 async function act(store: KeyStore, { other: action, force = false }: KeysInput): Promise<string[]> {
   if (action === 'retire')
@@ -88,7 +88,7 @@ const consequences = {
 async function previewReset(store: KeyStore, input: KeysInput): Promise<CommandResult> {
   const lost = (await surveyKeys(store)).keys.filter(isLost);
   const confirm =
-    'Nothing changed. Restore what is missing if you can. To continue without it, run `lockkeeper keys reset --yes`.';
+    'Nothing changed. Restore what is missing if you can. To continue without it, run `lockkeeper state keys reset --yes`.';
   const rows =
     lost.length === 0
       ? [nothingLost]

@@ -18,7 +18,7 @@ export const logCommand = readCommand<Input<'run'>>(log);
 
 /** Lists a run's events, oldest first. @throws LockkeeperError NOT_FOUND, USAGE */
 export async function log({ store, repository, run: wanted, flags }: View): Promise<CommandResult> {
-  if (wanted === undefined) throw usageError('A run id is required.', 'List recent runs with `lockkeeper runs`.');
+  if (wanted === undefined) throw usageError('A run id is required.', 'List recent runs with `lockkeeper run list`.');
   const found = await findRun(store, repository.id, wanted);
   const run = listedRun(found);
   const [logged, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);

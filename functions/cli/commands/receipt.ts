@@ -62,7 +62,7 @@ export async function latestReceipt(
   const chain = await verifyChain(store.objects, path, await readReceiptKey(store.table, key));
   if (!chain) {
     const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
-    throw codedError('NOT_FOUND', message, 'To see the report of a plan run, use `lockkeeper receipt <run>`.');
+    throw codedError('NOT_FOUND', message, 'To see the report of a plan run, use `lockkeeper run receipt <run>`.');
   }
   const problem = problemOf(chain);
   const { links } = chain;

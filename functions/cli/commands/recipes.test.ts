@@ -23,7 +23,7 @@ function folderWith(files: Record<string, string>): { cwd: string } {
   return { cwd };
 }
 
-describe('lockkeeper recipes', () => {
+describe('lockkeeper tools recipes', () => {
   it('lists built-in and repository recipes with an example line', () => {
     const text = recipesCommand({}, folderWith({ 'cdn.yaml': recipe, 'README.md': 'Notes' })).text(screen);
     expect(text).toContain('recipe: stripe.coupon');

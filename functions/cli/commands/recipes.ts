@@ -38,11 +38,11 @@ export function recipesCommand(
   if (wanted !== undefined && recipes.length === 0 && !problem) {
     const names = all.flatMap(({ name }) => [name, providerOf(name)]);
     const message = `There is no recipe ${quoted(wanted)}${didYouMean(wanted, names)}.`;
-    throw usageError(message, 'Run `lockkeeper recipes` to list them.');
+    throw usageError(message, 'Run `lockkeeper tools recipes` to list them.');
   }
   const blocks = recipes.map((recipe) => [...overview(recipe), ...(wanted === undefined ? [] : details(recipe))]);
   const footer =
-    wanted === undefined ? ['Run `lockkeeper recipes <name>` for parameters, outputs and credentials.'] : [];
+    wanted === undefined ? ['Run `lockkeeper tools recipes <name>` for parameters, outputs and credentials.'] : [];
   return {
     exit: problem ? 2 : 0,
     ...(problem && { problem }),

@@ -28,11 +28,14 @@ export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =
 export function retireAction(input: RetireInput): 'check' | 'destroy' | 'forget' {
   const { repository, forget, yes, env, pr, branch, plan, planGiven } = input;
   if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
-    throw usageError('retire covers every plan, environment and scope.', 'Remove --plan, --env, --pr and --branch.');
+    throw usageError(
+      'aws retire covers every plan, environment and scope.',
+      'Remove --plan, --env, --pr and --branch.',
+    );
   if (!typedRepositoryPattern.test(repository))
     throw usageError(
       'The repository must be given as owner/name or as its numeric id.',
-      'Run `lockkeeper retire --help`.',
+      'Run `lockkeeper aws retire --help`.',
     );
   return yes ? (forget ? 'forget' : 'destroy') : 'check';
 }
@@ -99,7 +102,8 @@ function nextSteps(
   remaining: readonly { readonly action: keyof typeof fates }[],
   { forget, yes, installation = '' }: RetireInput,
 ): string[] {
-  const command = (flags: string): string => `\`lockkeeper retire ${id} ${flags} --stack ${shellQuote(installation)}\``;
+  const command = (flags: string): string =>
+    `\`lockkeeper aws retire ${id} ${flags} --installation ${shellQuote(installation)}\``;
   const warning =
     'GitHub does not tell a deleted repository from one where the App is not installed. Make sure that it is no longer in use.';
   const caveats = yes ? [] : [warning, 'No approval is requested, and freezes are lifted.'];

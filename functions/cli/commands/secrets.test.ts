@@ -87,10 +87,10 @@ it('points out a misspelled name and a value too short to mask', async () => {
   expect(session.notes).toEqual([expect.stringContaining('cannot be masked')]);
 });
 
-it('points out an environment without secrets, and keeps --stack in its suggestion', async () => {
+it('points out an environment without secrets, and keeps --installation in its suggestion', async () => {
   const session = testSession({ env: 'prod', installation: 'Staging' }, { cwd: createRepository() });
   expect((await listSecrets(memoryStore({}), session.input, session)).text(screen)).toContain(
-    '<NAME> --stack Staging`',
+    '<NAME> --installation Staging`',
   );
   expect(session.notes).toEqual([expect.stringContaining('no secrets in prod')]);
 });

@@ -24,7 +24,7 @@ export async function secretsCommand(input: SecretsInput, context: Context): Pro
   if (stateUrlOf(input, context.environment) !== undefined)
     throw usageError(
       'The state in PostgreSQL stores no secrets for plans: each run reads them from its job’s environment variables.',
-      'Set them as secrets of your CI host. For an installation’s secrets, add --stack <name>.',
+      'Set them as secrets of your CI host. For an installation’s secrets, add --installation <name>.',
     );
   const installation = await selectInstallation(input, context.cwd);
   const client = new SecretsManagerClient(awsClientSettings(context.environment));
@@ -47,7 +47,7 @@ export async function listSecrets(store: SecretStore, input: SecretsInput, conte
   const hint =
     secrets.length > 0 && secrets.every((secret) => secret.stored)
       ? ''
-      : 'Store a secret with `lockkeeper secrets set <environment>/<NAME>`.\n';
+      : 'Store a secret with `lockkeeper aws secrets set <environment>/<NAME>`.\n';
   return {
     exit: 0,
     document: { secrets },
@@ -90,7 +90,7 @@ function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: 
   if (!isPlanSecret(name)) {
     const message =
       'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
-    const hint = 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.';
+    const hint = 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper aws setup`.';
     throw usageError(message, hint);
   }
   if (env !== undefined && !name.startsWith(`${env}/`)) throw usageError(`${name} conflicts with --env ${env}.`);

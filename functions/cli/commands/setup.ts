@@ -27,7 +27,7 @@ export async function setupCommand(input: SetupInput, context: Context): Promise
   const session = { ...context, input, installation, supplied, prompt, open, needed };
   const result = await runSetup(session, awsClientSettings(context.environment));
   if (!result.outputs || result.problem) return result;
-  const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper receipt --stack ${installation} --pr <number>\`.\n`;
+  const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper run receipt --installation ${installation} --pr <number>\`.\n`;
   const { ConsoleUrl } = result.outputs;
   const address = ConsoleUrl === undefined ? '' : `Console: ${ConsoleUrl}\n`;
   return { ...result, text: (screen) => `${result.text(screen)}\n${address}${next}` };
@@ -38,7 +38,7 @@ async function remove(input: SetupInput, context: Context): Promise<CommandResul
   // These flags could be taken to limit what is removed.
   if ((env ?? pr ?? branch ?? repositories ?? secretsPrefix ?? revertDrift ?? input.console) !== undefined) {
     const hint =
-      'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift. To remove only the console, run `lockkeeper setup --no-console`.';
+      'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift. To remove only the console, run `lockkeeper aws setup --no-console`.';
     throw usageError('--remove removes the whole installation.', hint);
   }
   const installation = await selectInstallation(input, context.cwd);

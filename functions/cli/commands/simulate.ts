@@ -30,13 +30,14 @@ export async function simulateCommand(
   { edit, fields = '{}', installation, stateDir }: Input<never, 'edit' | 'fields'>,
   context: Context,
 ): Promise<CommandResult> {
-  if (installation !== undefined) throw usageError('An installation has no simulated providers.', 'Remove --stack.');
+  if (installation !== undefined)
+    throw usageError('An installation has no simulated providers.', 'Remove --installation.');
   if (edit === undefined) return listEdits();
   const name = names.find((one) => one === edit);
   if (name === undefined)
     throw usageError(
       `There is no edit ${quoted(edit)}${didYouMean(edit, names)}.`,
-      'Run `lockkeeper simulate` to list them.',
+      'Run `lockkeeper drift simulate` to list them.',
     );
   const input = parseFields(name, fields);
   const folder = findStateFolder(context.cwd, stateDir, true);

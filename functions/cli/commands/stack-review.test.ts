@@ -157,7 +157,7 @@ describe('the complete diff', () => {
       renderComment(report).body,
       renderCheck(report).text,
       JSON.stringify(card),
-      await cli(self, run, 'show', digest, '--stack', 'Prod'),
+      await cli(self, run, 'show', digest, '--installation', 'Prod'),
     ];
     for (const text of [...remote, renderTerminal(report, { colour: false, width: 100 })])
       for (const part of [
@@ -168,7 +168,7 @@ describe('the complete diff', () => {
         `lockkeeper show ${digest.slice(0, 12)} --full`,
       ])
         expect(text).toContain(part);
-    for (const text of remote) expect(text).toContain('--full --stack Prod');
+    for (const text of remote) expect(text).toContain('--full --installation Prod');
   });
 });
 
@@ -180,7 +180,7 @@ test('a failure gives kind, file, line and a command that works, under both of i
   const report = await self.harness.report(run.id);
   expect(report.lines[0]?.problem?.message).toContain('Configuration error at infra/net/main.tf:3.');
   expect(renderComment({ ...report, installation: 'Prod' }).body).toContain(
-    `\`lockkeeper tool-output ${run.id.slice(0, 12)} net --stack Prod\``,
+    `\`lockkeeper run output ${run.id.slice(0, 12)} net --installation Prod\``,
   );
   for (const name of ['tool-output', 'words'])
     expect(await cli(self, run, name, run.id, 'net')).toBe('error\n  indented\n');
@@ -281,7 +281,7 @@ describe('a state that the tool could not save', () => {
       self.instead = () => unsaved('apply-failed');
       const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
       expect((await self.harness.report(run.id)).lines[0]?.problem?.hint).toContain(
-        `lockkeeper unsaved-state ${run.id.slice(0, 12)} net`,
+        `lockkeeper state unsaved ${run.id.slice(0, 12)} net`,
       );
       await expectRetrievable(self, run);
     }));

@@ -20,7 +20,10 @@ type CopyInput = Input<never, 'to' | 'dryRun'> & { readonly from?: string; reado
 export async function stateCopyCommand(input: CopyInput, context: Context): Promise<CommandResult> {
   const { from = '', to, stateDir, abort = false, dryRun = false } = input;
   if (input.sim || input.installation !== undefined)
-    throw usageError(`state copy takes neither --sim nor --stack.`, 'Name an installation as stack:<name>.');
+    throw usageError(
+      `state copy takes neither --sim nor --installation.`,
+      'Name an installation as installation:<name>.',
+    );
   if (abort && dryRun) throw usageError('--abort and --dry-run cannot be combined.', 'Remove one of the two.');
   if (to === undefined && !abort) throw usageError('state copy needs --to.');
   const origin = parsePlace('--from', from, stateDir);

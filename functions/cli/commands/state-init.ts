@@ -58,7 +58,7 @@ const singleRoleHint =
 /** Creates the schema and both roles, or brings them up to date. */
 export async function stateInitCommand(input: InitInput, given: Context): Promise<CommandResult> {
   if (input.sim || input.installation !== undefined)
-    throw usageError('state init sets up a PostgreSQL database.', 'Remove --sim and --stack.');
+    throw usageError('state init sets up a PostgreSQL database.', 'Remove --sim and --installation.');
   const supplied = readSuppliedSecrets(input, given, 'state init');
   const target = await chooseGithub(input, supplied, given);
   const url = await administratorUrl(given);

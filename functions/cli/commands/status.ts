@@ -86,7 +86,7 @@ export async function status(
   };
 }
 
-/** Without flags such as `--stack`, the command in a hold's text would act on other state. */
+/** Without flags such as `--installation`, the command in a hold's text would act on other state. */
 function withHoldCommands(status: EnvironmentStatus, flags: HintFlags): EnvironmentStatus {
   const releaseHolds = status.releaseHolds?.map((one) => ({ ...one, text: withFlags(one.text, flags) }));
   return releaseHolds ? { ...status, releaseHolds } : status;

@@ -24,7 +24,7 @@ async function unsavedState(view: View): Promise<CommandResult> {
   const packed = await readEncrypted(store, await findUnsavedState(store.table, run.id, line));
   if (packed === undefined) {
     const id = run.id.slice(0, 12);
-    const hint = `A state is kept for 90 days, and only if the tool could not save it. See what the run did with \`lockkeeper log ${id}\`.`;
+    const hint = `A state is kept for 90 days, and only if the tool could not save it. See what the run did with \`lockkeeper run log ${id}\`.`;
     throw codedError('NOT_FOUND', `Run ${id} has no unsaved state for line ${line}.`, hint);
   }
   writeNew(file, gunzipSync(packed));

@@ -1,24 +1,26 @@
 import { expect, it } from 'vitest';
-import { buildProgram } from '../command-line.ts';
+import { spelled } from '../../../events/command-spelling.ts';
 import type { CommandSpec } from '../command-specs/spec.ts';
 import { commandTable } from '../command-table.ts';
 import { completeWords } from './candidates.ts';
 
-const program = buildProgram('1');
-const complete = (line: string): string[] => completeWords(program, line.split(' ')).match(/^\S+/gm) ?? [];
+const complete = (line: string): string[] => completeWords(line.split(' ')).match(/^\S+/gm) ?? [];
 
 it('offers every command and each of its flags', () => {
   for (const [name, { options = [] }] of Object.entries<CommandSpec>(commandTable)) {
-    expect(complete(name.slice(0, -1))).toContain(name.split(' ').at(-1));
+    expect(complete(spelled(name).slice(0, -1))).toContain(spelled(name).split(' ').at(-1));
+    expect(complete(`${name} -`)).toEqual(complete(`${spelled(name)} -`));
     expect(complete(`${name} -`)).toEqual(
-      expect.arrayContaining(['--help', '--stack', ...options.map(({ long }) => long)]),
+      expect.arrayContaining(['--help', '--json', ...options.map(({ long }) => long)]),
     );
   }
 });
 
 it.each([
   ['app', 'words apply approve'],
-  ['--env plan --sim sec', 'words secrets'],
+  ['--env plan --sim aws sec', 'words secrets'],
+  ['--stack run r', 'words reject rollback run resource'],
+  ['plan --sta', 'words --state-dir'],
   ['plan --wai', 'words'],
   ['apply --he', 'words --help'],
   ['apply --env ', 'words'],

@@ -1,4 +1,6 @@
 import type { Argument, Command, Option } from 'commander';
+import { buildProgram } from '../command-tree.ts';
+import { findCommandWords } from '../command-words.ts';
 
 /** Either words with their descriptions, or a kind of path that the shell lists itself. */
 type Candidates = 'files' | 'folders' | readonly (readonly [word: string, description: string])[];
@@ -17,8 +19,9 @@ interface Position {
  * Completes the last of `words`, which may be empty. The first line of the result is `files`, `folders` or `words`, and each further line is
  * a word, a tab and a description. For `--flag=value`, only the value is completed. Installed scripts rely on this format.
  */
-export function completeWords(program: Command, words: readonly string[]): string {
-  const position = words.slice(0, -1).reduce(advance, { command: program, argumentCount: 0 });
+export function completeWords(words: readonly string[]): string {
+  const { path, argv } = findCommandWords(words.slice(0, -1));
+  const position = argv.reduce(advance, { command: buildProgram('', path), argumentCount: 0 });
   const candidates = findCandidates(position, words.at(-1) ?? '');
   const lines =
     typeof candidates === 'string' ? [candidates] : ['words', ...candidates.map((candidate) => candidate.join('\t'))];
@@ -41,7 +44,10 @@ function findCandidates({ command, argumentCount, option, optionsEnded }: Positi
     if (flag) return matching(valuesOf(findValueOption(command, flag)), value);
     return matching([...new Map(optionsOf(command).map(({ long = '', description }) => [long, description]))], typed);
   }
-  const subcommands = command.commands.map((each) => [each.name(), each.summary()] as const);
+  const subcommands = command
+    .createHelp()
+    .visibleCommands(command)
+    .map((each) => [each.name(), each.summary()] as const);
   return matching(
     argumentCount === 0 && subcommands.length > 0 ? subcommands : valuesOf(command.registeredArguments[argumentCount]),
     typed,
@@ -49,13 +55,15 @@ function findCandidates({ command, argumentCount, option, optionsEnded }: Positi
 }
 
 /** The global options, then the command's own, as in its help. */
-const optionsOf = (command: Command): Option[] =>
-  [command.parent?.parent ?? command.parent ?? command, command].flatMap((each) =>
-    each.createHelp().visibleOptions(each),
-  );
+const optionsOf = (command: Command): Option[] => [
+  ...command.createHelp().visibleGlobalOptions(command),
+  ...command.createHelp().visibleOptions(command),
+];
 
-const findValueOption = (command: Command, flag: string): Option | undefined =>
-  optionsOf(command).find(({ long, short, required }) => required && (flag === long || flag === short));
+/** Hidden options count too, so that their values are not taken for arguments. */
+const findValueOption = (command: Command | null, flag: string): Option | undefined =>
+  command?.options.find(({ long, short, required }) => required && (flag === long || flag === short)) ??
+  (command?.parent ? findValueOption(command.parent, flag) : undefined);
 
 /** The placeholders `file` and `folder` stand for paths. */
 function valuesOf(parameter: Option | Argument | undefined): Candidates {

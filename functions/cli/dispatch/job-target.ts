@@ -1,4 +1,5 @@
 /** Keeps a typed command within the environment whose secrets its job holds. */
+import { spelled } from '../../../events/command-spelling.ts';
 import { hasCode, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import type { PlanEvents, Policy } from '../../../shared/model/config/policy.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -79,7 +80,7 @@ function checkPreview(
   const isRelease = follows(job, 'push') && own === job.repository.defaultBranch;
   if ((place.branch ?? own) === own && (isRelease || isReadingCommand(invocation.command, invocation))) return;
   throw usageError(
-    `In ${job.environment}, ${invocation.command} needs a pull request.`,
+    `In ${job.environment}, ${spelled(invocation.command)} needs a pull request.`,
     'Add --pr and its number to the command, or choose another environment.',
   );
 }

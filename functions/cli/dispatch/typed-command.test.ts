@@ -8,10 +8,10 @@ const read = (text: string): Invocation => readTypedCommand(text, (argv) => pars
 
 it.each([
   'recreate db --pr 7',
-  '$ npx lockkeeper recreate db --pr 7',
-  '% pnpm exec lockkeeper recreate db --pr 7',
+  '$ npx lockkeeper resource recreate db --pr 7',
+  '% pnpm exec lockkeeper resource recreate db --pr 7',
   ' lockkeeper  recreate db --pr=7\r\n',
-  '`lockkeeper recreate "db" --pr #7`.',
+  '`lockkeeper resource recreate "db" --pr #7`.',
 ])('reads %j', (text) => {
   expect(read(text)).toMatchObject({ command: 'recreate', line: 'db', pr: 7 });
 });
@@ -46,7 +46,7 @@ it('[SEC-820] refuses a typed command that would print secrets, write a file or 
     'drift -oa',
     'drift --show=a#b',
     'apply --local',
-    'apply --stack A',
+    'apply --installation A',
     'drift ingest a',
   ];
   for (const text of [...commands, ...flags])

@@ -1,4 +1,5 @@
 /** Reads a command that a user typed at the CI host. No shell sees it. */
+import { spelled } from '../../../events/command-spelling.ts';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { alternativesFor } from '../ci/host-alternatives.ts';
 import { type DispatchRule, dispatchRules } from '../model/dispatch-rules.ts';
@@ -21,7 +22,7 @@ const allowedFlags: ReadonlySet<string> = new Set([
 const scopeFlags = ['--env', '--pr', '--branch', '--plan'];
 
 const maxLength = 4000;
-const example = 'Enter one command, such as "recreate migrate --pr 7".';
+const example = 'Enter one command, such as "resource recreate migrate --pr 7".';
 const inTerminal = 'Run it in a clone, with that environment’s LOCKKEEPER_STATE.';
 
 /** @throws LockkeeperError USAGE */
@@ -52,12 +53,12 @@ export function readTypedCommand(text: string, parse: (argv: readonly string[]) 
   return { invocation, rule };
 }
 
-const instead = (command: string): string => alternativesFor(`lockkeeper ${command}`)[0] ?? inTerminal;
+const instead = (command: string): string => alternativesFor(`lockkeeper ${spelled(command)}`)[0] ?? inTerminal;
 
 const unavailable = (name: string): LockkeeperError =>
   name === 'tool-output' || name === 'words'
     ? usageError('A tool’s output can hold data that the readers of this log must not see.', instead('tool-output'))
-    : usageError(`${name} cannot start from the CI host.`, instead(name));
+    : usageError(`${spelled(name)} cannot start from the CI host.`, instead(name));
 
 const quotedPart = /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)/g;
 const word = new RegExp(`(?:${quotedPart.source}|[^\\s'"\\\\])+`, 'g');

@@ -35,7 +35,7 @@ export interface CliVersion {
 /** Checks the CloudFormation stack's status, outputs, version and allow-list. */
 export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, own: CliVersion): Finding[] {
   if (!cfnStack) {
-    const setup = 'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper setup`. See docs/guides/deploy.md.';
+    const setup = 'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper aws setup`. See docs/guides/deploy.md.';
     return [failure('stack', `CloudFormation stack ${name} was not found in this account and region`, setup)];
   }
   const remedies = remediesFor(name, cfnStack);
@@ -43,7 +43,7 @@ export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, o
   const deploy =
     isDeployedBySetup(cfnStack) || cfnStack.outputs['ControlQueueUrl']
       ? remedies.deploy
-      : 'Check --stack, or deploy it again with the tool that made it.';
+      : 'Check --installation, or deploy it again with the tool that made it.';
   const missing = neededOutputs.filter((output) => !cfnStack.outputs[output]);
   if (!/^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(cfnStack.status)) {
     const remedy = cfnStack.status.endsWith('_IN_PROGRESS')

@@ -115,7 +115,7 @@ async function stoppedRuns({ store }: OpenState): Promise<Finding[]> {
   for (const run of await listActiveRuns(store))
     if ((await attendedUntil(store, run)) < store.clock.now()) {
       const says = `the runner of run ${run.id.slice(0, 12)} (${run.repository.name}, ${run.environment}, ${run.scope}) has stopped`;
-      const remedy = `Run its job again, or \`lockkeeper retry ${run.id.slice(0, 12)}\` in a job of that environment.`;
+      const remedy = `Run its job again, or \`lockkeeper run retry ${run.id.slice(0, 12)}\` in a job of that environment.`;
       findings.push(warning('runners', says, remedy));
     }
   return findings;

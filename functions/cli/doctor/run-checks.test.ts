@@ -188,7 +188,7 @@ describe('lockkeeper doctor', () => {
   });
 
   it.each<[string, Record<string, string>, RegExp]>([
-    ['setup', { TemplateHash: 'hash' }, /^lockkeeper setup .*--stack Prod$/],
+    ['setup', { TemplateHash: 'hash' }, /^lockkeeper aws setup .*--installation Prod$/],
     ['a checkout', {}, /^npx cdk deploy .*-c stack=Prod -c secretsPrefix=lockkeeper-prod$/],
     ['a CDK app', { AllowedRepositories: '' }, /^npx cdk deploy(?!.* -c |.*Repositories)/],
   ])('suggests only deployments that fit a stack made by %s', async (_tool, marks, command) => {

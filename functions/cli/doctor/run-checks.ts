@@ -91,7 +91,7 @@ export async function runChecks(
 const appNotChecked = failure(
   'GitHub App',
   'not checked, because the App’s secret is unusable',
-  'Run `lockkeeper setup` to register the App.',
+  'Run `lockkeeper aws setup` to register the App.',
 );
 
 const tryWith =

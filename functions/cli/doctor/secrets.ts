@@ -42,7 +42,7 @@ export async function secretFindings(
       read.app,
       () => typeof key === 'object',
       typeof key === 'string' ? key : '',
-      'Run `lockkeeper setup`, with --replace-github-app if a value is stored. See docs/guides/deploy.md.',
+      'Run `lockkeeper aws setup`, with --replace-github-app if a value is stored. See docs/guides/deploy.md.',
     ),
   ];
   for (const name of ['fingerprint-key', 'sealing-key']) {
@@ -63,7 +63,7 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
   });
   if (places.length === 0) {
     const remedy =
-      'Run `lockkeeper secrets set <name>` for each provider that your plans use. See docs/guides/deploy.md.';
+      'Run `lockkeeper aws secrets set <name>` for each provider that your plans use. See docs/guides/deploy.md.';
     return failure(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
@@ -84,7 +84,11 @@ export function standInFindings(names: readonly string[], prefix: string, policy
   return [...new Set(wanted)]
     .filter((name) => !names.includes(`${prefix}/${name}`))
     .map((name) =>
-      warning(`secret ${name}`, 'merge previews need it, but it is not set', `Run \`lockkeeper secrets set ${name}\`.`),
+      warning(
+        `secret ${name}`,
+        'merge previews need it, but it is not set',
+        `Run \`lockkeeper aws secrets set ${name}\`.`,
+      ),
     );
 }
 
@@ -93,7 +97,11 @@ export const notifySecretFindings = (names: readonly string[], prefix: string, p
   [...new Set(secretsOfNotify(policy ?? {}))]
     .filter((name) => !names.includes(`${prefix}/${name}`))
     .map((name) =>
-      failure(`secret ${name}`, 'notifications need it, but it is not set', `Run \`lockkeeper secrets set ${name}\`.`),
+      failure(
+        `secret ${name}`,
+        'notifications need it, but it is not set',
+        `Run \`lockkeeper aws secrets set ${name}\`.`,
+      ),
     );
 
 function formatFinding(

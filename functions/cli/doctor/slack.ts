@@ -4,7 +4,7 @@ import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
 
-const fill = 'Run `lockkeeper setup --replace-slack`. See docs/guides/deploy.md.';
+const fill = 'Run `lockkeeper aws setup --replace-slack`. See docs/guides/deploy.md.';
 
 /** Slack is optional. If it is set up, checks the bot token and the interactions route. */
 export async function slackFindings(

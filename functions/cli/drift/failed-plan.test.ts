@@ -37,7 +37,7 @@ test('a scan that fell back to a stack’s state says so, and fails a scheduled 
     { read: 'live-read' },
     '0.0.0',
   );
-  expect(notesOf(document).join()).toMatch(/stack `net` failed.*The plan failed.*lockkeeper tool-output/);
+  expect(notesOf(document).join()).toMatch(/stack `net` failed.*The plan failed.*lockkeeper run output/);
   expect(JSON.stringify(document)).not.toContain('CANARY');
   const passed = { exit: 0, document: { ...document }, text: () => '' };
   expect(failIfUnread(passed, { stateDir: '.lockkeeper', sim: false, local: false })).toMatchObject({

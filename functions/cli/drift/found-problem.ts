@@ -25,7 +25,7 @@ function hintForScan(findings: readonly DriftRecord[]): string | undefined {
 
 const recreate =
   'Run `lockkeeper plan --reconcile` to preview recreating what is missing, or remove it from the plan file.';
-const adopt = 'To manage an unclaimed resource, run `lockkeeper adopt <line>`.';
+const adopt = 'To manage an unclaimed resource, run `lockkeeper resource adopt <line>`.';
 const revert =
   'Run `lockkeeper plan --reconcile` to preview reverting the drift. To keep it, set the same values in the repository.';
 const revertPulumi =

@@ -40,7 +40,7 @@ const found = (folder: string, more: Partial<Invocation>) =>
     },
   );
 
-describe('--member with --stack', () => {
+describe('--member with --installation', () => {
   it('selects the named plan from any folder', async () => {
     expect(await found('', { member: 'billing' })).toBe('billing/release.plan.yaml');
     expect(await found('docs', { member: 'shop' })).toBe('../shop/release.plan.yaml');

@@ -25,7 +25,7 @@ export async function resolveMember(input: DriftInput, { cwd }: Pick<Context, 'c
     if (found) return { ...input, plan: relative(realpathSync(cwd), join(realpathSync(checkout.folder), found.path)) };
     if (member === defaultPlanName || member === plan) return input;
     const names = plans.length === 0 ? defaultPlanName : plans.map(({ name }) => name).join(', ');
-    const message = `Unknown member ${quoted(member)}. Without --stack, use ${names} or the id of a stack line.`;
+    const message = `Unknown member ${quoted(member)}. Without --installation, use ${names} or the id of a stack line.`;
     throw new ReadRefused('no-drift-read', message);
   }
   const { root } = await findRemote(cwd);

@@ -94,10 +94,10 @@ function nextSteps({ records }: ReadDocument, outcome: DriftOutcome, options: Hi
   const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : '<line>';
   const canKeep = records.some(({ status, engine }) => engine === 'lockkeeper' && status === 'drifted');
   const steps = {
-    'Revert the drift': `lockkeeper reconcile ${line}`,
+    'Revert the drift': `lockkeeper drift reconcile ${line}`,
     ...(canKeep && {
-      'Update the plan file': `lockkeeper absorb ${line}`,
-      'Accept it for now': `lockkeeper accept ${line} --until 7d --reason "why"`,
+      'Update the plan file': `lockkeeper drift absorb ${line}`,
+      'Accept it for now': `lockkeeper drift accept ${line} --until 7d --reason "why"`,
     }),
   };
   return Object.entries(steps).map(([label, command]) => withFlags(`${label}: \`${command}\``, options));

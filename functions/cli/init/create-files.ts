@@ -141,7 +141,8 @@ function stackRows(stacks: StackLines): string[] {
 const otherRows = ({ detected: { unsupported, recipes }, starter }: Generated): string[] => [
   ...unsupported.map(({ name, evidence, pointer }) => `${name}: ${listOf(evidence)}. ${pointer}`),
   ...recipes.map(
-    ({ id, name, evidence }) => `${name}: ${listOf(evidence)}. For lines to add, run \`lockkeeper recipes ${id}\`.`,
+    ({ id, name, evidence }) =>
+      `${name}: ${listOf(evidence)}. For lines to add, run \`lockkeeper tools recipes ${id}\`.`,
   ),
   ...(starter.assumed ? [`No provider detected. Using ${exampleTitles} as examples.`] : []),
 ];

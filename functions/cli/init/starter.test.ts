@@ -292,7 +292,7 @@ describe('the policy', () => {
 
 test('names the recipes for the services that the project uses', async () => {
   const { said } = await init({ 'package.json': manifest('stripe @libsql/client render-props'), 'fly.toml': '' });
-  expect(said).toContain('Stripe: package.json: stripe. For lines to add, run `lockkeeper recipes stripe`.');
+  expect(said).toContain('Stripe: package.json: stripe. For lines to add, run `lockkeeper tools recipes stripe`.');
   expect([...said.matchAll(/recipes (\w+)/g)].map(([, name]) => name)).toEqual(['fly', 'stripe', 'turso']);
 });
 

@@ -91,7 +91,7 @@ export interface Invocation extends SetupFlags {
   readonly history?: boolean;
   readonly limit?: number;
   readonly local: boolean;
-  /** From `--stack`: the installation's name, which is that of its CloudFormation stack. */
+  /** From `--installation`: the installation's name, which is that of its CloudFormation stack. */
   readonly installation?: string;
   /** For `exec`: each `--with` as typed, the program with its arguments, and `--log`. */
   readonly with?: readonly string[];
@@ -159,7 +159,9 @@ export function ledgerOptions(flags: Pick<Invocation, 'command' | 'line' | 'all'
   if (line !== undefined && all)
     throw usageError(
       'A line and --all cannot be combined.',
-      command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
+      command === 'prune'
+        ? 'Run `lockkeeper resource prune <line>` or `lockkeeper resource prune --all`.'
+        : 'Remove one of the two.',
     );
   if (line !== undefined || all)
     return { ...definedFields({ only: line }), ...(orphans && { orphans }), confirmed: true };
@@ -183,7 +185,7 @@ export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'a
   if (as !== undefined && line === undefined)
     throw usageError('--as renames one line and cannot be combined with --all.', 'Name the line, or remove --as.');
   if (to === '' || as === '')
-    throw usageError(`${to === '' ? '--to' : '--as'} is empty.`, 'Run `lockkeeper move --help`.');
+    throw usageError(`${to === '' ? '--to' : '--as'} is empty.`, 'Run `lockkeeper resource move --help`.');
   return definedFields({ to, as });
 }
 

@@ -22,7 +22,7 @@ export function throwIfInterrupted(signal: AbortSignal): void {
 export function interruptedProblem({ run, hint }: Interrupted, isShared = false): Problem {
   const withoutRun = hint === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
   const message = run === undefined ? withoutRun : `Stopped waiting for run ${run}.`;
-  const cancelHint = run === undefined ? '' : ` To abandon it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`;
+  const cancelHint = run === undefined ? '' : ` To abandon it, run \`lockkeeper run cancel ${run.slice(0, 12)}\`.`;
   const resumes = isShared
     ? 'The next command that writes in its scope and environment, on any runner, takes over an unfinished run.'
     : 'The next apply command in this folder resumes any unfinished run.';

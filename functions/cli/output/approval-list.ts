@@ -69,7 +69,7 @@ function approvalRows(request: ListedApproval, { paint }: Pick<Screen, 'paint'>,
   }
   const by = approved.length > 0 ? `Approved by ${approved.map((name) => plain(name)).join(', ')}` : 'Approved';
   if (!frozen && flags.installation === undefined)
-    return [row, `      ${by}; to resume it:`, command(`retry ${run.slice(0, 12)}`)];
+    return [row, `      ${by}; to resume it:`, command(`run retry ${run.slice(0, 12)}`)];
   if (!frozen) return [row, `      ${by}; about to resume`];
   if (frozen.window)
     return [
@@ -81,8 +81,8 @@ function approvalRows(request: ListedApproval, { paint }: Pick<Screen, 'paint'>,
   return [
     row,
     `      ${by}; waiting for the freeze to end${expiry}`,
-    command(`unfreeze ${frozen.environment}`),
-    command(`withdraw ${short}`),
+    command(`env unfreeze ${frozen.environment}`),
+    command(`run withdraw ${short}`),
   ];
 }
 

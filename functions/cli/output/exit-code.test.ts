@@ -69,7 +69,7 @@ it('an approved but frozen run explains how it resumes', () => {
   });
   const message =
     'Plan 3f2a9c81e4d0 is approved, but production is frozen until 2026-03-02 08:00 UTC by ada: year end.';
-  const ends = 'To end the freeze early, run `lockkeeper unfreeze production`.';
+  const ends = 'To end the freeze early, run `lockkeeper env unfreeze production`.';
   const next = 'After the freeze, the next apply in this folder resumes the run.';
   expect(problemOfReport(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends}` });
   expect(problemOfReport(kept, { ...here, sim: false, installation: 'lockkeeper' })).toEqual({
@@ -86,7 +86,7 @@ it('rejected and expired runs give the reason and suggest retry', () => {
   const decisions = [
     { verdict: 'reject', person: 'kim', verification: 'verified', at: '2026-03-01T10:00:00.000Z' },
   ] as const;
-  const hint = expect.stringContaining('lockkeeper retry 5d41402abc4b');
+  const hint = expect.stringContaining('lockkeeper run retry 5d41402abc4b');
   expect(problemOfReport(reportOf({ status: 'rejected', approvalRequest, decisions }))).toEqual({
     code: 'REJECTED',
     message: 'kim rejected plan 3f2a9c81e4d0.',

@@ -49,7 +49,7 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
       code,
       message: `${capitalize(plan)} ${needsNobody(report) ? 'needs no approval' : 'is approved'}, but ${message}`,
       hint: expiresDuringFreeze(report)
-        ? `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
+        ? `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper env unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
         : `${flags ? `${afterFreezeText(flags, freeze, run)} ` : ''}${soonerText(freeze, run)}`,
     };
   }
@@ -65,9 +65,11 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
     return { code: 'ENV_NOT_APPROVED', message, ...hint };
   }
   const nothing = `Nothing was ${isRemoval(kind) ? 'removed' : 'applied'}.`;
-  const undo = report.rollback ? '' : ` To delete what the run created, run \`lockkeeper undo ${run.slice(0, 12)}\`.`;
+  const undo = report.rollback
+    ? ''
+    : ` To delete what the run created, run \`lockkeeper run undo ${run.slice(0, 12)}\`.`;
   const before = stays ? `Changes applied earlier are kept.${undo}` : nothing;
-  const hint = `${before} To request approval again, run \`lockkeeper retry ${run.slice(0, 12)}\`.`;
+  const hint = `${before} To request approval again, run \`lockkeeper run retry ${run.slice(0, 12)}\`.`;
   if (status === 'rejected') {
     const who = decisions?.find(({ verdict }) => verdict === 'reject')?.person ?? 'An approver';
     return { code: 'REJECTED', message: `${who} rejected ${plan}.`, hint };

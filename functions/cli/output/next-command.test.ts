@@ -16,7 +16,7 @@ it.each<[Partial<HintFlags>, string]>([
   [{ sim: true }, ' --sim'],
   [{ local: true, stateDir: '../state/of/it' }, ' --local --state-dir ../state/of/it'],
   [{ stateDir: "it's; rm -rf $HOME" }, ` --state-dir 'it'\\''s; rm -rf $HOME'`],
-  [{ installation: 'Lockkeeper' }, ' --stack Lockkeeper'],
+  [{ installation: 'Lockkeeper' }, ' --installation Lockkeeper'],
 ])('repeats the backend flags in suggested commands: %j', (typed, flags) => {
   expect(decisionCommands(digest, { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual({
     approve: `lockkeeper approve 3f2a9c81e4d0${flags}`,
@@ -26,12 +26,12 @@ it.each<[Partial<HintFlags>, string]>([
 
 it.each([
   [
-    'List pending approvals with `lockkeeper runs`.',
-    'List pending approvals with `lockkeeper runs --sim --stack Lockkeeper`.',
+    'List pending approvals with `lockkeeper run list`.',
+    'List pending approvals with `lockkeeper run list --sim --installation Lockkeeper`.',
   ],
   [
     'Run `lockkeeper approve 3f2a --sim` or `lockkeeper reject 3f2a`.',
-    'Run `lockkeeper approve 3f2a --sim` or `lockkeeper reject 3f2a --sim --stack Lockkeeper`.',
+    'Run `lockkeeper approve 3f2a --sim` or `lockkeeper reject 3f2a --sim --installation Lockkeeper`.',
   ],
   ['Run `lockkeeper --help`, or `lockkeeper validate`.', 'Run `lockkeeper --help`, or `lockkeeper validate`.'],
 ])('adds the user’s flags to a hint: %s', (hint, pasteable) => {
@@ -42,9 +42,10 @@ it.each([
 
 it('adds scope flags only to scoped commands that have none', () => {
   const flags: HintFlags = { sim: true, local: false, stateDir: '.lockkeeper', env: 'staging', branch: 'feat/x' };
-  const output = '`lockkeeper prune`, `lockkeeper adopt site --branch site`, `lockkeeper log 3f2a`';
+  const output =
+    '`lockkeeper resource prune`, `lockkeeper resource adopt site --branch site`, `lockkeeper run log 3f2a`';
   expect(withFlags(output, flags)).toBe(
-    '`lockkeeper prune --env staging --branch feat/x --sim`, `lockkeeper adopt site --branch site --sim`, `lockkeeper log 3f2a --sim`',
+    '`lockkeeper resource prune --env staging --branch feat/x --sim`, `lockkeeper resource adopt site --branch site --sim`, `lockkeeper run log 3f2a --sim`',
   );
 });
 
@@ -52,11 +53,11 @@ it('adds --plan even if the command has scope flags', () => {
   const flags: HintFlags = { sim: true, local: false, stateDir: '.lockkeeper', plan: 'other.plan.yaml' };
   expect(
     withFlags(
-      '`lockkeeper reconcile site --branch feat`, `lockkeeper plan --plan this.yaml`, `lockkeeper log 3f2a`',
+      '`lockkeeper drift reconcile site --branch feat`, `lockkeeper plan --plan this.yaml`, `lockkeeper run log 3f2a`',
       flags,
     ),
   ).toBe(
-    '`lockkeeper reconcile site --branch feat --plan other.plan.yaml --sim`, `lockkeeper plan --plan this.yaml --sim`, `lockkeeper log 3f2a --sim`',
+    '`lockkeeper drift reconcile site --branch feat --plan other.plan.yaml --sim`, `lockkeeper plan --plan this.yaml --sim`, `lockkeeper run log 3f2a --sim`',
   );
   expect(withFlags('`lockkeeper plan`', { ...flags, plan: 'release.plan.yaml' })).toBe('`lockkeeper plan --sim`');
 });
@@ -64,17 +65,17 @@ it('adds --plan even if the command has scope flags', () => {
 it.each<[Partial<HintFlags>, string]>([
   [{ sim: true }, ' --sim'],
   [{ local: true }, ' --local'],
-  [{ installation: 'Lockkeeper' }, ' --stack Lockkeeper'],
+  [{ installation: 'Lockkeeper' }, ' --installation Lockkeeper'],
 ])('adds %j once to the commands in JSON output, and not to a line’s outputs', (typed, flags) => {
   const envelope = (added: string) => {
     const problem = {
       code: 'DRIFT_CHANGED',
       message: 'Changed.',
-      hint: `Run \`lockkeeper reconcile web --pr 1${added}\`.`,
+      hint: `Run \`lockkeeper drift reconcile web --pr 1${added}\`.`,
     };
-    const manual = { confirm: `lockkeeper confirm dns --pr 1${added}` };
+    const manual = { confirm: `lockkeeper run confirm dns --pr 1${added}` };
     const lines = [{ problem, manual, outputs: { message: '`lockkeeper apply`' } }];
-    const warnings = [{ hint: `\`lockkeeper runs${flags}\`` }];
+    const warnings = [{ hint: `\`lockkeeper run list${flags}\`` }];
     return { ok: false, command: 'apply', error: problem, manual: [manual], receipt: { lines }, warnings } as const;
   };
   expect(envelopeWithFlags(envelope(''), { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual(
@@ -84,8 +85,8 @@ it.each<[Partial<HintFlags>, string]>([
 
 it('names the command in a help hint, and the installation in a setup hint', () => {
   const given = { command: 'apply', installation: 'Staging', sim: false, local: false, stateDir: '.lockkeeper' };
-  const expected = '`lockkeeper apply --help`, `lockkeeper setup --stack Staging`';
-  expect(withFlags('`lockkeeper <command> --help`, `lockkeeper setup`', given)).toBe(expected);
+  const expected = '`lockkeeper apply --help`, `lockkeeper aws setup --installation Staging`';
+  expect(withFlags('`lockkeeper <command> --help`, `lockkeeper aws setup`', given)).toBe(expected);
   expect(withFlags(expected, given)).toBe(expected);
 });
 
@@ -100,12 +101,12 @@ it('completes a logged problem for its run, and does not suggest retrying a dash
   const problem = {
     code: 'INTERRUPTED',
     message: 'It crashed.',
-    hint: 'See `lockkeeper show`, then run `lockkeeper retry`.',
+    hint: 'See `lockkeeper show`, then run `lockkeeper run retry`.',
   } as const;
   const hintOf = (of: Run) =>
     problemOfRunWithFlags(problem, { sim: true, local: false, stateDir: '.lockkeeper', pr: 7 }, of).hint;
   const show = 'See `lockkeeper show --env production --branch main --plan data.yaml --sim`';
-  expect(hintOf(run)).toBe(`${show}, then run \`lockkeeper retry 3f2a9c81e4d0 --sim\`.`);
+  expect(hintOf(run)).toBe(`${show}, then run \`lockkeeper run retry 3f2a9c81e4d0 --sim\`.`);
   expect(hintOf(decodeRun({ ...encodeRun(run), options: { ticked: {} } }))).toBe(
     `${show}, then select the dashboard checkbox again.`,
   );

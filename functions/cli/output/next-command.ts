@@ -1,3 +1,4 @@
+import { spelled } from '../../../events/command-spelling.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
@@ -46,7 +47,7 @@ export function afterFreezeText(
 ): string {
   const when = freeze?.window ? 'once the window is open' : 'after the freeze';
   const isRepeatable = sharing === 'job' && command !== 'hotfix' && command !== 'withdraw';
-  const how = isRepeatable ? 'this job again' : `\`lockkeeper retry ${run.slice(0, digits)}\``;
+  const how = isRepeatable ? 'this job again' : `\`lockkeeper run retry ${run.slice(0, digits)}\``;
   if (sharing) return `Nothing resumes the run by itself. ${capitalize(when)}, run ${how}.`;
   return installation === undefined
     ? `${capitalize(when)}, the next apply in this folder resumes the run.`
@@ -67,7 +68,7 @@ function contextOf(given: HintFlags, report?: RunReport): CommandContext {
 /** Completes each backquoted `lockkeeper` command in a text, so that it can be pasted. @param report the run that the text is about. */
 export function withFlags(text: string, given: HintFlags, report?: RunReport): string {
   const completed = completeCommands(text, contextOf(given, report));
-  return given.command ? completed.replace('<command> --help', `${given.command} --help`) : completed;
+  return given.command ? completed.replace('<command> --help', `${spelled(given.command)} --help`) : completed;
 }
 
 /** Names the installation in suggested commands. Otherwise they would act on the default installation. */
@@ -99,7 +100,7 @@ const suggestionFields =
 /** A receipt is a record. `lockkeeper status` has the JSON of where its commit is now. */
 const withoutOutlook = ({ outlook: _outlook, ...receipt }: Readonly<Record<string, unknown>>) => receipt;
 
-/** Applies `withFlags` to JSON output. Without `--sim` or `--stack`, a suggested command would act on other state. */
+/** Applies `withFlags` to JSON output. Without `--sim` or `--installation`, a suggested command would act on other state. */
 export function envelopeWithFlags(envelope: Envelope, given: HintFlags): Envelope {
   function visit(value: unknown, field?: string): unknown {
     if (typeof value === 'string')

@@ -36,7 +36,10 @@ export function createPrompt(
 }
 
 const severalLines = (): LockkeeperError =>
-  usageError('The input has several lines and was not used.', 'Pipe such a value to `lockkeeper secrets set <name>`.');
+  usageError(
+    'The input has several lines and was not used.',
+    'Pipe such a value to `lockkeeper aws secrets set <name>`.',
+  );
 
 /** Asks a question whose default is no. */
 export const confirm = async (prompt: Prompt, question: string): Promise<boolean> =>

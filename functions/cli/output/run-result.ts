@@ -79,7 +79,7 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
 /** Local runs receive no webhooks, so the user must resume them. Repeating `--replace` would replace again. */
 const resumeHint = (report: RunReport, flags: HintFlags): string =>
   report.selection?.replace
-    ? withFlags('Once the event has happened, run `lockkeeper retry <run>`.\n', flags, report)
+    ? withFlags('Once the event has happened, run `lockkeeper run retry <run>`.\n', flags, report)
     : 'Run the same command again once the event has happened, or use apply with --wait.\n';
 
 /** Explains why a release changed nothing and requested no approval. */

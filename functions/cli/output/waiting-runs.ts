@@ -21,7 +21,7 @@ export function withWaitingRuns(
   if (runs.length === 0) return result;
   const waiting = runs.map((one) => {
     const rest = `${one.run.slice(0, 12)}${stateFlags(flags)}`;
-    return { ...one, commands: { continue: `lockkeeper retry ${rest}`, cancel: `lockkeeper cancel ${rest}` } };
+    return { ...one, commands: { continue: `lockkeeper run retry ${rest}`, cancel: `lockkeeper run cancel ${rest}` } };
   });
   for (const { run, intent, environment, scope, reason, commands } of waiting)
     note(

@@ -148,10 +148,10 @@ describe('a plugin', () => {
     expect(await problemIn('destroy --pr 3 --local', none)).toBeUndefined();
   });
 
-  it('is not loaded with --stack, which says how an installation gets adapters', async () => {
+  it('is not loaded with --installation, which says how an installation gets adapters', async () => {
     const { problemIn, messages, hasRun } = await pluginProject();
 
-    expect(await problemIn('validate --stack Lockkeeper')).toMatchObject({ code: 'ADAPTER_UNKNOWN' });
+    expect(await problemIn('validate --installation Lockkeeper')).toMatchObject({ code: 'ADAPTER_UNKNOWN' });
     expect([messages, hasRun()]).toEqual([[expect.stringContaining('gets adapters when it is built')], false]);
   });
 

@@ -37,7 +37,7 @@ export async function loadPlugins(use: PluginUse & { readonly access: string }, 
   if (access === 'read' ? !isDisplay && !isOnFiles : withoutLines.test(command)) return;
   if (input.installation !== undefined)
     return context.reporter.note(
-      `${pluginsVariable} has no effect with --stack. ` +
+      `${pluginsVariable} has no effect with --installation. ` +
         'An installation gets adapters when it is built: see docs/guides/adapters.md.',
     );
   const checkout = await checkoutOf(use, isOnFiles, context);

@@ -17,12 +17,12 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
       warnIfUnmaskable(session, name, value);
     } else
       reporter.note(
-        `Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${installation}\`.`,
+        `Kept the stored ${name}. To change it, run \`lockkeeper aws secrets set ${name} --replace --installation ${installation}\`.`,
       );
   }
   const check = 'secrets of plans';
   if (missing.length > 0) {
-    const remedy = `Run \`lockkeeper secrets set <name> --stack ${installation}\` for each.`;
+    const remedy = `Run \`lockkeeper aws secrets set <name> --installation ${installation}\` for each.`;
     return failure(check, `not set: ${missing.join(', ')}`, remedy);
   }
   return passed(check, [...needed.keys()].join(', ') || 'no plan in this folder needs one');

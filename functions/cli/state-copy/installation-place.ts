@@ -51,7 +51,7 @@ export async function openInstallationPlace(name: string, use: PlaceUse, context
       name: `installation ${name}`,
       repository: await repositoryIn(installation, remote, use, context),
       parts: [{ side: 'single', store, secrets, saveKeys }],
-      flags: ['--stack', name],
+      flags: ['--installation', name],
       close: async () => client.destroy(),
     };
   } catch (error) {

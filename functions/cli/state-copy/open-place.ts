@@ -14,13 +14,13 @@ export interface PlaceAddress {
 
 /** The value is never quoted: it could be a URL with a password. @throws LockkeeperError USAGE */
 export function parsePlace(flag: string, text: string, stateDir: string): PlaceAddress {
-  const [, kind, at] = /^(local|postgres|stack)(?::(.+))?$/s.exec(text) ?? [];
+  const [, kind, at] = /^(local|postgres|installation|stack)(?::(.+))?$/s.exec(text) ?? [];
   if (kind === 'local') return { kind, at: at ?? stateDir };
-  if (kind === 'stack' && at !== undefined) return { kind: 'installation', at };
+  if ((kind === 'installation' || kind === 'stack') && at !== undefined) return { kind: 'installation', at };
   if (kind === 'postgres' && /^\w*$/.test(at ?? ''))
     return { kind, at: `LOCKKEEPER_STATE${at === undefined ? '' : `_${at.toUpperCase()}`}` };
   throw usageError(
-    `${flag} must be local, local:<folder>, postgres, postgres:<name> or stack:<name>.`,
+    `${flag} must be local, local:<folder>, postgres, postgres:<name> or installation:<name>.`,
     'A database’s URL goes in LOCKKEEPER_STATE_URL or, for postgres:new, in LOCKKEEPER_STATE_NEW_URL.',
   );
 }

@@ -77,7 +77,7 @@ function pluginWarnings(scopes: readonly StoredScope[]): string[] {
 function switchOver({ source, target }: Route): string {
   const flags = target.flags.length > 0 ? `with ${target.flags.join(' ')} and ` : '';
   const start = {
-    installation: `Set \`stack: ${target.flags[1]}\` in lockkeeper.yaml, and remove any workflow that uses the old state.`,
+    installation: `Set \`installation: ${target.flags[1]}\` in lockkeeper.yaml, and remove any workflow that uses the old state.`,
     postgres: 'Run Lockkeeper with LOCKKEEPER_STATE or LOCKKEEPER_STATE_URL set to this database.',
     local: `Run Lockkeeper ${flags}without LOCKKEEPER_STATE and LOCKKEEPER_STATE_URL.`,
   }[target.kind];

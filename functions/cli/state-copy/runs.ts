@@ -40,7 +40,7 @@ export async function refuseOpenRuns({ name, parts, repository, flags }: Place):
       ({ id, request, environment, scope, phase }) =>
         `${id.slice(0, 12)} (${traitsOf({ request }).word} of ${environment}, ${scope}: ${phaseLabels[phase]})`,
     );
-    const commands = named.map(({ id }) => `\`${['lockkeeper cancel', id, ...flags].join(' ')}\``);
+    const commands = named.map(({ id }) => `\`${['lockkeeper run cancel', id, ...flags].join(' ')}\``);
     const role = part.side === 'single' ? '' : `, with the ${part.side} role’s URL and key`;
     throw codedError(
       'RUN_NOT_OVER',

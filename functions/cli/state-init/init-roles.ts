@@ -100,7 +100,7 @@ function assertNoLiveLease({ items }: Undivided, now: number): void {
   throw codedError(
     'STATE_DATABASE',
     `Run ${run} is writing in ${scopeText(lease.pk)}. Nothing was changed.`,
-    `Run \`lockkeeper state init\` again once it has ended. If its job was killed, first run \`lockkeeper cancel ${run}\`.`,
+    `Run \`lockkeeper state init\` again once it has ended. If its job was killed, first run \`lockkeeper run cancel ${run}\`.`,
   );
 }
 

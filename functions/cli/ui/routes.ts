@@ -126,7 +126,7 @@ function requireFile({ file }: QuerySource): DriftInput {
 }
 
 export function sessionView({ flags, file }: Pick<QuerySource, 'flags' | 'file'>): SessionView {
-  const example = 'lockkeeper runs';
+  const example = 'lockkeeper run list';
   return {
     target: flags.installation ?? (flags.sim ? 'Simulated providers' : 'Local state'),
     isLocal: flags.installation === undefined,

@@ -25,7 +25,7 @@ export async function approveByComment(context: DemoContext, login: Login, { num
   check(delivery.status === 202, 'the webhook handler accepts a signed comment', delivery);
 }
 
-/** Sends the request of `lockkeeper approve --stack`. */
+/** Sends the request of `lockkeeper approve --installation`. */
 export async function approveByCli(context: DemoContext, login: Login, run: Run): Promise<void> {
   const { api, store } = installationFor(context, login);
   await api.decide({

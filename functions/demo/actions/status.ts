@@ -7,7 +7,7 @@ import type { DemoContext } from '../context/context.ts';
 import { installationFor } from './approvals.ts';
 import { fileOnMain } from './production.ts';
 
-/** What `lockkeeper status --stack` prints for robin. */
+/** What `lockkeeper status --installation` prints for robin. */
 export async function statusText(context: DemoContext): Promise<string> {
   const { store, name } = installationFor(context, 'robin');
   const repository = await findRepository(store, { owner: demo.owner, name: demo.repository });

@@ -62,7 +62,7 @@ async function approved(context: DemoContext, { id, commit }: Run): Promise<Run>
   return runIn(context, 'production', commit, (run) => run.id === id && run.outcome === 'complete');
 }
 
-/** Sends the request of `lockkeeper rollback --stack`. */
+/** Sends the request of `lockkeeper rollback --installation`. */
 async function requestRollback(context: DemoContext): Promise<Run> {
   const place = { owner: demo.owner, name: demo.repository, environment: 'production' };
   await sendCommand(installationFor(context, 'alex'), { ...anyCheckout, ...place, intent: 'rollback', rollback: {} });

@@ -56,7 +56,7 @@ export async function creationWarnings(
     warnings.push(ignored('expires_in_days', 'does not expire'));
   if (warnings.length === 0) return [];
   const hint = (await isOurs())
-    ? 'To delete the branch with its data and create it again, run `lockkeeper recreate <line>`.'
+    ? 'To delete the branch with its data and create it again, run `lockkeeper resource recreate <line>`.'
     : 'For a new branch, give the line a new `name`. The existing branch stays.';
   return warnings.map((warning) => ({ ...warning, hint }));
 }

@@ -139,7 +139,7 @@ async function rebuild(outdated: Deploy, call: OpCall): Promise<void> {
 const deployError = ({ id }: Deploy, problem: string): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Netlify deploy ${id} ${problem}. Deploy again at Netlify, then run \`lockkeeper retry\`.`,
+    message: `Netlify deploy ${id} ${problem}. Deploy again at Netlify, then run \`lockkeeper run retry\`.`,
     details: { adapter: 'netlify', deployment: id },
   });
 const notRebuilt = (outdated: Deploy, reason: string): LockkeeperError =>
@@ -149,7 +149,7 @@ const notRebuilt = (outdated: Deploy, reason: string): LockkeeperError =>
 const rebuildIgnored = ({ id }: Deploy): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Netlify deploy ${id} still has the old variables, because the site’s \`ignore\` command canceled its rebuild. Make that command exit 1 when CACHED_COMMIT_REF equals COMMIT_REF, and push. Or build the branch through a build hook, then run \`lockkeeper retry\`.`,
+    message: `Netlify deploy ${id} still has the old variables, because the site’s \`ignore\` command canceled its rebuild. Make that command exit 1 when CACHED_COMMIT_REF equals COMMIT_REF, and push. Or build the branch through a build hook, then run \`lockkeeper run retry\`.`,
     details: { adapter: 'netlify', deployment: id },
   });
 

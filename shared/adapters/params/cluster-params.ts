@@ -78,7 +78,7 @@ export const clusterParams = {
   adopt: z
     .boolean()
     .optional()
-    .describe('Take over what exists already, as the `adopt` command does. It is never deleted. Default: `false`.'),
+    .describe('Take over what exists already, as `resource adopt` does. It is never deleted. Default: `false`.'),
   delete_crds: z
     .boolean()
     .optional()

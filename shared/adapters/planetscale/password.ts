@@ -91,7 +91,7 @@ export const planetscalePassword: Op<Live> = {
     const resource = resourceOf(wanted.branch, found);
     if (found.role !== wanted.role)
       throw invalid(
-        `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper prune\`.`,
+        `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper resource prune\`.`,
       );
     return call.begun?.has(resource.key)
       ? { ...absent, live: { branch, lost: found } }

@@ -74,7 +74,7 @@ async function moveDomains(
     throw new LockkeeperError({
       code: 'EXTERNAL_FAILED',
       message: `Vercel could not assign every production domain to deployment ${id}.`,
-      hint: 'Check the project’s domains at Vercel, wait three minutes, then run `lockkeeper retry`.',
+      hint: 'Check the project’s domains at Vercel, wait three minutes, then run `lockkeeper run retry`.',
     });
   }
   let state: Promotion['state'] = 'running';

@@ -85,7 +85,7 @@ const startedSince = (builds: readonly Deployment[], since: number, call: OpCall
 export const rebuildCanceled = (rebuild: Deployment, outdated: Deployment): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Vercel canceled the rebuild ${rebuild.id}, so deployment ${outdated.id} still has the old variables. Redeploy it at Vercel without the Ignored Build Step, then run \`lockkeeper retry\`.`,
+    message: `Vercel canceled the rebuild ${rebuild.id}, so deployment ${outdated.id} still has the old variables. Redeploy it at Vercel without the Ignored Build Step, then run \`lockkeeper run retry\`.`,
     details: { adapter: 'vercel', deployment: rebuild.id },
   });
 

@@ -143,7 +143,10 @@ export function todoOf(
 }
 
 /** The problem reported while a line or its removal waits for a manual step. */
-export const pendingStep = (line: string, { title, action, confirm = `lockkeeper confirm ${line}` }: ManualTodo) => ({
+export const pendingStep = (
+  line: string,
+  { title, action, confirm = `lockkeeper run confirm ${line}` }: ManualTodo,
+) => ({
   code: 'MANUAL_STEP_PENDING' as const,
   message:
     action === 'undo'

@@ -31,7 +31,7 @@ export async function whyStillUnready(
   if (!resources.some((resource) => isUnready(job, resource))) return undefined;
   return op.whyNotReady?.(params, reading ?? (await op.read(params, call)), call).catch((error: unknown) => {
     if (!(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') throw error;
-    const hint = 'Repair it at the provider, or delete and create it again with `lockkeeper recreate <line>`.';
+    const hint = 'Repair it at the provider, or delete and create it again with `lockkeeper resource recreate <line>`.';
     throw new LockkeeperError({ ...error.problem, hint });
   });
 }

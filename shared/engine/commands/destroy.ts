@@ -134,7 +134,7 @@ function variablesFor(
   if (!stored) {
     const message = 'Its stored variables are damaged, or the key that encrypted them is lost.';
     const hint =
-      'Restore the key or the ledger item. Otherwise remove what it made by hand, and run `lockkeeper forget <line>`.';
+      'Restore the key or the ledger item. Otherwise remove what it made by hand, and run `lockkeeper resource forget <line>`.';
     return { code: 'SEAL_UNREADABLE', message, hint };
   }
   const values = { ...stored.variables };

@@ -19,7 +19,7 @@ export interface OutsideEdit {
   readonly keyLost?: true;
   /** An update has failed since, and the provider may have stored a part of it. */
   readonly updateFailed?: true;
-  /** `lockkeeper absorb` can copy at least one live value into the plan file. */
+  /** `lockkeeper drift absorb` can copy at least one live value into the plan file. */
   readonly absorbs: boolean;
 }
 

@@ -16,7 +16,9 @@ type Job = Pick<InspectContext, 'ports' | 'run'>;
 export function recreateCommand(lines: readonly string[], run: Run): string {
   const names = lines.map(shellQuote);
   const words =
-    names.length === 1 ? `recreate ${names[0]}` : `apply ${names.map((name) => `--recreate ${name}`).join(' ')}`;
+    names.length === 1
+      ? `resource recreate ${names[0]}`
+      : `apply ${names.map((name) => `--recreate ${name}`).join(' ')}`;
   return `lockkeeper ${words}${scopeFlagsOf(run)}`;
 }
 

@@ -10,7 +10,7 @@ import type { ApplyContext, EvaluatedResource, InspectContext } from './context.
 import { hasLostOnceOutputs } from './stored-once.ts';
 
 /**
- * `lockkeeper recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as
+ * `lockkeeper resource recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as
  * usual. A retry can resume after any step. The replacement is complete once the entry has a new id.
  */
 export const isReplaced = ({ verdict }: EvaluatedResource): boolean => verdict.do === 'replace';

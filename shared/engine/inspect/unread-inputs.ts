@@ -89,7 +89,7 @@ export function createOnlyWarnings(
     const message = `Line ${id} has changed ${listed(names, 'and')}, which only a create can set. ${label} keeps what it had.`;
     const replace =
       entry.createdBy === 'lockkeeper' && !op.retains?.(live)
-        ? `run \`lockkeeper recreate ${id}\`, which deletes it first`
+        ? `run \`lockkeeper resource recreate ${id}\`, which deletes it first`
         : 'use a new name';
     const details = { line: id, paths: [...changed, ...dropped] };
     return [{ code: 'PARAM_IGNORED', message, hint: `Revert the change, or ${replace}.`, details }];

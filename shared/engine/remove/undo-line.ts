@@ -95,7 +95,7 @@ async function undoEntries(
 
 /** A removal reads the ledger, so an edit of the plan file alone does not change it. */
 const refusedRemovalHint =
-  'Resolve the cause at the provider, then run again. If the request is wrong, correct the line and apply it first. To leave the resource, run `lockkeeper forget <line>`.';
+  'Resolve the cause at the provider, then run again. If the request is wrong, correct the line and apply it first. To leave the resource, run `lockkeeper resource forget <line>`.';
 
 function withFailure(undone: UndoResult, entry: Entry, error: LockkeeperError): UndoResult {
   const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
@@ -150,7 +150,7 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   const { entry, users } = hold;
   // No approver has seen the previews that a rollback, or the removal of a deleted repository, would break.
   if (users.length > 0 && isRollingBack(run)) {
-    const hint = `To delete it anyway, run \`lockkeeper undo ${run.id.slice(0, 12)}\`.`;
+    const hint = `To delete it anyway, run \`lockkeeper run undo ${run.id.slice(0, 12)}\`.`;
     throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
   }
   const outsiders = traitsOf(run).retires

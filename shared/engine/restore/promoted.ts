@@ -38,7 +38,7 @@ export async function spareLiveResources(
     .filter((entry) => removes(entry) && isLive(entry))
     .map(
       ({ label, run: id }) =>
-        `${label} (the promoted deployment may use it; promote the rebuild, then run \`lockkeeper undo ${id.slice(0, 12)}\` to remove it)`,
+        `${label} (the promoted deployment may use it; promote the rebuild, then run \`lockkeeper run undo ${id.slice(0, 12)}\` to remove it)`,
     );
   return { removes: (entry) => removes(entry) && !isLive(entry), kept };
 }

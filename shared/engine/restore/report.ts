@@ -73,7 +73,7 @@ export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): str
       if (!hasDestroyCommand(entry) && (entry.action ?? entry.manual)?.undo === undefined)
         return `${entry.label} (${done})`;
       const first = entry.orphan ? '' : 'remove its line from the plan and apply, then ';
-      return `${entry.label} (${done}; to undo it, ${first}run \`lockkeeper prune ${shellQuote(line)}\`)`;
+      return `${entry.label} (${done}; to undo it, ${first}run \`lockkeeper resource prune ${shellQuote(line)}\`)`;
     }),
   );
 }
@@ -95,6 +95,6 @@ export function danglingValues({ request }: Run, ledger: readonly LedgerLine[], 
       const source = previous?.run === undo ? previous.sources.find((line) => removed.includes(line)) : undefined;
       return source === undefined
         ? []
-        : `${label} (still points at removed line ${source}; \`lockkeeper undo ${undo.slice(0, 12)} --restore\` restores it and removes what that run created)`;
+        : `${label} (still points at removed line ${source}; \`lockkeeper run undo ${undo.slice(0, 12)} --restore\` restores it and removes what that run created)`;
     });
 }

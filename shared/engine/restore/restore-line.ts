@@ -58,7 +58,7 @@ async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreR
   const source = await lineHolding(job, verdict.uses ?? [], job.removes);
   if (source === undefined) return { ledger, notRestored };
   const message = `${entry.label} cannot be restored: ${verdict.reason}. It may point at what line ${source} created, so that is kept.`;
-  const hint = `Apply a corrected plan. Or set the value yourself, then remove the rest with \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)}\`.`;
+  const hint = `Apply a corrected plan. Or set the value yourself, then remove the rest with \`lockkeeper run undo ${entry.updatedBy?.slice(0, 12)}\`.`;
   return { ledger, notRestored, problem: { code: 'ROLLBACK_FAILED', message, hint } };
 }
 
@@ -139,7 +139,7 @@ function record(
 async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
   if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
   const message = `${entry.label} could not be restored: ${error.message}`;
-  const hint = `Fix the cause, then run \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)} --restore\` to restore the values and remove what the run created.`;
+  const hint = `Fix the cause, then run \`lockkeeper run undo ${entry.updatedBy?.slice(0, 12)} --restore\` to restore the values and remove what the run created.`;
   // The intent may have been saved.
   const current = (await readLedgerLine(ports.table, scope, ledger.line)) ?? ledger;
   return {

@@ -46,11 +46,11 @@ function sentenceOf({ kind, title, file, line, address, path }: Diagnostic): str
 
 /** The command that shows a line's tool output. */
 export const toolOutputCommand = (run: string, line: string): string =>
-  `\`lockkeeper tool-output ${run.slice(0, 12)} ${line}\``;
+  `\`lockkeeper run output ${run.slice(0, 12)} ${line}\``;
 
 export const toolOutputAdvice = (run: string, line: string): string =>
   `Read the tool’s output: ${toolOutputCommand(run, line)}.`;
 
 /** For a page that shows the output itself. The command may have gained flags. */
 export const withoutToolOutputAdvice = (hint: string): string =>
-  hint.replace(/Read the tool’s output: `lockkeeper tool-output [^`]*`\.\s*/, '').trim();
+  hint.replace(/Read the tool’s output: `lockkeeper (?:run output|tool-output) [^`]*`\.\s*/, '').trim();

@@ -54,7 +54,7 @@ export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z
   const text = open(keys.sealing, sealed, stackInputsContext(entry));
   if (text === undefined) {
     const hint =
-      'Run `lockkeeper apply`, which stores them again. Or remove the stack by hand, and run `lockkeeper forget <line>`.';
+      'Run `lockkeeper apply`, which stores them again. Or remove the stack by hand, and run `lockkeeper resource forget <line>`.';
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',
       message: `The stored variables of ${entry.label} are damaged.`,

@@ -9,7 +9,7 @@ const at = (scope: string, environment = 'production'): Owner => ({
 });
 
 test.each([
-  ['branch-feat~2Fx', 'main', '`lockkeeper forget net --env production --branch feat/x`'],
+  ['branch-feat~2Fx', 'main', '`lockkeeper resource forget net --env production --branch feat/x`'],
   ['branch-a~3Bb', 'main', "--branch 'a;b'`"],
   ['main', 'branch-feat', 'Merge this branch'],
   ['pr-1', 'pr-2', 'Give this line its own `workspace`'],

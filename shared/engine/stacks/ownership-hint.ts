@@ -15,7 +15,7 @@ export function ownershipHint(owner: Owner, own: Owner): string {
   const copy = `For a separate copy, give this line ${ownWorkspace}.`;
   const branch = branchOf(theirs.scope);
   if (isSameRelease && branch !== undefined && scopeOwner(ours.scope) === 'default branch') {
-    const forget = `lockkeeper forget ${owner.line} --env ${theirs.environment} --branch ${shellQuote(branch)}`;
+    const forget = `lockkeeper resource forget ${owner.line} --env ${theirs.environment} --branch ${shellQuote(branch)}`;
     return `To take the stack and its resources over from that branch, run \`${forget}\` and apply again. ${copy}`;
   }
   if (isSameRelease && branchOf(ours.scope) !== undefined && scopeOwner(theirs.scope) === 'default branch')

@@ -11,7 +11,7 @@ import type { StateChange } from './compare-states.ts';
 
 /** @param entry the one to forget. For an orphan, the command spares the stack that its line has now. */
 export const forgetCommand = (line: string, run: Run, entry?: Pick<Entry, 'orphan'>): string =>
-  `\`lockkeeper forget ${entry?.orphan ? '--orphans ' : ''}${shellQuote(line)}${scopeFlagsOf(run)}\``;
+  `\`lockkeeper resource forget ${entry?.orphan ? '--orphans ' : ''}${shellQuote(line)}${scopeFlagsOf(run)}\``;
 
 export type RefusedChange = Exclude<StateChange, 'same' | 'unrelated'>;
 

@@ -82,7 +82,7 @@ describe('an existing unmanaged resource', () => {
       status: 'blocked',
       problem: { code: 'ADOPT_REQUIRED', details: { line: 'a', key: 'thing:x', restorable: true } },
     });
-    expect(line?.problem?.hint).toContain('`lockkeeper adopt a --pr 7`');
+    expect(line?.problem?.hint).toContain('`lockkeeper resource adopt a --pr 7`');
     expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
 

@@ -27,9 +27,9 @@ test.each([
   [
     'the same cluster',
     'alias',
-    /^helm web\/shop has an entry under an earlier address.*`lockkeeper forget --orphans app/,
+    /^helm web\/shop has an entry under an earlier address.*`lockkeeper resource forget --orphans app/,
   ],
-  ['another cluster', 'two', /`lockkeeper prune app.*so the prune may keep it/],
+  ['another cluster', 'two', /`lockkeeper resource prune app.*so the prune may keep it/],
 ])('a plan, an apply and the list of orphans say what to do after a new address for %s', async (_, host, advice) => {
   const { harness, clusters, apply, command } = openScope({ ...preview, pullRequest: 7 });
   await apply([app]);
@@ -143,7 +143,7 @@ describe.each([
     shop().live['a'] = 'edited';
     expect(appOf(await apply([app]))).toMatchObject({
       status: 'blocked',
-      problem: { code: 'ADOPT_REQUIRED', hint: expect.stringContaining('lockkeeper adopt app') },
+      problem: { code: 'ADOPT_REQUIRED', hint: expect.stringContaining('lockkeeper resource adopt app') },
     });
     expect([shop().revisions.length, entries()]).toEqual([1, []]);
     expect(await apply([{ ...app, ...params }], options)).toMatchObject({ status: 'complete' });

@@ -36,7 +36,7 @@ describe.each([
       problem: {
         code: 'DRIFT_CHANGED',
         message: expect.stringContaining('ConfigMap/web/a (data.value)'),
-        hint: expect.stringContaining('lockkeeper reconcile app'),
+        hint: expect.stringContaining('lockkeeper drift reconcile app'),
       },
     });
     expect(shop().live).toEqual({ a: 'edited' });

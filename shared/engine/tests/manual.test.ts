@@ -156,7 +156,7 @@ test("destroy keeps a step's dependencies until its undo is confirmed", async ()
     action: 'undo',
     instructions: 'Remove the bot.',
     observable: false,
-    confirm: 'lockkeeper confirm invite --pr 7',
+    confirm: 'lockkeeper run confirm invite --pr 7',
   });
   await confirmed(on);
   expect(await on.run(destroyed.id)).toMatchObject({ phase: 'done', outcome: 'complete' });

@@ -129,7 +129,7 @@ describe.each([
         const before = live(key);
         expect(await problem(await apply(lineOf('2')))).toMatchObject({
           code: 'STATE_CHANGED',
-          hint: expect.stringContaining('lockkeeper forget net'),
+          hint: expect.stringContaining('lockkeeper resource forget net'),
           details: { change },
         });
         expect(live(key)).toEqual(before);
@@ -156,7 +156,7 @@ describe.each([
     const moved = [{ ...net, workspace: 'new' }];
     expect(await problem(await apply(moved))).toMatchObject({
       code: 'STATE_CHANGED',
-      hint: expect.stringContaining('lockkeeper forget net'),
+      hint: expect.stringContaining('lockkeeper resource forget net'),
     });
     expect(live('infra/net#new')).toEqual([]);
     self.states.set('infra/net#new', copyOf(self.state(), { lineage: 'migrated', ids: self.state().lineage }));
@@ -247,7 +247,7 @@ describe.each([
       expect(await problem(failed)).toMatchObject({
         code: 'STATE_CHANGED',
         message: expect.stringContaining(finding),
-        hint: expect.stringContaining(`lockkeeper forget ${intent === 'prune' ? '--orphans ' : ''}net`),
+        hint: expect.stringContaining(`lockkeeper resource forget ${intent === 'prune' ? '--orphans ' : ''}net`),
       });
       expect(failed.outcome).toBe('failed');
       expect([(await harness.report(failed.id)).lines[0]?.notes?.['destroyed'], entries().length]).toEqual([
@@ -326,7 +326,7 @@ describe.each([
       const { apply, destroy, problem, failed, push, said, live } = await afterLoss('refused');
       expect(await problem(await destroy())).toMatchObject({
         code: 'STATE_CHANGED',
-        hint: expect.stringContaining(`lockkeeper unsaved-state ${failed.id.slice(0, 12)} net`),
+        hint: expect.stringContaining(`lockkeeper state unsaved ${failed.id.slice(0, 12)} net`),
       });
       push();
       if (isApplied) expect((await apply(grown)).outcome).toBe('complete');
@@ -376,7 +376,7 @@ describe.each([
     const { self, apply, destroy, problem, entries } = open(where);
     await apply([net]);
     self.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('plan-failed') });
-    expect((await problem(await destroy()))?.hint).toContain('lockkeeper forget net');
+    expect((await problem(await destroy()))?.hint).toContain('lockkeeper resource forget net');
     expect(entries()).toHaveLength(1);
   });
 
@@ -418,7 +418,7 @@ test.each(['restored', 'forgotten'])('a close fails on its check until its lost 
   const { id, outcome } = await harness.close(7, 'c0');
   expect([outcome, entries().length]).toEqual(['failed', 1]);
   expect([...harness.code.checks.values()].at(-1)).toMatchObject({ conclusion: 'failure' });
-  expect(JSON.stringify([...harness.code.comments.values()])).toContain('lockkeeper forget net --pr 7');
+  expect(JSON.stringify([...harness.code.comments.values()])).toContain('lockkeeper resource forget net --pr 7');
   if (repair === 'restored') self.states.set(workspace, backup);
   else await command(forget(false));
   harness.clock.advance(3_600_000);

@@ -122,7 +122,7 @@ describe('on a shared database', () => {
     const { harness, push, close } = open();
     for (const pull of [1, 2]) await push(pull, [db()]);
     await harness.memory.table.write(ledgerKey(scopeOf(2), 'db'), { set: { entries: 7 } }, { is: 'always' });
-    expect((await close(1)).lines[0]?.problem?.hint).toContain('`lockkeeper recover --pr 2');
+    expect((await close(1)).lines[0]?.problem?.hint).toContain('`lockkeeper state recover --pr 2');
   });
 
   test('it runs once, when the last user leaves', async () => {
@@ -413,7 +413,7 @@ describe('the target of a pruned command', () => {
       await push(1, plan, scripts);
     const { kept, warnings } = await prune(1);
     expect([kept, removals.length]).toEqual([[], 1]);
-    expect(warnings).toMatchObject([{ message: expect.stringContaining('`lockkeeper recreate web') }]);
+    expect(warnings).toMatchObject([{ message: expect.stringContaining('`lockkeeper resource recreate web') }]);
   });
 
   test.each([

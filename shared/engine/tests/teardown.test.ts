@@ -166,7 +166,7 @@ test.each([false, true])('an undo lists a command and the way to remove it (rest
   await harness.quiet();
   expect(await harness.report(undo)).toMatchObject({
     status: 'complete',
-    notUndone: [expect.stringMatching(/it was run; .*`lockkeeper prune app/)],
+    notUndone: [expect.stringMatching(/it was run; .*`lockkeeper resource prune app/)],
   });
   expect(commands.ran()).toHaveLength(2);
 });

@@ -93,6 +93,6 @@ export async function assertHoldsNoState(job: OpJob, { id, label }: LiveResource
   throw new LockkeeperError({
     code: 'STATE_MANAGED',
     message: `${label} holds Lockkeeper’s state, so it was not deleted.`,
-    hint: 'Move the state with `lockkeeper state copy --from postgres --to postgres:new`, or keep the resource with `lockkeeper forget`.',
+    hint: 'Move the state with `lockkeeper state copy --from postgres --to postgres:new`, or keep the resource with `lockkeeper resource forget`.',
   });
 }

@@ -71,7 +71,7 @@ const notManual = (
     `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
     on === undefined
       ? 'Only a `manual.step` line or an interrupted command can be confirmed.'
-      : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
+      : `It is waiting for line ${on}. Run \`lockkeeper run confirm ${on}\`.`,
   );
 
 /**

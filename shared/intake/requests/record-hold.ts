@@ -135,7 +135,7 @@ async function plansIn(ports: HoldCommandPorts, place: HeldPlace, runs: readonly
   if (isProtected(policy, environment)) return [...policy.plans];
   throw usageError(
     `No plan releases ${repository.defaultBranch} to ${environment}, and a hold does not stop previews.`,
-    `To stop them, run \`lockkeeper freeze ${shellQuote(environment)} --until 1d --reason "why"\`.`,
+    `To stop them, run \`lockkeeper env freeze ${shellQuote(environment)} --until 1d --reason "why"\`.`,
   );
 }
 
@@ -165,4 +165,4 @@ const isUnderWay = (run: Run, holds: readonly Hold[]): boolean =>
   );
 
 const underWayText = ({ id, commit, environment }: Run): string =>
-  `Commit ${commit.slice(0, 7)} is already being applied to ${environment}. To stop that, run \`lockkeeper cancel ${id.slice(0, 12)}\`.`;
+  `Commit ${commit.slice(0, 7)} is already being applied to ${environment}. To stop that, run \`lockkeeper run cancel ${id.slice(0, 12)}\`.`;

@@ -117,7 +117,7 @@ async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): P
 
 function nothingToSkip(run: Run, skip: HotfixGate | undefined): LockkeeperError {
   const name = `Run ${run.id.slice(0, 12)}`;
-  const hint = 'Run `lockkeeper runs` to find the run that waits.';
+  const hint = 'Run `lockkeeper run list` to find the run that waits.';
   if (!beforeWriting.includes(run.phase) && !isHeldBack(run))
     return codedError('RUN_OVER', `${name} needs no hotfix: it is ${run.outcome ?? phaseLabels[run.phase]}.`, hint);
   const gate = { order: 'the promotion order', window: 'a release window', any: 'promotion or a release window' };

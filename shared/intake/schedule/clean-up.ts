@@ -88,7 +88,7 @@ async function loadRepositoryAndPolicy(
   return logFailure(ports, { repository: known.id }, async () => {
     const repository = await findOnCodeHost(ports, known);
     if (repository) return { repository, policy: await loadPolicy(ports, repository) };
-    const next = `lockkeeper retire ${known.id} --stack ${ports.installation ?? '<name>'}`;
+    const next = `lockkeeper aws retire ${known.id} --installation ${ports.installation ?? '<name>'}`;
     const about = { repository: known.id, name: `${known.owner}/${known.name}`, next };
     if ((await occupiedScopes(ports.table, known.id)).length > 0)
       ports.log.warn('repository was deleted or the GitHub App has no access to it', about);

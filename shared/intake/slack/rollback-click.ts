@@ -19,7 +19,7 @@ export function handleRollbackClick(ports: Ports, chat: Chat, click: RollbackCli
     const texts = [
       `The rollback of ${placeName(policy, [{ plan: flags.plan, environment }])} to commit ${run.commit.slice(0, 7)} has started.`,
       ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
-      `To follow it, run \`lockkeeper log ${id.slice(0, 12)}\`.`,
+      `To follow it, run \`lockkeeper run log ${id.slice(0, 12)}\`.`,
     ];
     return { texts, run: id };
   });

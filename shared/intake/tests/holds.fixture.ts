@@ -30,7 +30,7 @@ export function configure(harness: Harness, production: object = {}, more: objec
   for (const login of Object.keys(members)) harness.code.people.set(login, 'write');
 }
 
-/** Records a command as `--stack` does, bypassing fault injection. The function that it returns reads the answer. */
+/** Records a command as `--installation` does, bypassing fault injection. The function that it returns reads the answer. */
 export async function send(
   harness: Harness,
   login: string,

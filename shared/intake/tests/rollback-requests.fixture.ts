@@ -60,7 +60,7 @@ export async function release(harness: Harness, number: number, policy = policyW
     await answer(harness, run, 'approve', throughAws('robin'));
 }
 
-/** Records a command as `--stack` does, bypassing fault injection. The function that it returns reads the run's id. */
+/** Records a command as `--installation` does, bypassing fault injection. The function that it returns reads the run's id. */
 export async function send(
   harness: Harness,
   login: string,

@@ -54,7 +54,7 @@ async function onCheck(login: string, button?: 'reconcile'): Promise<void> {
   await harness.quiet();
 }
 
-describe('a rollback with --stack', () => {
+describe('a rollback with --installation', () => {
   it('takes an approver and a channel that the environment allows', async () => {
     await expect(command('sam')).rejects.toMatchObject(refused);
     await expect(command('nobody')).rejects.toMatchObject({ code: 'APPROVER_NOT_A_PERSON' });

@@ -68,7 +68,7 @@ function runOver(run: Run): LockkeeperError {
       mayRestart ? `It starts again if its checks pass. ${stop}` : 'Its checks have stopped it.',
     );
   }
-  const undo = `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
+  const undo = `Run \`lockkeeper run undo ${id.slice(0, 12)}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
   const ahead = outcome === 'complete' ? (settings.promotion?.soak?.for ?? []) : [];
   return codedError('RUN_OVER', message, [...ahead.map(holdHint), undo].join(' '));
 }

@@ -20,7 +20,7 @@ export function refuseOutOfOrder(
   const refusal: Problem = {
     code: 'RESOURCE_IN_USE',
     message: `Line ${only} was kept: the removal of ${listed(dependants, 'and')} may need it.`,
-    hint: `Run \`lockkeeper prune ${shellQuote(first)}\` first, or \`lockkeeper prune --all\` to remove all orphans in order.`,
+    hint: `Run \`lockkeeper resource prune ${shellQuote(first)}\` first, or \`lockkeeper resource prune --all\` to remove all orphans in order.`,
   };
   return lines.map((line) => (line.spec.id === only ? { ...line, spec: { ...line.spec, refusal } } : line));
 }

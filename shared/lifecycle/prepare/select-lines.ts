@@ -71,7 +71,7 @@ function assertAddresses(ports: Registry, selection: Selection, line: ActiveLine
   if (!tool || !stackOpOf(opOf(ports, line)))
     throw usageError(
       `Line ${line.id} is not a stack, so --target and --replace do not apply to it.`,
-      `Leave them out. To delete and create the line’s resources, run \`lockkeeper recreate ${line.id}\`.`,
+      `Leave them out. To delete and create the line’s resources, run \`lockkeeper resource recreate ${line.id}\`.`,
     );
   if (!tool.address)
     throw usageError(

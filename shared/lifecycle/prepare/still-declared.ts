@@ -175,7 +175,7 @@ const isAppliedAs = (declaration: Declaration, entry: Entry): boolean =>
   !entry.orphan && entry.cleanAt !== undefined && declaresKey(declaration, entry);
 
 function forgetHint({ line, entries }: LedgerLine, entry: Entry): string {
-  const forget = `lockkeeper forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
+  const forget = `lockkeeper resource forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
   return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.${alsoForgets(entries, entry)}`;
 }
 

@@ -58,6 +58,6 @@ function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly s
     missing.length === 0 ? 'of this scope' : `of ${missing.length === 1 ? 'line' : 'lines'} ${listed(missing)}`;
   const subject = resources === 1 ? `1 resource ${what} is` : `${resources} resources ${what} are`;
   const message = `The receipt of run ${run} says that ${subject} managed, but the ledger has no record of ${resources === 1 ? 'it' : 'them'}.`;
-  const hint = `Run \`lockkeeper recover${scopeFlagsOf(at)}\` to preview restoring the ledger from the latest receipt.`;
+  const hint = `Run \`lockkeeper state recover${scopeFlagsOf(at)}\` to preview restoring the ledger from the latest receipt.`;
   return new LockkeeperError({ code: 'LEDGER_LOST', message, hint });
 }

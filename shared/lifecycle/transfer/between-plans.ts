@@ -114,7 +114,7 @@ async function recordInOtherPlan(
 }
 
 /**
- * `lockkeeper move`: transfers the selected lines, and stores with each what its job will report.
+ * `lockkeeper resource move`: transfers the selected lines, and stores with each what its job will report.
  * @returns undefined if the step must be repeated later.
  */
 export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Run | undefined> {

@@ -195,7 +195,7 @@ export async function leftBehindWarnings(search: MoveSearch): Promise<Problem[]>
   return inBatches(left, async ({ plan, managed }): Promise<Problem> => {
     const path = await lastPlanFile(ports.objects, plans.address(plan));
     const heir = path === undefined ? undefined : planAt(plans, path);
-    const move = `lockkeeper move --all --to ${shellQuote((heir ?? run.plan).name)}${flagsForPlan(run, plan)}`;
+    const move = `lockkeeper resource move --all --to ${shellQuote((heir ?? run.plan).name)}${flagsForPlan(run, plan)}`;
     return {
       code: 'PLAN_LEFT_BEHIND',
       message: `Plan ${plan} is no longer in lockkeeper.yaml, but still manages ${count(managed, 'resource')}.`,

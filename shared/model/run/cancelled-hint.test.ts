@@ -9,28 +9,28 @@ it.each([
     run,
     ['skipped', 'create'],
     [],
-    'No changes were made. Run `lockkeeper retry 5d41402abc4b` to start again.',
+    'No changes were made. Run `lockkeeper run retry 5d41402abc4b` to start again.',
   ],
   [
     'had applied a line',
     run,
     ['applied', 'skipped'],
     [],
-    'Applied changes were kept. Run `lockkeeper undo 5d41402abc4b` to remove what the run created.',
+    'Applied changes were kept. Run `lockkeeper run undo 5d41402abc4b` to remove what the run created.',
   ],
   [
     'had applied one in an earlier round',
     run,
     [],
     ['db'],
-    'Applied changes were kept. Run `lockkeeper undo 5d41402abc4b` to remove what the run created.',
+    'Applied changes were kept. Run `lockkeeper run undo 5d41402abc4b` to remove what the run created.',
   ],
   [
     'had removed some',
     { ...run, kind: 'destroy' },
     ['destroyed'],
     [],
-    'Deleted resources were not restored. Run `lockkeeper retry 5d41402abc4b` to delete the rest.',
+    'Deleted resources were not restored. Run `lockkeeper run retry 5d41402abc4b` to delete the rest.',
   ],
 ] as const)('the hint for a cancelled run that %s', (_what, stopped, statuses, stays, hint) => {
   expect(

@@ -22,8 +22,8 @@ export function cancelledHint(
 ): string {
   const run = id.slice(0, 12);
   if (stays.length === 0 && !results.some(({ status }) => touched.has(status)))
-    return `No changes were made. Run \`lockkeeper retry ${run}\` to start again.`;
+    return `No changes were made. Run \`lockkeeper run retry ${run}\` to start again.`;
   return isRemoval(kind)
-    ? `Deleted resources were not restored. Run \`lockkeeper retry ${run}\` to delete the rest.`
-    : `Applied changes were kept. Run \`lockkeeper undo ${run}\` to remove what the run created.`;
+    ? `Deleted resources were not restored. Run \`lockkeeper run retry ${run}\` to delete the rest.`
+    : `Applied changes were kept. Run \`lockkeeper run undo ${run}\` to remove what the run created.`;
 }

@@ -1,5 +1,6 @@
-/** Messages name a command briefly, as in `lockkeeper prune db` or `lockkeeper retry <run>`. This makes it runnable for a reader on any branch. */
+/** Messages name a command briefly, as in `lockkeeper resource prune db` or `lockkeeper run retry <run>`. This makes it runnable for a reader on any branch. */
 
+import { named, spelled } from '../../../events/command-spelling.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { defaultPlanPath } from '../config/plan.ts';
 import type { Run } from './run.ts';
@@ -48,11 +49,24 @@ export const hasPlaceholder = (text: string): boolean => /`lockkeeper [^`]*</.te
 export const completeCommands = (text: string, context: CommandContext): string =>
   text.replaceAll(commandSpan, (_, command: string) => `\`${completeCommand(command, context)}\``);
 
-/** Fills in placeholders and adds the missing flags. Idempotent. A command about another scope or plan must name it itself. */
+/** A command with its name, such as `lockkeeper retry`, in place of its spelling. */
+export const byName = (command: string): string => command.replace(/(?<=^lockkeeper ).*/s, named);
+
+/**
+ * Fills in placeholders and adds the missing flags. Idempotent. A command about another scope or plan must name it itself. Stored messages
+ * may use an alias, which is replaced.
+ */
 export function completeCommand(written: string, context: CommandContext): string {
+  const command = byName(written).replace(/'[^']*'|"[^"]*"| -- .*| --stack(?= )/g, (part) =>
+    part === ' --stack' ? ' --installation' : part,
+  );
+  return completeNamed(command, context).replace(/(?<=^lockkeeper ).*/s, spelled);
+}
+
+function completeNamed(written: string, context: CommandContext): string {
   // What follows `--` belongs to the program of `exec`.
   const [, own, program] = /^(lockkeeper exec.*?)( -- .*)$/.exec(written) ?? [];
-  if (own) return completeCommand(own, context) + program;
+  if (own) return completeNamed(own, context) + program;
   const command = fillPlaceholders(written, context);
   const [, verb = '', argument = '--'] = command.split(' ');
   // A flag's name inside a quoted value is not a flag.
@@ -62,10 +76,11 @@ export function completeCommand(written: string, context: CommandContext): strin
   if (unquoted.endsWith(' --help') || (verb === 'drift' && argument === 'ingest')) return command;
   if (verb === 'validate') return command + unless('plan', planFlag(context));
   if (offlineCommands.has(verb)) return command;
-  if (installationCommands.has(verb)) return command + unless('stack|sim', flag('stack', context.installation));
+  if (installationCommands.has(verb))
+    return command + unless('installation|sim', flag('installation', context.installation));
   const isScoped = scopeCommands.has(verb) || (scopeCommandsIfBare.has(verb) && argument.startsWith('--'));
   const where = isScoped ? unless('env|branch|pr', scopeFlags(context, verb)) + unless('plan', planFlag(context)) : '';
-  return command + where + unless('sim|local|stack|state-dir', stateFlags(context));
+  return command + where + unless('sim|local|installation|state-dir', stateFlags(context));
 }
 
 function fillPlaceholders(command: string, { run, line, digest, environment, installation }: CommandContext): string {
@@ -77,7 +92,7 @@ function fillPlaceholders(command: string, { run, line, digest, environment, ins
   };
   return command
     .replace(/^lockkeeper retry(?=$| --)/, '$& <run>')
-    .replace(' --stack <name>', (whole) => flag('stack', installation) || whole)
+    .replace(' --installation <name>', (whole) => flag('installation', installation) || whole)
     .replace(/(?<= )<(run|line|digest|environment)>(?= |$)/g, (whole, name: string) =>
       values[name] ? shellQuote(values[name]) : whole,
     );
@@ -93,7 +108,7 @@ const planFlag = ({ plan }: CommandContext): string => (plan === defaultPlanPath
 
 /** The flags that select the installation, the simulator or the state folder, each after a space. */
 export const stateFlags = ({ sim, local, stateDir, installation }: CommandContext): string =>
-  `${sim ? ' --sim' : ''}${local ? ' --local' : ''}${stateDir === '.lockkeeper' ? '' : flag('state-dir', stateDir)}${flag('stack', installation)}`;
+  `${sim ? ' --sim' : ''}${local ? ' --local' : ''}${stateDir === '.lockkeeper' ? '' : flag('state-dir', stateDir)}${flag('installation', installation)}`;
 
 const flag = (name: string, value: string | undefined): string =>
   value === undefined ? '' : ` --${name} ${shellQuote(value)}`;

@@ -16,7 +16,7 @@ export function moveCommand(
   run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>,
 ): string {
   const renamed = to.line === from.line ? '' : ` --as ${shellQuote(to.line)}`;
-  return `lockkeeper move ${shellQuote(from.line)} --to ${shellQuote(to.plan)}${renamed}${flagsForPlan(run, from.plan)}`;
+  return `lockkeeper resource move ${shellQuote(from.line)} --to ${shellQuote(to.plan)}${renamed}${flagsForPlan(run, from.plan)}`;
 }
 
 /** The flags that select another plan, by name or path, in the run's environment and scope. */

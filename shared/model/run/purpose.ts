@@ -56,9 +56,9 @@ export type Purpose =
   | { readonly name: 'destroy' }
   /** Destroys a scope if its pull request is closed or its branch is gone, and never applies. */
   | { readonly name: 'clean-up' }
-  /** `lockkeeper clean-up` repeats a destroy that failed, unless the scope was applied since. */
+  /** `lockkeeper env clean-up` repeats a destroy that failed, unless the scope was applied since. */
   | { readonly name: 'repeat-destroy' }
-  /** `lockkeeper retire` destroys or forgets a scope of a repository that is gone. */
+  /** `lockkeeper aws retire` destroys or forgets a scope of a repository that is gone. */
   | { readonly name: 'retire' }
   | { readonly name: 'retire-forget' }
   /** A prune that the user has not confirmed. */

@@ -165,7 +165,7 @@ export interface PlanStale {
   readonly changedValues?: readonly ChangedValues[];
 }
 
-/** The result or preview of `lockkeeper recover`. */
+/** The result or preview of `lockkeeper state recover`. */
 export interface Recovery {
   /** Preview only; nothing was written. */
   readonly dry: boolean;

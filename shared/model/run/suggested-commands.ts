@@ -17,17 +17,17 @@ export interface SuggestedCommands {
 export function suggestCommands(line: string, run: RunLocation): SuggestedCommands {
   const where = scopeFlagsOf(run);
   return {
-    reconcile: `lockkeeper reconcile ${shellQuote(line)}${where}`,
-    accept: `lockkeeper accept ${shellQuote(line)} --until 7d --reason "why"${where}`,
-    absorb: `lockkeeper absorb ${shellQuote(line)}${where}`,
-    adopt: `lockkeeper adopt ${shellQuote(line)}${where}`,
+    reconcile: `lockkeeper drift reconcile ${shellQuote(line)}${where}`,
+    accept: `lockkeeper drift accept ${shellQuote(line)} --until 7d --reason "why"${where}`,
+    absorb: `lockkeeper drift absorb ${shellQuote(line)}${where}`,
+    adopt: `lockkeeper resource adopt ${shellQuote(line)}${where}`,
     plan: `lockkeeper plan${where}`,
   };
 }
 
 /** The command that confirms a manual step or its undo. */
 export const confirmCommand = (line: string, run: RunLocation): string =>
-  `lockkeeper confirm ${shellQuote(line)}${scopeFlagsOf(run)}`;
+  `lockkeeper run confirm ${shellQuote(line)}${scopeFlagsOf(run)}`;
 
 /** Flags that select a run's scope from any checked-out branch. Defaults are omitted. */
 export function scopeFlagsOf({ environment, pullRequest, branch, plan }: RunLocation): string {
@@ -39,7 +39,7 @@ export function scopeFlagsOf({ environment, pullRequest, branch, plan }: RunLoca
   return flags.map((flag) => ` ${flag}`).join('');
 }
 
-/** Lists the three ways to resolve drift. @param absorbs whether `lockkeeper absorb` can copy any of the live values. */
+/** Lists the three ways to resolve drift. @param absorbs whether `lockkeeper drift absorb` can copy any of the live values. */
 export const driftHint = ({ reconcile, absorb, accept, plan }: SuggestedCommands, absorbs: boolean): string => {
   const keepLive = absorbs ? `\`${absorb}\`` : `edit the line to match, then run \`${plan}\``;
   return `To overwrite the change: \`${reconcile}\`. To keep it in the plan file: ${keepLive}. To allow it for now: \`${accept}\`.`;

@@ -10,8 +10,8 @@ export function supersededHint(run: Run, problem: Problem): string | undefined {
     const { by } = detailsOf(problem, 'SUPERSEDED');
     const how =
       by !== undefined
-        ? `run \`lockkeeper hotfix ${by.slice(0, 12)} --reason "why"\``
-        : 'find it with `lockkeeper runs`, and declare another';
+        ? `run \`lockkeeper run hotfix ${by.slice(0, 12)} --reason "why"\``
+        : 'find it with `lockkeeper run list`, and declare another';
     return `The hotfix ended with this run, so the later run waits like any other. If it cannot wait, an approver can ${how}.`;
   }
   if (isDashboardRun(run)) return 'This request is not resumed. If it is still needed, select its checkbox again.';

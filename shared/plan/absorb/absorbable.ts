@@ -102,15 +102,15 @@ const sourceOf = (side: { readonly state: string; readonly ref?: string }): stri
   side.ref ?? `a ${side.state} value`;
 
 const changeSourceHint =
-  'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
+  'Change the value at its source, or run `lockkeeper drift reconcile <line>` to restore the planned value.';
 const conflictHint = (where: string): string =>
-  `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper reconcile <line>\` to overwrite the live value.`;
+  `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper drift reconcile <line>\` to overwrite the live value.`;
 const editByHandHint = (where: string): string =>
-  `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
+  `Add ${where} to the plan file by hand, or run \`lockkeeper drift reconcile <line>\` to restore the planned state.`;
 
 /** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
 const showValueHint = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
-  `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml, and merge that first: the policy is read from the default branch. Otherwise run \`lockkeeper reconcile <line>\` to restore the planned value.`;
+  `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml, and merge that first: the policy is read from the default branch. Otherwise run \`lockkeeper drift reconcile <line>\` to restore the planned value.`;
 
 export const cannotAbsorb = (line: string, why: string, hint: string): LockkeeperError =>
   new LockkeeperError({

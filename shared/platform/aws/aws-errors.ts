@@ -37,7 +37,7 @@ export function awsRequestError(what: string, error: unknown): LockkeeperError {
   const problem = { code: 'STORE_UNREACHABLE', message: `${what} failed (${summary}): ${message}` } as const;
   if (!permanent.test(exceptionName(error))) return new LockkeeperError(problem, { cause: error });
   const hint =
-    'AWS refused the request. Restore the permission or resource that it names, then run `lockkeeper retry`.';
+    'AWS refused the request. Restore the permission or resource that it names, then run `lockkeeper run retry`.';
   return permanentError({ ...problem, hint }, { cause: error });
 }
 

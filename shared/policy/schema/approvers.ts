@@ -16,7 +16,7 @@ export const person = z
     )
       .optional()
       .describe(
-        'ARN of the IAM user, role or session that identifies this approver with `--stack`. In environments that list the approver, their GitHub account and access are not checked.',
+        'ARN of the IAM user, role or session that identifies this approver with `--installation`. In environments that list the approver, their GitHub account and access are not checked.',
       ),
     aws_name_enforced: z
       .boolean()

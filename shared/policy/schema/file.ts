@@ -92,21 +92,24 @@ const dashboard = z
   })
   .meta({ id: 'dashboard' });
 
+const installationName = patternString(
+  /^[A-Za-z][A-Za-z0-9-]{0,127}$/,
+  'an installation’s name must start with a letter and have up to 128 letters, digits or `-`, as in `lockkeeper`',
+  'lockkeeper',
+);
+
 export const policySchema = z.strictObject({
   version: z.literal(1).describe('Format version. Must be `1`.'),
-  stack: patternString(
-    /^[A-Za-z][A-Za-z0-9-]{0,127}$/,
-    'a CloudFormation stack name must start with a letter and have up to 128 letters, digits or `-`, as in `lockkeeper`',
-    'lockkeeper',
-  )
+  installation: installationName
     .optional()
     .describe(
-      'CloudFormation stack name of the installation that manages this repository. If set, the CLI refuses to keep a separate local ledger.',
+      'The installation that manages this repository, by the name of its CloudFormation stack. If set, the CLI refuses to keep a separate local ledger.',
     ),
+  stack: installationName.optional().describe('Alias of `installation`.'),
   state: state
     .optional()
     .describe(
-      'Says that the state is in PostgreSQL. If set, neither a clone nor an installation starts a second ledger. `stack` takes precedence.',
+      'Says that the state is in PostgreSQL. If set, neither a clone nor an installation starts a second ledger. `installation` takes precedence.',
     ),
   plans: z.array(plan).min(1).optional().describe('Plan files. Default: one plan named `main` at `release.plan.yaml`.'),
   events: events.optional().describe('Environments that each event applies to. A plan can override this.'),

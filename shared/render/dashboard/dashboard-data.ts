@@ -25,7 +25,7 @@ export interface DashboardData {
   /** The time (ISO 8601) and requester of the last rescan. */
   readonly lastRescan?: { readonly at: string; readonly by?: string };
   readonly pictures?: string;
-  /** The `--branch` and `--stack` values for suggested commands. Local runs have no `stack`. */
+  /** The `--branch` and `--installation` values for suggested commands. Local runs have no `stack`. */
   readonly at: CommandTarget;
 }
 

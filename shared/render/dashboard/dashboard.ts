@@ -221,7 +221,7 @@ function nextOf({ failed, ...row }: Row, at: CommandTarget): string {
   const place = { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line };
   const hint = qualifyCommands(failed.hint ?? codes[failed.code].hint, place);
   // Older rows do not name the line that failed.
-  return ` **Next:** ${message(hasPlaceholder(hint) ? qualifyCommands('Run `lockkeeper log <run>` for details.', place) : hint)}`;
+  return ` **Next:** ${message(hasPlaceholder(hint) ? qualifyCommands('Run `lockkeeper run log <run>` for details.', place) : hint)}`;
 }
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */
@@ -325,5 +325,5 @@ export const renderDisabledDashboard = ({
     rootMarker,
     `**This dashboard is disabled** as of ${formatUtc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,
     '',
-    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${qualifyCommands('`lockkeeper runs`', { installation })} to list recent runs.`,
+    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${qualifyCommands('`lockkeeper run list`', { installation })} to list recent runs.`,
   ].join('\n');

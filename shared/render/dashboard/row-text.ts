@@ -50,9 +50,9 @@ export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>):
   return `${both === 0 ? '' : ` (${both} also drifted)`}${drift ? `; drift: ${driftText(drift.counts)}` : ''}`;
 }
 
-/** The `--stack` flag for a suggested command, if there is an installation. */
+/** The `--installation` flag for a suggested command, if there is an installation. */
 export const installationFlag = ({ installation }: CommandTarget): string =>
-  installation === undefined ? '' : ` --stack ${shellQuote(installation)}`;
+  installation === undefined ? '' : ` --installation ${shellQuote(installation)}`;
 
 /** The scope of a row, for suggested commands. */
 export function contextOfRow(
@@ -76,7 +76,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
       '❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.',
     );
   if (isSummarized(row) && row.lastRead) {
-    const command = `lockkeeper receipt ${row.lastRead.run.slice(0, 12)}${installationFlag(at)}`;
+    const command = `lockkeeper run receipt ${row.lastRead.run.slice(0, 12)}${installationFlag(at)}`;
     notes.push(`📋 Long lists are summarized. List every resource: ${code(command)}`);
   }
   if (drift?.resources.some(({ hasParts }) => hasParts)) notes.push(`✋ ${partsAdvice}`);
@@ -87,7 +87,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (lastFailed) {
     const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(
-      `❌ The last run, ${runName(lastFailed.run, at)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${installationFlag(at)}`)}`,
+      `❌ The last run, ${runName(lastFailed.run, at)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper run receipt ${lastFailed.run.slice(0, 12)}${installationFlag(at)}`)}`,
     );
   }
   if (check) {
@@ -102,7 +102,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
-      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Once the whole plan is released, run ${code(completeCommand('lockkeeper prune', contextOfRow(row, at)), 1000)} to list ${orphans === 1 ? 'it' : 'them'}.`,
+      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Once the whole plan is released, run ${code(completeCommand('lockkeeper resource prune', contextOfRow(row, at)), 1000)} to list ${orphans === 1 ? 'it' : 'them'}.`,
     );
   }
   return notes;

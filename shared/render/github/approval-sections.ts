@@ -76,13 +76,13 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
 }
 
 /** Without an installation, no timer wakes the run. */
-const resumedByHand = ' Nothing resumes the run by itself: when the wait is over, run `lockkeeper retry <run>`.';
+const resumedByHand = ' Nothing resumes the run by itself: when the wait is over, run `lockkeeper run retry <run>`.';
 
 /** How to decide, until when, and who may. */
 function decisionNotes(report: ShownReport, request: ReportedApprovalRequest, on: GitHubChannel): string[] {
   if (needsNobody(report) || blockingFreeze(report)?.window)
     return [
-      `- To stop the run: ${message(qualifyCommands(`\`lockkeeper cancel ${report.run.slice(0, 12)}\``, placeOf(report)))}. A later commit can release the same changes. To prevent that, reject the plan instead.`,
+      `- To stop the run: ${message(qualifyCommands(`\`lockkeeper run cancel ${report.run.slice(0, 12)}\``, placeOf(report)))}. A later commit can release the same changes. To prevent that, reject the plan instead.`,
     ];
   const expiry = `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${effectOf(report)}`;
   // Without an installation, nothing receives a comment or a button.

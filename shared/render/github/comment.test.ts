@@ -124,14 +124,18 @@ describe('the comment', () => {
 
   it('formats commands as code and times to the minute', () => {
     const message = 'edited at 2026-11-30T17:05:14.249Z; line `vars` would write over it';
-    const problem = { code: 'DRIFT_CHANGED', message, hint: 'Put it back: `lockkeeper reconcile vars`.' } as const;
+    const problem = {
+      code: 'DRIFT_CHANGED',
+      message,
+      hint: 'Put it back: `lockkeeper drift reconcile vars`.',
+    } as const;
     const { body } = renderComment({
       ...reportOf({ status: 'failed', lines: [lineOf('vars', { status: 'blocked', problem })] }),
       installation: 'releases',
     });
     expect(body).toContain('edited at 2026-11-30 17:05 UTC; line `vars` would write over it.');
     expect(body).toContain(
-      '`lockkeeper reconcile vars --pr 42 --stack releases`, or the comment `/lockkeeper reconcile vars`.',
+      '`lockkeeper drift reconcile vars --pr 42 --installation releases`, or the comment `/lockkeeper reconcile vars`.',
     );
   });
 
@@ -172,7 +176,7 @@ describe('the comment', () => {
     const { body } = renderComment(reportOf({ status: 'failed', lines: manyLines(300, 3) }));
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toMatch(
-      /Omitted for length: the details of \d+ lines\. For the full output, run `lockkeeper receipt 5d41402abc4b`/,
+      /Omitted for length: the details of \d+ lines\. For the full output, run `lockkeeper run receipt 5d41402abc4b`/,
     );
     expect(body.match(/refused number/g)).toHaveLength(3);
     expect(body.match(/^\| (✅|❌) /gm)).toHaveLength(300);

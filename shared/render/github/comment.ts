@@ -124,7 +124,7 @@ export function omissionNote(
   const { run, installation } = report;
   const page = consolePage(report, run);
   const open = page ? `${linked('open the run in the console', page)} or ` : '';
-  const suggested = `\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``;
+  const suggested = `\`lockkeeper run receipt ${run.slice(0, 12)}\` and \`lockkeeper run log ${run.slice(0, 12)}\``;
   const commands = qualifyCommands(suggested, { installation });
   return `\nOmitted for length: ${left.join(', ')}. For the full output, ${open}run ${message(commands)}.\n`;
 }

@@ -206,7 +206,7 @@ describe('a closed approval card', () => {
     const problem = {
       code: 'PROVIDER_INVALID',
       message: 'refused',
-      hint: 'Mend it, then `lockkeeper retry abc`.',
+      hint: 'Mend it, then `lockkeeper run retry abc`.',
     } as const;
     const report = plan({
       kind: 'destroy',
@@ -224,7 +224,7 @@ describe('a closed approval card', () => {
     for (const part of [
       '❌ *production: Removal failed at db (PROVIDER_INVALID)',
       '`db` `PROVIDER_INVALID` refused',
-      '*Next:* Mend it, then `lockkeeper retry abc --stack releases`.',
+      '*Next:* Mend it, then `lockkeeper run retry abc --installation releases`.',
       '🗑️ removed: `A, B`',
       '▫️ not applied: *delete* `HOST`',
       '✅ already applied: `STRIPE`',

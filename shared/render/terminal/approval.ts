@@ -100,15 +100,15 @@ function frozenRows(
           'Next',
           `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`,
         ],
-        ['', typed(`lockkeeper retry ${run.slice(0, 12)}`), 'command'],
+        ['', typed(`lockkeeper run retry ${run.slice(0, 12)}`), 'command'],
       ]
     : [['Next', goesOn ?? 'Approved changes wait until the freeze ends.']];
   const ways: Row[] = blockingFreeze(report)
     ? [
-        ['Unfreeze', typed(`lockkeeper unfreeze ${frozen.environment}`), 'command'],
+        ['Unfreeze', typed(`lockkeeper env unfreeze ${frozen.environment}`), 'command'],
         approvalRequest?.required === 0
-          ? ['Cancel', typed(`lockkeeper cancel ${run.slice(0, 12)}`), 'command']
-          : ['Withdraw', typed(`lockkeeper withdraw ${shortDigest(approvalRequest?.digest ?? '')}`), 'command'],
+          ? ['Cancel', typed(`lockkeeper run cancel ${run.slice(0, 12)}`), 'command']
+          : ['Withdraw', typed(`lockkeeper run withdraw ${shortDigest(approvalRequest?.digest ?? '')}`), 'command'],
       ]
     : [];
   return [['Frozen', freezeText(frozen)], ...then, ...ways];

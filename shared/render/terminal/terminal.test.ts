@@ -97,7 +97,7 @@ describe('renderTerminal', () => {
 
   it('puts each suggested command on its own row', () => {
     const hint =
-      'Put the plan back: `lockkeeper reconcile variables --env production --branch main --sim`. Leave it for now: `lockkeeper accept variables --until 7d`.';
+      'Put the plan back: `lockkeeper drift reconcile variables --env production --branch main --sim`. Leave it for now: `lockkeeper drift accept variables --until 7d`.';
     const problem = { code: 'DRIFT_CHANGED' as const, message: 'MODE was edited outside.', hint };
     const text = renderTerminal(
       reportOf({ status: 'failed', lines: [lineOf('variables', { status: 'blocked', problem })] }),
@@ -106,9 +106,9 @@ describe('renderTerminal', () => {
     expect(text).toContain(`
     DRIFT_CHANGED: MODE was edited outside.
     Put the plan back:
-      lockkeeper reconcile variables --env production --branch main --sim
+      lockkeeper drift reconcile variables --env production --branch main --sim
     Leave it for now:
-      lockkeeper accept variables --until 7d
+      lockkeeper drift accept variables --until 7d
 `);
   });
 
@@ -117,7 +117,7 @@ describe('renderTerminal', () => {
     [
       'outlasts the approval request',
       '2026-03-09T08:00:00.000Z',
-      /Next +The approval request expires first, at 2026-03-02 09:30 UTC.*\n +lockkeeper retry 5d41402abc4b\n/,
+      /Next +The approval request expires first, at 2026-03-02 09:30 UTC.*\n +lockkeeper run retry 5d41402abc4b\n/,
     ],
   ])('a freeze that %s', (_, until, says) => {
     const frozen = { environment: 'production', reason: 'year end', until, by: 'ada' };
@@ -131,7 +131,7 @@ describe('renderTerminal', () => {
       },
     );
     expect(kept).toContain(
-      '  Unfreeze lockkeeper unfreeze production --sim\n  Withdraw lockkeeper withdraw bbbbbbbbbbbb --sim\n',
+      '  Unfreeze lockkeeper env unfreeze production --sim\n  Withdraw lockkeeper run withdraw bbbbbbbbbbbb --sim\n',
     );
   });
 

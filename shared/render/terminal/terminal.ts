@@ -162,7 +162,7 @@ function todoTexts(report: RunReport): string[] {
     const undoing = manual.action === 'undo' ? 'Undo: ' : '';
     const seen = manual.observable ? ' (unless detected automatically)' : '';
     const then = acceptsConfirmation(report)
-      ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`]
+      ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper run confirm ${id}`)}`]
       : [];
     const heading = `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`;
     return ['', heading, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
@@ -231,7 +231,7 @@ function recoveryTexts({ recovery }: RunReport): string[] {
     ),
     ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
     ...(dry && (lease || head === 'restore' || lines.some(({ does }) => does === 'restore'))
-      ? ['no changes made; run `lockkeeper recover --yes` to restore']
+      ? ['no changes made; run `lockkeeper state recover --yes` to restore']
       : []),
   ];
 }

@@ -157,7 +157,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
     ] as const;
     const { body } = renderComment({ ...asks({ drift }), installation: 'releases' });
     expect(body).toContain('No longer in the plan, kept until pruned: `Clerk redirect x`');
-    expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --stack releases\``);
+    expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --installation releases\``);
   });
 
   it('keeps the approval section in a truncated comment', () => {

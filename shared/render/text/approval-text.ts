@@ -94,7 +94,7 @@ export function freezeConsequenceText(
   if (!expiresDuringFreeze(report)) return 'Approved changes wait until the freeze ends.';
   const { approvalRequest, frozen } = report;
   const ends = `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}`;
-  return `${ends}. To end the freeze early, run \`lockkeeper unfreeze ${frozen?.environment}\`. Otherwise, ${retryApprovalHint(report)}`;
+  return `${ends}. To end the freeze early, run \`lockkeeper env unfreeze ${frozen?.environment}\`. Otherwise, ${retryApprovalHint(report)}`;
 }
 
 export const windowConsequenceText = ({ window }: NonNullable<RunReport['frozen']>): string =>
@@ -106,7 +106,7 @@ export const windowConsequenceText = ({ window }: NonNullable<RunReport['frozen'
 export const retryApprovalHint = ({ run, dashboardRequest }: Pick<RunReport, 'run' | 'dashboardRequest'>): string =>
   dashboardRequest
     ? 'select the dashboard checkbox again after the freeze.'
-    : `run \`lockkeeper retry ${run.slice(0, 12)}\` after the freeze.`;
+    : `run \`lockkeeper run retry ${run.slice(0, 12)}\` after the freeze.`;
 
 /** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
 export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[] =>

@@ -57,7 +57,7 @@ export function completeProblem(problem: Problem, context: CommandContext, isDas
 /** A run that a dashboard checkbox started cannot be retried. */
 const withoutRetry = (text: string): string =>
   text.replace(
-    /\b([Rr])un `lockkeeper retry\b[^`]*`/g,
+    /\b([Rr])un `lockkeeper (?:run )?retry\b[^`]*`/g,
     (_, first: string) => `${first === 'R' ? 'Select' : 'select'} the dashboard checkbox again`,
   );
 

@@ -6,7 +6,7 @@ import { channelsOf, isProtected, quorumOf } from '../../policy/policy.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { count } from './labels.ts';
 
-export const unholdCommand = (environment: string): string => `lockkeeper unhold ${shellQuote(environment)}`;
+export const unholdCommand = (environment: string): string => `lockkeeper env unhold ${shellQuote(environment)}`;
 
 export const holdEffectText = (policy: Policy, environment: string): string =>
   isProtected(policy, environment)
@@ -55,10 +55,10 @@ export const votersOf = ({ votes }: Hold): string[] => [
 export function liveText({ cause, commit, environment }: Hold): string | undefined {
   if (cause.is !== 'person' || !cause.live || commit === undefined) return undefined;
   const { run } = cause.live;
-  const undo = run === undefined ? '' : `, or run \`lockkeeper undo ${run.slice(0, 12)} --restore\``;
+  const undo = run === undefined ? '' : `, or run \`lockkeeper run undo ${run.slice(0, 12)} --restore\``;
   return `Commit ${commit.slice(0, 7)} is already live in ${environment}, so the hold stops only later releases and removals. To take it back, merge a revert and approve its release${undo}. In an incident, run \`lockkeeper rollback --env ${shellQuote(environment)}\`.`;
 }
 
 /** For a refusal that a user gets while trying to stop a commit. */
 export const holdHint = (environment: string): string =>
-  `To keep the commit out of ${environment}, run \`lockkeeper hold ${shellQuote(environment)} --reason "why"\`.`;
+  `To keep the commit out of ${environment}, run \`lockkeeper env hold ${shellQuote(environment)} --reason "why"\`.`;

@@ -140,4 +140,4 @@ export const sentence = (message: string): string => (/[.!?…:]$/.test(message)
 /** `2 lines`, `1 line`. */
 export const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 
-export const undoCommand = ({ run }: Pick<RunReport, 'run'>): string => `lockkeeper undo ${run.slice(0, 12)}`;
+export const undoCommand = ({ run }: Pick<RunReport, 'run'>): string => `lockkeeper run undo ${run.slice(0, 12)}`;

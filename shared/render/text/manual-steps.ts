@@ -44,6 +44,6 @@ function todoText(line: string, manual: ManualTodo, report: ShownReport): string
       ? ''
       : `, or comment ${code(`/lockkeeper confirm ${line}${flag}`)}`;
   const seen = manual.observable ? ' Each run also checks automatically whether the step is done.' : '';
-  const typed = completeCommand(manual.confirm ?? 'lockkeeper confirm <line>', { ...placeOf(report), line });
+  const typed = completeCommand(manual.confirm ?? 'lockkeeper run confirm <line>', { ...placeOf(report), line });
   return `${head}${body}\nWhen the step is done, run ${code(typed, 1000)}${comment}.${seen}`;
 }

@@ -9,29 +9,29 @@ const place: Place = {
   line: 'db',
   installation: 'releases',
 };
-const where = '--env staging --pr 4 --plan data/plan.yaml --stack releases';
+const where = '--env staging --pr 4 --plan data/plan.yaml --installation releases';
 
 it.each([
-  ['prune db', `prune db ${where}`],
-  ['forget <line>', `forget db ${where}`],
-  ['move db --to web', `move db --to web ${where}`],
-  ['move db --to data --plan web', 'move db --to data --plan web --env staging --pr 4 --stack releases'],
+  ['prune db', `resource prune db ${where}`],
+  ['forget <line>', `resource forget db ${where}`],
+  ['move db --to web', `resource move db --to web ${where}`],
+  ['move db --to data --plan web', 'resource move db --to data --plan web --env staging --pr 4 --installation releases'],
   ['show', `show ${where}`],
-  ['show 3f2a9c81e4d0 --full', 'show 3f2a9c81e4d0 --full --stack releases'],
-  ['retry', 'retry 5d41402abc4b --stack releases'],
-  ['unfreeze <environment>', 'unfreeze staging --stack releases'],
-  ['doctor --stack <name>', 'doctor --stack releases'],
+  ['show 3f2a9c81e4d0 --full', 'show 3f2a9c81e4d0 --full --installation releases'],
+  ['retry', 'run retry 5d41402abc4b --installation releases'],
+  ['unfreeze <environment>', 'env unfreeze staging --installation releases'],
+  ['doctor --installation <name>', 'doctor --installation releases'],
   ['validate', 'validate --plan data/plan.yaml'],
   ['apply --help', 'apply --help'],
-  ['accept db --until 7d --reason "see --pr 5"', `accept db --until 7d --reason "see --pr 5" ${where}`],
+  ['accept db --until 7d --reason "see --pr 5"', `drift accept db --until 7d --reason "see --pr 5" ${where}`],
 ])('completes `%s`, once', (written, completed) => {
   expect(qualifyCommands(`Run \`lockkeeper ${written}\`.`, place)).toBe(`Run \`lockkeeper ${completed}\`.`);
   expect(qualifyCommands(`Run \`lockkeeper ${completed}\`.`, place)).toBe(`Run \`lockkeeper ${completed}\`.`);
 });
 
 it('quotes a line id for the shell, and offers no comment for it', () => {
-  expect(qualifyCommands('`lockkeeper adopt <line>`', { line: "kim's db", comments: 'all' })).toBe(
-    "`lockkeeper adopt 'kim'\\''s db'`",
+  expect(qualifyCommands('`lockkeeper resource adopt <line>`', { line: "kim's db", comments: 'all' })).toBe(
+    "`lockkeeper resource adopt 'kim'\\''s db'`",
   );
 });
 

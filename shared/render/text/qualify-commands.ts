@@ -1,5 +1,6 @@
 /** Adapts suggested commands to GitHub and Slack, whose readers are on some other branch. */
 import {
+  byName,
   type CommandContext,
   commandSpan,
   completeCommand,
@@ -41,23 +42,26 @@ export const qualifyCommands = (hint: string, place: Place): string =>
 
 /** Any pull request accepts these, with the environment as a flag. */
 function holdComment(command: string): string | undefined {
-  const comment = command.replace(/ --stack \S+/, '').replace(/^lockkeeper (\w+) (?=\w)/, '/lockkeeper $1 --env ');
+  const comment = command
+    .replace(/ --installation \S+/, '')
+    .replace(/^lockkeeper (\w+) (?=\w)/, '/lockkeeper $1 --env ');
   return /^\/[^'<]+$/.test(comment) ? comment.replace(/ --reason "([^"]*)"/, ' $1') : undefined;
 }
 
 /** A command about another scope or plan has no equivalent. The default branch has several environments, so its comments keep `--env` and `--plan`. */
-function commentFor(command: string, place: Place): string | undefined {
+function commentFor(suggested: string, place: Place): string | undefined {
+  const command = byName(suggested);
   const [, verb = ''] = command.split(' ');
   if (verb === 'hold' || verb === 'unhold') return place.comments && holdComment(command);
   // With a target, any pull request accepts it.
   if (verb === 'rollback' && / --to [^'<]+$/.test(command))
-    return place.comments && `/${command.replace(/ --stack \S+/, '')}`;
-  const bare = command.replaceAll(/ --(?:env|pr|branch|plan|stack) (?:'[^']*'|\S+)/g, '');
+    return place.comments && `/${command.replace(/ --installation \S+/, '')}`;
+  const bare = command.replaceAll(/ --(?:env|pr|branch|plan|installation) (?:'[^']*'|\S+)/g, '');
   const namesLines = lineComments.has(verb) || /^lockkeeper apply(?: --recreate \S+)+$/.test(bare);
   const isAccepted = runComments.has(verb)
     ? place.comments !== undefined
     : namesLines && (place.comments === 'all' || place.comments === 'merged');
-  if (!isAccepted || completeCommand(bare, place) !== command || /['<]/.test(bare)) return undefined;
+  if (!isAccepted || completeCommand(bare, place) !== suggested || /['<]/.test(bare)) return undefined;
   const flags =
     place.comments === 'merged' && namesLines ? (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('') : '';
   return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}${flags}`;
@@ -70,6 +74,6 @@ function commentFor(command: string, place: Place): string | undefined {
 export function expiryHints(report: ShownReport): string[] {
   const isInherited = report.decisions?.some(({ verdict, from }) => verdict === 'reject' && from !== undefined);
   return (report.status === 'expired' || isInherited) && !report.problem && !report.dashboardRequest
-    ? [qualifyCommands('To request approval again, run `lockkeeper retry <run>`.', placeOf(report))]
+    ? [qualifyCommands('To request approval again, run `lockkeeper run retry <run>`.', placeOf(report))]
     : [];
 }

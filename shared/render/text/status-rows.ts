@@ -13,7 +13,7 @@ export interface StatusRow {
   readonly digest?: string;
   /** Plain text. Escape it for Markdown. */
   readonly text: string;
-  /** Shows the details. It still lacks flags such as `--stack`. */
+  /** Shows the details. It still lacks flags such as `--installation`. */
   readonly command?: string;
 }
 
@@ -51,7 +51,7 @@ function rowOfRun({ label, commit, run, digest, waits, newer }: NextRun): Status
     text: [...waits, ...(newer ? [newer] : [])].map(({ text }) => text).join(' '),
   } as const;
   if (digest !== undefined) return { ...row, digest, command: `lockkeeper show ${shortDigest(digest)}` };
-  return kind === 'stopped' && run ? { ...row, command: `lockkeeper receipt ${run.slice(0, 12)}` } : row;
+  return kind === 'stopped' && run ? { ...row, command: `lockkeeper run receipt ${run.slice(0, 12)}` } : row;
 }
 
 /** For example `production (after staging)`. Names the plan if `all` has several. */

@@ -35,7 +35,7 @@ export function valuesHint(
     text,
     commands: lines
       .slice(0, maxCommands)
-      .map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${shellQuote(id)}\``),
+      .map(({ id }) => `\`lockkeeper run output ${report.run.slice(0, 12)} ${shellQuote(id)}\``),
   };
 }
 
@@ -43,7 +43,7 @@ export function valuesHint(
 export function summaryHint({ run, lines, drift }: RunReport): ValuesHint | undefined {
   const isSummary = lines.some(isWide) || isLong(drift.filter(isToolLine));
   const text = 'Long lists are summarized, with deletions and replacements first. List every resource:';
-  return isSummary ? { text, commands: [`\`lockkeeper receipt ${run.slice(0, 12)}\``] } : undefined;
+  return isSummary ? { text, commands: [`\`lockkeeper run receipt ${run.slice(0, 12)}\``] } : undefined;
 }
 
 /** Formats each hint as one sentence for GitHub and Slack. */

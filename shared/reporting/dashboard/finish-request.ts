@@ -87,7 +87,7 @@ async function problemOfRun(
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
   if (outcome === 'partial') return undefined;
   if (problem) return withRepairComment(objects, run, problem);
-  const more = `Run \`lockkeeper receipt ${id.slice(0, 12)}\` for details.`;
+  const more = `Run \`lockkeeper run receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readIntactLinesOfRound(table, run)) : undefined;
   if (failed) {
     const message = `Line ${failed.line}: ${failed.problem.message}`;

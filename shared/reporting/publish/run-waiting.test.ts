@@ -52,7 +52,7 @@ test('a manual step’s message has a command and a comment that can be copied',
   const harness = createHarness('installation', { registry, overridePorts: () => ({ installation: 'Lockkeeper' }) });
   await subscribe(harness, ['approval']).release(7, 'one', [manual('a')]);
   expect(JSON.stringify(acceptedBy(harness, 'slack'))).toMatch(
-    /`lockkeeper confirm a [^`\u200B]*--stack Lockkeeper`, or the comment `\/lockkeeper confirm a`/,
+    /`lockkeeper run confirm a [^`\u200B]*--installation Lockkeeper`, or the comment `\/lockkeeper confirm a`/,
   );
 });
 

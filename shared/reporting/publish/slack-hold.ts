@@ -169,7 +169,7 @@ export async function sendSoakNotice(
     id: blockIdOf(owner, 'soak'),
     repository,
     repositoryUrl: ports.codeHost.channels?.repositoryUrl(repository) ?? '',
-    command: completeCommand(`lockkeeper hold ${shellQuote(soak.to)} --reason "why"`, { installation }),
+    command: completeCommand(`lockkeeper env hold ${shellQuote(soak.to)} --reason "why"`, { installation }),
   });
   const message = linkedMessage(notice, consolePage(inConsole(ports, repository), soak.run));
   await unlessSlackIsOff(ports, owner, () => postOnce(ports, chat, owner, 'soak', soak.channel, message));

@@ -198,7 +198,7 @@ export function orphanDrift(
   entry: Entry,
   isRecorded = true,
 ): DriftItem {
-  const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
+  const forget = `run \`lockkeeper resource forget --orphans ${shellQuote(line)}\``;
   const namesake = findNamesake(entry, ledger, lines);
   if (namesake?.isSameRelease) {
     const message = `${entry.label} has an entry under an earlier address of its cluster. To drop that entry and keep the release, ${forget}${isRecorded ? '' : ' after the apply'}.${alsoForgets(entries, entry)}`;
@@ -216,7 +216,7 @@ export function orphanDrift(
   const goal = isOnlyRecord ? 'forget what it has run, unless the line will come back' : 'remove it';
   const advice = successor
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
-    : `${when} \`lockkeeper prune ${shellQuote(line)}\` to ${goal}.`;
+    : `${when} \`lockkeeper resource prune ${shellQuote(line)}\` to ${goal}.`;
   const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
   const refused = namesake
     ? ` Line ${namesake.line} now has its name in another backend or cluster, so the prune may keep it and name the steps to take by hand.`

@@ -7,7 +7,7 @@ import { scopeOwner } from '../../plan/scope.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 
-const command = 'lockkeeper recover';
+const command = 'lockkeeper state recover';
 
 /** Names the scope of a damaged item that is not the run's own. A command that names none would get the run's flags. */
 export function withScopeToRecover(run: Run, problem: Problem): Problem {

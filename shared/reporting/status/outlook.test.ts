@@ -65,7 +65,7 @@ test('a job’s summary says that nothing resumes a run when the window opens', 
   await hotfixProduction(chain, ['order']);
   const report = await shownReport(chain, 'production');
   expect(renderComment({ ...report, state: {} }, { channel: 'summary' }).body).toContain(
-    `Nothing resumes the run by itself: when the wait is over, run \`lockkeeper retry ${report.run.slice(0, 12)}\``,
+    `Nothing resumes the run by itself: when the wait is over, run \`lockkeeper run retry ${report.run.slice(0, 12)}\``,
   );
   expect(renderComment(report).body).not.toContain('Nothing resumes');
 });

@@ -141,6 +141,6 @@ it('shortens the dashboard’s table to fit, and says how many environments are 
   const shown = text.match(/Never released/g)?.length ?? 0;
   expect(shown).toBeGreaterThan(0);
   expect(text).toContain(
-    `${12 - shown} environments omitted for length. Run \`lockkeeper status --stack Lockkeeper\`.`,
+    `${12 - shown} environments omitted for length. Run \`lockkeeper status --installation Lockkeeper\`.`,
   );
 });

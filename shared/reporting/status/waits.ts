@@ -56,7 +56,7 @@ function approvalWaits(
   const frozen = freeze && freezeWait(freeze);
   const isLocal = request.options.localUser !== undefined;
   if (by.length >= required) {
-    const byHand = `Nothing resumes the run by itself: ${frozen ? 'after that, ' : ''}run \`lockkeeper retry ${id.slice(0, 12)}\`.`;
+    const byHand = `Nothing resumes the run by itself: ${frozen ? 'after that, ' : ''}run \`lockkeeper run retry ${id.slice(0, 12)}\`.`;
     const texts = [frozen?.text, isLocal ? byHand : frozen ? undefined : 'The run is about to resume.'];
     return [{ reason: 'applying', ...frozen, text: `${texts.filter(Boolean).join(' ')}${given}` }];
   }

@@ -44,7 +44,7 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
 }
 
 const closedPreviewHint =
-  'Use the plan on its latest “after merge” check or, once it is merged, run `lockkeeper runs` to list pending approvals.';
+  'Use the plan on its latest “after merge” check or, once it is merged, run `lockkeeper run list` to list pending approvals.';
 
 function supersededReason({ outcome, progress }: Run): string {
   const why = progress.problem ?? progress.stopping?.problem;
@@ -54,7 +54,7 @@ function supersededReason({ outcome, progress }: Run): string {
 export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'request'>): string | undefined {
   const id = short(run.id);
   if (isAwaitingApproval(run)) return undefined;
-  if (!hasEnded(run)) return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;
+  if (!hasEnded(run)) return `Run \`lockkeeper run cancel ${id}\` to stop the run before its next write.`;
   switch (run.outcome) {
     case 'rejected':
     case 'expired':
@@ -62,12 +62,12 @@ export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'reques
     case 'failed':
       return isDashboardRun(run)
         ? 'Select the checkbox on the dashboard again.'
-        : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
+        : `Run \`lockkeeper run retry ${id}\` to plan again and request a new approval.`;
     case 'superseded':
     case 'stale':
-      return 'Run `lockkeeper runs` to list pending approvals.';
+      return 'Run `lockkeeper run list` to list pending approvals.';
     default:
       if (hasPurpose(run, 'rollback')) return 'Run `lockkeeper status` to see what is live.';
-      return `Run \`lockkeeper receipt ${id}\` to see its changes, or \`lockkeeper undo ${id}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
+      return `Run \`lockkeeper run receipt ${id}\` to see its changes, or \`lockkeeper run undo ${id}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
   }
 }

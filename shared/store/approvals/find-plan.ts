@@ -62,7 +62,7 @@ const notFound = (prefix: string): LockkeeperError =>
   new LockkeeperError({
     code: 'NOT_FOUND',
     message: `No plan with a digest starting with ${prefix} was found in this repository.`,
-    hint: 'Run `lockkeeper runs` to see the latest plan of each run, or `lockkeeper log <run>` for all plans of one run.',
+    hint: 'Run `lockkeeper run list` to see the latest plan of each run, or `lockkeeper run log <run>` for all plans of one run.',
   });
 
 async function digestsWith(reads: Reads, repository: string, prefix: string): Promise<string[]> {

@@ -45,4 +45,4 @@ export function unknownLine(line: string, lines: readonly string[]): Problem | u
 }
 
 const usage = (message: string): LockkeeperError =>
-  usageError(message, 'Run `lockkeeper accept <line> --until <date or duration> --reason <text>`.');
+  usageError(message, 'Run `lockkeeper drift accept <line> --until <date or duration> --reason <text>`.');

@@ -32,7 +32,7 @@ export function withoutTimerText(wait: Progress, next: string): string {
   if ((wait.is !== 'soaking' && wait.is !== 'due') || wait.driver === 'installation') return '';
   const apply = `apply the commit to ${next}`;
   if (wait.is === 'due' && wait.verifier !== undefined)
-    return `Unless that check is running, run \`lockkeeper retry ${wait.verifier.slice(0, 12)}\` in a job of ${wait.in}. Then ${apply}.`;
+    return `Unless that check is running, run \`lockkeeper run retry ${wait.verifier.slice(0, 12)}\` in a job of ${wait.in}. Then ${apply}.`;
   const start = `Nothing starts by itself: ${apply}${wait.is === 'soaking' ? ' after that time' : ''}.`;
   if (!wait.hasChecks) return start;
   return wait.driver === 'folder'

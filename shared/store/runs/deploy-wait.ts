@@ -35,7 +35,7 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
   if (line === undefined || !awaitedFor(run, longestDeployWait, now).includes(waitKey(run, line))) return result;
   const message = `No deployment of ${run.commit.slice(0, 7)} gave the outputs of line ${line} within ${HOURS} hours. Applied changes stay in place.`;
   const hint =
-    'Check that the provider builds this commit and that the token can read its deployments, then run `lockkeeper retry`.';
+    'Check that the provider builds this commit and that the token can read its deployments, then run `lockkeeper run retry`.';
   return { status: 'skipped', changes: [], outputs: {}, problem: { code: 'WAIT_TIMEOUT', message, hint } };
 }
 

@@ -27,7 +27,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
   const short = run.id.slice(0, 12);
   if (!hasEnded(run)) {
     const message = `Run ${short} cannot be undone because it has not ended (${phaseLabels[run.phase]}).`;
-    throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
+    throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper run cancel ${short}\` first.` });
   }
   const back = purposeIf(run, 'rollback');
   if (back)
@@ -37,7 +37,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
     );
   if (!appliesPlan(run.kind)) {
     const message = `Run ${short} (${run.kind === 'destroy' ? run.kind : traitsOf(run).word}) is no apply, and created nothing to undo.`;
-    throw usageError(message, 'Run `lockkeeper runs` to find the id of an apply.');
+    throw usageError(message, 'Run `lockkeeper run list` to find the id of an apply.');
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;

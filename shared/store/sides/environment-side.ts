@@ -75,7 +75,7 @@ export const ledgerIsWithPreviews = (environment: string): LockkeeperError =>
   codedError(
     'STATE_ROLE',
     `${environment} is protected now, but the preview role has its ledger, which a pull request could have edited.`,
-    `With the preview role, run \`lockkeeper forget --all --env ${shellQuote(environment)}\` for each branch and plan that was released there. ` +
+    `With the preview role, run \`lockkeeper resource forget --all --env ${shellQuote(environment)}\` for each branch and plan that was released there. ` +
       'That keeps the resources, and the production role then adopts them. ' +
       'To ignore that ledger instead, an administrator can run `lockkeeper state init --force`.',
   );

@@ -10,7 +10,7 @@ import { type Writer, write } from '../../table/write.ts';
 import { logEvent, runTtl } from '../runs/run-log.ts';
 
 export const unsavedStateCommand = (run: string, line: string): string =>
-  `\`lockkeeper unsaved-state ${run.slice(0, 12)} ${line} --output errored.tfstate\``;
+  `\`lockkeeper state unsaved ${run.slice(0, 12)} ${line} --output errored.tfstate\``;
 
 export const unsavedStateAdvice = (run: string, line: string): string =>
   `Before you apply again, retrieve the state and push it to the backend: ${unsavedStateCommand(run, line)}.`;

@@ -67,7 +67,7 @@ function textOf(reference: string, value: Value, lines: readonly RunLine[]): str
     throw codedError(
       'OUTPUT_UNAVAILABLE',
       `${reference} is returned only on creation, and Lockkeeper has no copy for this scope.`,
-      `To delete the resource and create it again, run \`lockkeeper recreate ${id}\`.`,
+      `To delete the resource and create it again, run \`lockkeeper resource recreate ${id}\`.`,
     );
   if (isCurrent)
     throw codedError('OUTPUT_UNAVAILABLE', `${reference} has no value yet.`, 'Try again after the deployment.');

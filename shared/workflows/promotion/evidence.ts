@@ -17,7 +17,8 @@ type Finding =
   | { readonly is: 'verifying' }
   | { readonly is: 'missing'; readonly problem: Problem };
 
-export const hotfixHint: string = 'To release it now, an approver can run `lockkeeper hotfix <run> --reason "why"`.';
+export const hotfixHint: string =
+  'To release it now, an approver can run `lockkeeper run hotfix <run> --reason "why"`.';
 
 /**
  * Looks for proof that the run's commit and plan file soaked upstream, as the policy asks now. Only reads.
@@ -75,7 +76,7 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
 /** A runner executes no job of another environment (P15), and has none of its credentials. */
 function awaitsItsRunner({ commit }: Run, upstream: string, { candidate }: Stage): Finding {
   const message = `Commit ${commit.slice(0, 7)} has soaked in ${upstream}, and its last check has yet to finish there.`;
-  const command = `lockkeeper retry ${candidate?.verifier?.slice(0, 12)}`;
+  const command = `lockkeeper run retry ${candidate?.verifier?.slice(0, 12)}`;
   const hint = `Unless that check is running, run \`${command}\` in a job of ${upstream}. Then apply again.`;
   return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint } };
 }
@@ -92,7 +93,7 @@ function explain(run: Run, upstream: string, stage: Stage, isSamePlan?: boolean)
   if (candidate?.commit === run.commit && candidate.state !== 'soaked') {
     const progress = progressOf(candidate, stage, Date.parse(run.request.startedAt));
     if (progress.is !== 'stopped') return [waitText(progress), later];
-    const command = `lockkeeper retry ${progress.run.slice(0, 12)}`;
+    const command = `lockkeeper run retry ${progress.run.slice(0, 12)}`;
     return [waitText(progress), `Merge a fix or, while no newer commit is in ${upstream}, run \`${command}\`.`];
   }
   const apply = `Run \`lockkeeper apply --env ${upstream} --branch ${run.repository.defaultBranch}\` first.`;

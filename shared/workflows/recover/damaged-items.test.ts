@@ -61,7 +61,7 @@ test('a damaged head fails the removal of a closed pull request, and no event is
     message: expect.stringContaining('The head of 7101 / main / preview / pr-7 is damaged'),
   });
   expect(JSON.stringify(harness.code.checks.get(`${commitOf('one')} lockkeeper / preview`))).toContain(
-    'lockkeeper recover',
+    'lockkeeper state recover',
   );
   expect(harness.provider.names()).toEqual(['a7=1']);
 });

@@ -145,12 +145,13 @@ function noOrphans(
   const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
   const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
-    return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
+    return { code: 'USAGE', message, hint: 'Run `lockkeeper resource prune` to list orphans.' };
   if (live) {
     const hint = `${environment} is rolled back to ${live.commit.slice(0, 7)}, and the line is in use. Release the fix first.`;
     return { code: 'USAGE', message, hint };
   }
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`lockkeeper ${request.purpose.name === 'forget' ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
+  const next = `lockkeeper resource ${request.purpose.name === 'forget' ? 'forget --orphans' : 'prune'} ${shellQuote(line)}`;
+  const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`${next}\`.`;
   return { code: 'USAGE', message, hint };
 }

@@ -223,7 +223,7 @@ test('without Slack, new drift is one dashboard comment with no values (I1)', as
   for (const part of [
     'New drift in `preview`: 2 resources',
     'To revert the drift, select **Repair** on the dashboard.',
-    'lockkeeper absorb a --branch main',
+    'lockkeeper drift absorb a --branch main',
     'thing a',
     'line `a`',
     '`value`',

@@ -48,7 +48,7 @@ import { grantsUnder } from './guide-policy.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 
 /**
- * Evaluates `--stack` commands against the user policies in docs/guides/deploy.md. The CloudFormation call is added manually because it is not
+ * Evaluates `--installation` commands against the user policies in docs/guides/deploy.md. The CloudFormation call is added manually because it is not
  * emulated. GetCallerIdentity needs no permission.
  */
 const people = ['reader', 'operator', 'approver', 'developer', 'administrator'] as const;
@@ -89,7 +89,7 @@ afterAll(async () => {
   await recorder?.stop();
 });
 
-describe('user access to AWS through --stack', () => {
+describe('user access to AWS through --installation', () => {
   it('is recorded and forwarded for every user', () => {
     expect(recorder.failures()).toEqual([]);
     expect([...new Set(recorder.requests().map(({ caller }) => caller))].sort()).toEqual([...people].sort());

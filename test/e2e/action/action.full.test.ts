@@ -209,12 +209,14 @@ it('waits for approval until the timeout, a cancellation or the approval', async
 
   const late = await release('late', '1', () => undefined);
   expect(late).toMatchObject({ exit: 1, outputs: { status: 'awaiting', 'error-code': 'WAIT_TIMEOUT' } });
-  expect(late.summary).toContain(`lockkeeper approve ${late.outputs['digest']?.slice(0, 12)} --stack Lockkeeper`);
+  expect(late.summary).toContain(
+    `lockkeeper approve ${late.outputs['digest']?.slice(0, 12)} --installation Lockkeeper`,
+  );
 
   const cancelled = await release('cancelled', '600', (cancel) => cancel());
   expect(cancelled).toMatchObject({
     exit: 130,
-    commands: [{ title: 'INTERRUPTED', data: expect.stringMatching(/cancel \w{12} --stack Lockkeeper/) }],
+    commands: [{ title: 'INTERRUPTED', data: expect.stringMatching(/cancel \w{12} --installation Lockkeeper/) }],
   });
 
   expect(await release('approved', '600', approve)).toMatchObject({

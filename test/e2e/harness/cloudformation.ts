@@ -23,7 +23,7 @@ export async function serveStack(emulator: Emulator): Promise<string> {
   return server.url;
 }
 
-/** For a command with `--stack` in this process, whose CloudFormation client takes its endpoint from `process.env`. */
+/** For a command with `--installation` in this process, whose CloudFormation client takes its endpoint from `process.env`. */
 export async function withStack<T>(emulator: Emulator, command: () => Promise<T>): Promise<T> {
   return withVariables({ AWS_ENDPOINT_URL_CLOUDFORMATION: await serveStack(emulator) }, command);
 }

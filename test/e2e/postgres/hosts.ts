@@ -41,7 +41,7 @@ export interface Host {
   approve(): Promise<Result>;
   /** Waits for the removal of the merged pull request's preview. */
   close(): Promise<Result>;
-  /** Runs a suggested `lockkeeper tool-output`, and returns its result as JSON. */
+  /** Runs a suggested `lockkeeper run output`, and returns its result as JSON. */
   follow(args: readonly string[]): Promise<string>;
   /** Everything that was printed or stored. */
   traces(): Promise<string>;

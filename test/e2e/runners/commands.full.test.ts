@@ -212,7 +212,7 @@ test('production’s runner leaves the last check of a soak to a runner of stagi
   const { problem } = (await run('apply --env production')).report ?? {};
   expect([problem?.code, readFileSync(log, 'utf8')]).toEqual(['PROMOTION_PENDING', '\n']);
   expect(JSON.stringify((await run('status --env production')).document)).toMatch(
-    /lockkeeper retry \w+` in a job of staging/,
+    /lockkeeper run retry \w+` in a job of staging/,
   );
   await run(/`lockkeeper (.*?)`/.exec(problem?.hint ?? '')?.[1] ?? '');
   expect(readFileSync(log, 'utf8')).toBe('\n\n');

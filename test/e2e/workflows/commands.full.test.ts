@@ -92,7 +92,7 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
       logOf((await host.typed('recreate migrate --pr 1', pull)).jobs, 0);
       expect(project.ran()).toBe('BB');
       const comments = host.comments();
-      expect(comments).toEqual([expect.not.stringContaining('lockkeeper confirm')]);
+      expect(comments).toEqual([expect.not.stringContaining('lockkeeper run confirm')]);
 
       logOf((await host.typed('plan --pr 1', pull)).jobs, 0);
       host.set({ ...pull, state: 'closed' });

@@ -95,7 +95,7 @@ it.skipIf(!['act', 'jq', 'postgres', pinnedGh].every(isInstalled))(
 
     // After a rename, Run workflow finishes the migration on the same database.
     host.rename('acme/boutique');
-    const inputs = { command: 'lockkeeper recreate migrate --pr 7', environment: 'preview' };
+    const inputs = { command: 'lockkeeper resource recreate migrate --pr 7', environment: 'preview' };
     await ends(0, 'run-preview', host.started('workflow_dispatch', 'lockkeeper-preview', { inputs }));
     expect(await query(connection, 'SELECT total FROM orders WHERE note IS NULL')).toEqual(['9.5']);
 

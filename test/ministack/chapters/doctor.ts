@@ -25,9 +25,13 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
     const { sim } = context.harness;
     const sendTo = (url: string) => sim.control.edit('github.hook', { url });
     const ask = async (installation: string) => {
-      const { exit, stdout, stderr } = await lockkeeper(endpoint, ['doctor', '--stack', installation, '--json'], {
-        GITHUB_API_URL: sim.urls.github,
-      });
+      const { exit, stdout, stderr } = await lockkeeper(
+        endpoint,
+        ['doctor', '--installation', installation, '--json'],
+        {
+          GITHUB_API_URL: sim.urls.github,
+        },
+      );
       check(stdout.startsWith('{'), 'doctor prints JSON', stderr);
       check(!Object.values(canaries).some((secret) => stdout.includes(secret)), 'the output contains no secret');
       return { exit, ...(JSON.parse(stdout) as Document) };
@@ -37,7 +41,7 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
     const missing = found.checks.filter(({ ok }) => !ok);
     check(found.exit === 0 && found.ok && missing.length === 0, 'nothing is missing', missing);
     page.step(
-      'lockkeeper doctor --stack Lockkeeper',
+      'lockkeeper doctor --installation Lockkeeper',
       `${found.checks.length} checks, all ok: ${found.checks.map((one) => one.check).join(', ')}`,
     );
     sendTo('https://elsewhere.example/hook');
@@ -51,6 +55,6 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
     page.step('A user changes the webhook URL in GitHub', `The check fails: ${only.says}. ${only.remedy}`);
     const nowhere = await ask('Nowhere');
     check(nowhere.exit === 1 && nowhere.checks.length === 1, 'doctor detects a missing installation', nowhere.checks);
-    page.step('lockkeeper doctor --stack Nowhere', `The check fails: ${nowhere.checks[0]?.says}`);
+    page.step('lockkeeper doctor --installation Nowhere', `The check fails: ${nowhere.checks[0]?.says}`);
   },
 });

@@ -14,7 +14,7 @@ import type { Checkout } from '../checkout.ts';
 import type { Person } from '../person.ts';
 import { digestIn, livePlan } from './production.ts';
 
-const here = ['--stack', installationName];
+const here = ['--installation', installationName];
 const live = ['--env', 'production'];
 
 const plan = `version: 1
@@ -94,7 +94,7 @@ const chapter = (checkout: Checkout, ada: Person): Chapter => ({
     await checkUnchanged(checkout, ada, here, 3);
     check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
     page.step(
-      'lockkeeper apply --stack, for production and for the branch',
+      'lockkeeper apply --installation, for production and for the branch',
       'Every line is unchanged, and each receipt continues the copied chain',
     );
 
@@ -106,7 +106,7 @@ const chapter = (checkout: Checkout, ada: Person): Chapter => ({
       ...clerk.redirects.map(({ url }) => url),
     ].filter((name) => name.includes('moving'));
     check(destroyed.exit === 0 && left.length === 0, 'destroy removes everything', { destroyed, left });
-    page.step('lockkeeper destroy --stack', 'The installation removes what the CI runner created');
+    page.step('lockkeeper destroy --installation', 'The installation removes what the CI runner created');
     await untilIdle(context);
   },
 });

@@ -9,7 +9,7 @@ import { installationName } from '../cdk.ts';
 import type { Checkout, Document } from '../checkout.ts';
 import type { Person } from '../person.ts';
 
-const here = ['--stack', installationName];
+const here = ['--installation', installationName];
 const there = ['--env', 'production', ...here];
 
 /** One variable of the live site. */
@@ -89,7 +89,10 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     );
 
     await shown(checkout, ada, receipt);
-    page.step('ada runs lockkeeper runs, log and receipt', 'They show the run, its events and an intact receipt chain');
+    page.step(
+      'ada runs lockkeeper run list, log and receipt',
+      'They show the run, its events and an intact receipt chain',
+    );
 
     await rejected(checkout, ada, grace);
     page.step(
@@ -99,7 +102,7 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
 
     await releaseThroughAgent(checkout, ada, grace);
     page.step(
-      'grace’s agent requests a release through lockkeeper mcp',
+      'grace’s agent requests a release through lockkeeper tools mcp',
       'ada runs the command that the agent hands over, and the agent reads the receipt',
     );
     await untilIdle(context);

@@ -8,7 +8,7 @@ import { installationName } from '../cdk.ts';
 import type { Checkout } from '../checkout.ts';
 import type { Person } from '../person.ts';
 
-const here = ['--stack', installationName];
+const here = ['--installation', installationName];
 const planFile = 'release.plan.yaml';
 
 /** One variable on the current branch. */
@@ -39,7 +39,7 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
     const second = await checkout.json(ada, 'apply');
     check(second.exit === 2 && second.document.error?.code === 'STACK_EXISTS', 'a second ledger is refused', second);
     page.step(
-      'lockkeeper.yaml names an installation, and ada runs lockkeeper apply without --stack',
+      'lockkeeper.yaml names an installation, and ada runs lockkeeper apply without --installation',
       `Refused with STACK_EXISTS. ${second.document.error.hint}`,
     );
 
@@ -57,7 +57,7 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
       dirty,
     );
     checkout.git('checkout', '--quiet', '--', planFile);
-    const elsewhere = await checkout.json(ada, 'apply', '--stack', 'Nowhere');
+    const elsewhere = await checkout.json(ada, 'apply', '--installation', 'Nowhere');
     check(elsewhere.document.error?.code === 'STACK_EXISTS', 'a different installation is refused', elsewhere);
     check(
       writesSince(context, before).length === 0,
@@ -65,7 +65,7 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
       writesSince(context, before),
     );
     page.step(
-      'The command runs as the root user, with an uncommitted plan file, and with the wrong --stack',
+      'The command runs as the root user, with an uncommitted plan file, and with the wrong --installation',
       'Refused with APPROVER_NOT_A_PERSON, COMMIT_NOT_PUSHED and STACK_EXISTS',
     );
 
@@ -88,7 +88,7 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
       unchanged,
     );
     page.step(
-      `ada pushes ${short(commit)} and runs lockkeeper apply --stack ${installationName}`,
+      `ada pushes ${short(commit)} and runs lockkeeper apply --installation ${installationName}`,
       'The deployed functions apply it; a second apply changes nothing',
     );
 
@@ -100,13 +100,13 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
 
     await checkQueries(checkout, ada, receipt);
     page.step(
-      'lockkeeper runs, log, show and receipt --stack',
+      'lockkeeper run list, log, show and receipt --installation',
       'They show three runs, a run log, the managed resources and an intact receipt chain',
     );
 
     const destroyed = await checkout.json(ada, 'destroy', ...here);
     check(destroyed.exit === 0, 'destroy succeeds', destroyed);
-    page.step('lockkeeper destroy --stack', 'The branch’s resources are destroyed');
+    page.step('lockkeeper destroy --installation', 'The branch’s resources are destroyed');
     await untilIdle(context);
   },
 });
@@ -123,9 +123,9 @@ async function checkConnectionErrors(checkout: Checkout, ada: Person): Promise<v
   };
   const unknown = await checkout.json(without, 'runs', ...here);
   check(unknown.exit === 1 && unknown.document.error?.code === 'AWS_ACCESS', 'no credentials', unknown);
-  const nowhere = await checkout.json(ada, 'runs', '--stack', 'Nowhere');
+  const nowhere = await checkout.json(ada, 'runs', '--installation', 'Nowhere');
   check(nowhere.exit === 2 && nowhere.document.error?.code === 'STACK_UNKNOWN', 'no such stack', nowhere);
-  const foreign = await checkout.json(ada, 'runs', '--stack', 'CDKToolkit');
+  const foreign = await checkout.json(ada, 'runs', '--installation', 'CDKToolkit');
   check(
     foreign.document.error?.code === 'STACK_UNKNOWN' && foreign.document.error.message.includes('TableName'),
     'an unrelated stack is refused',

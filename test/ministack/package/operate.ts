@@ -24,11 +24,11 @@ export async function restoreCode(
   );
   const [Bucket, Key] = String(projects?.[0]?.source?.location).split('/');
   await new S3Client({ ...settingsOf(endpoint), forcePathStyle: true }).send(new DeleteObjectCommand({ Bucket, Key }));
-  await user.expect(`doctor --stack ${installation}`, {
+  await user.expect(`doctor --installation ${installation}`, {
     ok: false,
-    checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper setup --stack ${installation}\`.` }],
+    checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper aws setup --installation ${installation}\`.` }],
   });
-  const restored = await user.expect(`setup --stack ${installation}`, {
+  const restored = await user.expect(`setup --installation ${installation}`, {
     ok: true,
     action: 'none',
     checks: [{ check: 'tool code', says: 'the code of both projects is in S3' }],
@@ -43,7 +43,7 @@ export async function removeInstallations(
   installation: string,
   outputs: Outputs,
 ): Promise<void> {
-  const second = `--stack ${installation}-2`;
+  const second = `--installation ${installation}-2`;
   const kill = (at: RegExp) => ({
     when: [at, (_: string, child: { kill(signal: 'SIGKILL'): unknown }) => child.kill('SIGKILL')] as const,
   });
@@ -58,7 +58,7 @@ export async function removeInstallations(
   await user.expect(`setup --remove --yes --delete-data ${second}`, { ok: true });
   await user.expect(`setup --remove ${second}`, { ok: true, action: 'none' });
 
-  await user.expect(`receipt --pr 1 --stack ${installation}`, { ok: true, receipt: { managed: 1 } });
+  await user.expect(`receipt --pr 1 --installation ${installation}`, { ok: true, receipt: { managed: 1 } });
   const refused = await user.expect('setup --remove --yes --delete-data', { error: { code: 'USAGE' } });
   assert.match(JSON.stringify(refused), /npx cdk destroy/);
   await new CloudFormationClient(settingsOf(endpoint)).send(new DeleteStackCommand({ StackName: installation }));

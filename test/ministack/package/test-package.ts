@@ -60,7 +60,7 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
         outputs,
         notesPlan,
       );
-      await user.expect(`receipt --pr 1 --stack ${installation}`, {
+      await user.expect(`receipt --pr 1 --installation ${installation}`, {
         ok: true,
         receipt: { status: 'complete', managed: 1 },
       });
@@ -72,7 +72,7 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
         },
       );
     });
-    await step('ui --stack', () => withConsole(user.start(`ui --stack ${installation}`), browseRelease));
+    await step('ui --installation', () => withConsole(user.start(`ui --installation ${installation}`), browseRelease));
     await step('setup --remove', () => removeInstallations(endpoint, user, installation, outputs));
     assert.equal(sim.requests().filter(({ path }) => path.endsWith('/conversions')).length, 1, 'one App is registered');
     assert.doesNotMatch(user.printed.join(''), new RegExp(`${CANARY}|PRIVATE KEY|${sim.state().github.webhookSecret}`));

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
-import { commands } from '../../../functions/cli/command-table.ts';
+import { groups } from '../../../functions/cli/command-specs/groups.ts';
+import { commandPaths } from '../../../functions/cli/command-words.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { fences, pages, proseOf, root, textOf, wordsOf } from './fences.ts';
 
@@ -58,15 +59,17 @@ describe('commands in prose', () => {
     // Prose may omit required arguments.
     const wrong = found
       .flatMap((line) => usageError(line) ?? [])
-      .filter((message) => !/[Rr]equired (?:option|argument)/.test(message));
+      .filter((message) => !/[Rr]equired (?:option|argument)|No subcommand/.test(message));
     expect(wrong).toEqual([]);
   });
 
   it('has a row for every command in docs/cli.md, and no other', () => {
-    const rows = [...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*)(?: [^`]+)?` +\| \[?[A-Z]/gm)].map(
-      ([, name = '']) => name,
+    const rows = [
+      ...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*(?: [a-z][a-z-]*)*)(?: [^`]+)?` +\| \[?[A-Z]/gm),
+    ].map(([, name = '']) => name);
+    expect(rows.toSorted()).toEqual(
+      [...commandPaths].filter((path) => !(path in groups) && path !== 'aws secrets').sort(),
     );
-    expect(rows.toSorted()).toEqual(Object.keys(commands).sort());
   });
 });
 
@@ -74,8 +77,8 @@ describe('docs/cli.md', () => {
   const page = textOf('docs/cli.md');
 
   it('has every flag that the help of a command lists', () => {
-    const help = ['', ...Object.keys(commands)].map((name) => {
-      const line = parseCommandLine([...(name === '' ? [] : [name]), '--help'], 'docs');
+    const help = [...commandPaths].map((path) => {
+      const line = parseCommandLine([...path.split(' '), '--help'], 'docs');
       return 'text' in line ? line.text : '';
     });
     const flags = new Set(

@@ -6,9 +6,9 @@ steps:
   - open: feat
     expect:
       status: failed
-      lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: ["`lockkeeper adopt env --pr", keep] } }
+      lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: ["`lockkeeper resource adopt env --pr", keep] } }
       writes: 0
-      comment: [lockkeeper adopt env]
+      comment: [lockkeeper resource adopt env]
   - command: adopt env
     expect:
       exit: 0

@@ -24,17 +24,20 @@ function faultsOf(command: string): string[] {
 }
 
 it.each([
-  ['lockkeeper accept db --env production --branch main --plan data.yaml --stack lockkeeper', 'is refused'],
-  ['lockkeeper retry <run> --stack lockkeeper', 'leaves <run> to the reader'],
-  ['lockkeeper retry 5d41402abc4b', 'uses local state'],
-  ['lockkeeper retry 0123456789ab --stack lockkeeper', 'names no run'],
   [
-    'lockkeeper prune db --env production --plan data.yaml --stack lockkeeper',
+    'lockkeeper drift accept db --env production --branch main --plan data.yaml --installation lockkeeper',
+    'is refused',
+  ],
+  ['lockkeeper run retry <run> --installation lockkeeper', 'leaves <run> to the reader'],
+  ['lockkeeper run retry 5d41402abc4b', 'uses local state'],
+  ['lockkeeper run retry 0123456789ab --installation lockkeeper', 'names no run'],
+  [
+    'lockkeeper resource prune db --env production --plan data.yaml --installation lockkeeper',
     'selects production/branch-some-other-branch',
   ],
-  ['lockkeeper prune db --branch main --plan data.yaml --stack lockkeeper', 'selects preview/main'],
-  ['lockkeeper prune db --env production --branch main --stack lockkeeper', 'selects the default plan'],
-  ['lockkeeper prune db --env prod…', 'was shortened'],
+  ['lockkeeper resource prune db --branch main --plan data.yaml --installation lockkeeper', 'selects preview/main'],
+  ['lockkeeper resource prune db --env production --branch main --installation lockkeeper', 'selects the default plan'],
+  ['lockkeeper resource prune db --env prod…', 'was shortened'],
   ['/lockkeeper prune db', 'is refused on a closed pull request'],
   ['/lockkeeper prune db --branch main', 'is not understood'],
 ])('finds the fault of `%s`', (command, fault) => {
@@ -42,14 +45,14 @@ it.each([
 });
 
 it.each([
-  'lockkeeper prune db --env production --branch main --plan data.yaml --stack lockkeeper',
+  'lockkeeper resource prune db --env production --branch main --plan data.yaml --installation lockkeeper',
   '/lockkeeper retry 5d41402abc4b',
 ])('accepts `%s`', (command) => {
   expect(faultsOf(command)).toEqual([]);
 });
 
 it('reads commands from Markdown and from terminal rows, with their conditions', () => {
-  const text = `${asRead('Fix it, then run <code>lockkeeper adopt &#39;a b&#39;</code>. Run `lockkeeper prune db` to remove it.')}\n  Approve   lockkeeper approve 3f2a`;
+  const text = `${asRead('Fix it, then run <code>lockkeeper resource adopt &#39;a b&#39;</code>. Run `lockkeeper resource prune db` to remove it.')}\n  Approve   lockkeeper approve 3f2a`;
   expect(suggestionsIn(text)).toMatchObject([
     { argv: ['adopt', 'a b'], conditional: true, announcesLoss: false },
     { argv: ['prune', 'db'], conditional: false, announcesLoss: true },

@@ -30,13 +30,13 @@ steps:
         changes: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: two } }]
     expect:
       check:
-        says: "After the apply, run `lockkeeper prune db --env production --branch main --plan infra/plan.yaml --stack lockkeeper`"
+        says: "After the apply, run `lockkeeper resource prune db --env production --branch main --plan infra/plan.yaml --installation lockkeeper`"
   - click: Approve
     as: robin
     expect:
       status: complete
-      dashboard: "`lockkeeper prune --env production --branch main --plan infra/plan.yaml --stack lockkeeper`"
+      dashboard: "`lockkeeper resource prune --env production --branch main --plan infra/plan.yaml --installation lockkeeper`"
   - edit: [{ vercel.set: { key: MODE, target: production, value: by hand } }]
   - schedule: 60
     expect:
-      card: '`lockkeeper accept env --until 7d --reason "why" --env production --branch main --plan infra/plan.yaml --stack lockkeeper`'
+      card: '`lockkeeper drift accept env --until 7d --reason "why" --env production --branch main --plan infra/plan.yaml --installation lockkeeper`'

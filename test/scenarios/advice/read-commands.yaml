@@ -8,7 +8,7 @@ steps:
     expect: { lines: { env: { code: DRIFT_CHANGED } } }
   - on: main
     command: receipt $run
-    expect: { says: lockkeeper reconcile env --pr 1 --stack lockkeeper }
+    expect: { says: lockkeeper drift reconcile env --pr 1 --installation lockkeeper }
   - command: show --pr 1
   - command: runs
   - command: log $run

@@ -55,7 +55,7 @@ it('no default hint suggests deleting a whole scope', () => {
 });
 
 /** These name a command without suggesting it. */
-const mentions: readonly string[] = ['shared/plan/recipes/builtin/stripe.ts: lockkeeper adopt'];
+const mentions: readonly string[] = ['shared/plan/recipes/builtin/stripe.ts: lockkeeper resource adopt'];
 
 it('every command in a message of the source code runs once it is completed', () => {
   const files = globSync('{functions,shared}/**/*.ts', { cwd: root }).filter(

@@ -32,7 +32,7 @@ steps:
       comment: [Changed since plan, APP_MODE, '"classic", now "modern"', "!canary"]
       check: { conclusion: action_required, says: ['"classic", now "modern"', "!canary"] }
   - minutes: 1
-  - command: apply --pr 1 --stack lockkeeper
+  - command: apply --pr 1 --installation lockkeeper
     as: robin
     expect: { exit: 2, status: awaiting, says: ["!canary"] }
   - command: diff $digest1 $digest2

@@ -7,8 +7,8 @@ plan:
 steps:
   - open: feat
     expect: { status: awaiting }
-  - command: plan --pr 1 --stack lockkeeper
+  - command: plan --pr 1 --installation lockkeeper
     expect: { exit: 0, writes: 0, says: ["Changes to preview require approval"] }
   - held: 30
-  - command: plan --pr 1 --stack lockkeeper
+  - command: plan --pr 1 --installation lockkeeper
     expect: { exit: 0, says: [holds the lease of this scope] }

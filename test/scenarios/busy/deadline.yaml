@@ -8,4 +8,4 @@ steps:
     expect:
       status: failed
       neon: [other]
-      lines: { db: { code: WAIT_TIMEOUT, says: [one hour, "423", lockkeeper retry] } }
+      lines: { db: { code: WAIT_TIMEOUT, says: [one hour, "423", lockkeeper run retry] } }

@@ -28,7 +28,7 @@ steps:
     files: { migrations/001.sql: one }
     expect:
       status: failed
-      lines: { db: rolled_back, migrate: { status: failed, code: COMMAND_FAILED, says: lockkeeper tool-output } }
+      lines: { db: rolled_back, migrate: { status: failed, code: COMMAND_FAILED, says: lockkeeper run output } }
       notUndone: [command npm run migrate (it was run)]
       comment: [tool-output, "!the last line"]
   - command: tool-output $run migrate

@@ -13,4 +13,4 @@ steps:
     expect: { status: complete, ran: [./deploy] }
   - command: undo $run
     as: robin
-    expect: { exit: 0, status: complete, ran: [], says: [1 update not undone, lockkeeper prune app] }
+    expect: { exit: 0, status: complete, ran: [], says: [1 update not undone, lockkeeper resource prune app] }

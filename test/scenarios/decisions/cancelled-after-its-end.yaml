@@ -6,4 +6,4 @@ steps:
   - open: feat
     expect: { status: complete }
   - command: cancel $run
-    expect: { exit: 2, code: RUN_OVER, says: lockkeeper undo, writes: 0 }
+    expect: { exit: 2, code: RUN_OVER, says: lockkeeper run undo, writes: 0 }

@@ -19,7 +19,7 @@ steps:
       status: rejected
       writes: 0
       report: { stays: ["*"] }
-      says: [1 resource already applied, "Already applied", "lockkeeper undo"]
+      says: [1 resource already applied, "Already applied", "lockkeeper run undo"]
       clerk: [https://one.acme.example/]
   - command: undo $run --env production --branch main
     as: alex

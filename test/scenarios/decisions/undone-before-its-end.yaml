@@ -7,4 +7,4 @@ steps:
     expect: { status: awaiting }
   - command: undo $run
     as: robin
-    expect: { exit: 2, code: RUN_NOT_OVER, says: lockkeeper cancel, writes: 0 }
+    expect: { exit: 2, code: RUN_NOT_OVER, says: lockkeeper run cancel, writes: 0 }

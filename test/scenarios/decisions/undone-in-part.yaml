@@ -27,4 +27,4 @@ steps:
       exit: 0
       status: complete
       writes: 0
-      says: [3 updates not undone, it was updated, it was done by hand, it was sent, lockkeeper prune purge]
+      says: [3 updates not undone, it was updated, it was done by hand, it was sent, lockkeeper resource prune purge]

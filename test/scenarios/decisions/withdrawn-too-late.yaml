@@ -11,7 +11,7 @@ steps:
     expect: { exit: 2, code: MANUAL_STEP_PENDING, status: partial }
   - command: withdraw $digest
     as: robin
-    expect: { exit: 2, code: TOO_LATE, says: lockkeeper cancel, writes: 0 }
+    expect: { exit: 2, code: TOO_LATE, says: lockkeeper run cancel, writes: 0 }
   - command: cancel $run
     as: robin
     expect: { exit: 0, status: cancelled, writes: 0, neon: [] }

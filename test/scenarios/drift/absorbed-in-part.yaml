@@ -30,9 +30,9 @@ steps:
             - "`values.COLOUR`"
             - "`values.HIDDEN`"
             - "and the plan file has changed it too (it differs from the plan in"
-            - "`lockkeeper reconcile env"
-            - "`lockkeeper absorb env"
-            - "`lockkeeper accept env"
+            - "`lockkeeper drift reconcile env"
+            - "`lockkeeper drift absorb env"
+            - "`lockkeeper drift accept env"
             - "!SAME"
       writes: 0
   - command: absorb env --pr 1
@@ -41,7 +41,7 @@ steps:
       says:
         - '"one" → "by-hand"'
         - 'the plan file changes values.COLOUR of Vercel variable COLOUR (preview, branch feat) to "green"'
-        - "`lockkeeper reconcile env --pr 1 --stack lockkeeper`"
+        - "`lockkeeper drift reconcile env --pr 1 --installation lockkeeper`"
         - "the live value of values.HIDDEN of Vercel variable HIDDEN (preview, branch feat) is hidden"
         - '!"green" →'
         - "!not-for-the-page"
@@ -54,5 +54,5 @@ steps:
     expect:
       exit: 1
       code: CANNOT_ABSORB
-      says: ["would discard that unapplied change", "lockkeeper reconcile env", "!not-for-the-page"]
+      says: ["would discard that unapplied change", "lockkeeper drift reconcile env", "!not-for-the-page"]
       writes: 0

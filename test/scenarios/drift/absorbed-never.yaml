@@ -8,7 +8,7 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.set: { key: TOKEN, branch: feat, value: another-one } }]
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["STRIPE_KEY", "lockkeeper reconcile env"], writes: 0 }
+    expect: { exit: 1, code: CANNOT_ABSORB, says: ["STRIPE_KEY", "lockkeeper drift reconcile env"], writes: 0 }
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
   - command: absorb env
     expect: { exit: 1, code: CANNOT_ABSORB, says: ["STRIPE_KEY", "was deleted"], writes: 0 }

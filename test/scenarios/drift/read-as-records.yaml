@@ -7,7 +7,7 @@ policy: { version: 1, events: { push: [preview] } }
 steps:
   - main: true
     expect: { status: complete, kind: apply }
-  - command: drift --branch main --stack lockkeeper --text
+  - command: drift --branch main --installation lockkeeper --text
     expect:
       exit: 0
       kind: drift
@@ -20,7 +20,7 @@ steps:
   - edit:
       - { vercel.set: { key: MODE, branch: feat, value: by hand } }
       - { clerk.delete: { url: https://feat.acme.example/one } }
-  - command: drift --branch main --stack lockkeeper --text --fail-on-drift
+  - command: drift --branch main --installation lockkeeper --text --fail-on-drift
     expect:
       exit: 1
       code: DRIFT_FOUND
@@ -30,7 +30,7 @@ steps:
         - '~ env["env:preview:feat:MODE"]'
         - "- callback["
         - '= env["env:preview:feat:OTHER"]'
-  - command: drift --branch main --stack lockkeeper --resource callback
+  - command: drift --branch main --installation lockkeeper --resource callback
     expect: { exit: 0, writes: 0, says: ['"status": "missing"', '!"status": "drifted"'] }
-  - command: drift --branch main --stack lockkeeper --read state --text
+  - command: drift --branch main --installation lockkeeper --read state --text
     expect: { exit: 0, runs: [], requests: 0, says: ["3 recorded", ". callback[", "!drifted"] }

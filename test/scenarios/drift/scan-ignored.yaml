@@ -34,7 +34,7 @@ steps:
       findings: { env: { drifted: { "env:preview:feat:OTHER": changed }, news: 1 }, repair: [env] }
       notices: [["env:preview:feat:OTHER"]]
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
-  - command: drift --branch main --stack lockkeeper --text
+  - command: drift --branch main --installation lockkeeper --text
     expect:
       exit: 0
       says:

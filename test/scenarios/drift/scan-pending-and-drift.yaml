@@ -36,7 +36,7 @@ steps:
         - "**Apply** 2 pending changes"
         - "2 to update (1 also drifted); drift: 1 changed"
       writes: 0
-  - command: drift --branch main --stack lockkeeper --text
+  - command: drift --branch main --installation lockkeeper --text
     expect:
       exit: 0
       says:

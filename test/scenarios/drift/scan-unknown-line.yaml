@@ -22,7 +22,7 @@ steps:
         - { code: POLICY_DOUBTFUL, says: ["`drift.ignore` for preview refers to `nope`"] }
   - schedule: 15
     expect: { kind: drift, status: complete, requests: 0, warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL], writes: 0 }
-  - command: drift --branch main --stack lockkeeper --text
+  - command: drift --branch main --installation lockkeeper --text
     expect:
       exit: 0
       says:

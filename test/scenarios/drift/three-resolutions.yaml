@@ -15,14 +15,14 @@ steps:
             - "values.MODE"
             - "since run"
             - "last in sync at"
-            - "`lockkeeper reconcile env --pr"
-            - '`lockkeeper accept env --until 7d --reason "why" --pr'
+            - "`lockkeeper drift reconcile env --pr"
+            - '`lockkeeper drift accept env --until 7d --reason "why" --pr'
             - "edit the line"
       drift: [{ kind: changed, line: env }]
-      comment: [DRIFT_CHANGED, lockkeeper reconcile env, lockkeeper accept env]
-      check: { conclusion: failure, says: [lockkeeper reconcile env] }
+      comment: [DRIFT_CHANGED, lockkeeper drift reconcile env, lockkeeper drift accept env]
+      check: { conclusion: failure, says: [lockkeeper drift reconcile env] }
       vercel: { MODE@preview/feat: by-hand }
       writes: 0
   - command: plan
     expect:
-      { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, says: [lockkeeper accept env], writes: 0 }
+      { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, says: [lockkeeper drift accept env], writes: 0 }

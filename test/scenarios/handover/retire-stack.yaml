@@ -16,10 +16,10 @@ steps:
   - command: retire acme/storefront --yes
     chaos: *deleted
     expect:
-      { code: SOURCE_UNUSABLE, says: [3 resources left, --forget, "!lockkeeper confirm"], neon: [feat], clerk: [] }
+      { code: SOURCE_UNUSABLE, says: [3 resources left, --forget, "!lockkeeper run confirm"], neon: [feat], clerk: [] }
   - command: retire acme/storefront --forget --yes
     chaos: *deleted
     expect: { exit: 0, writes: 0, says: 0 resources left, neon: [feat] }
   - night: true
     chaos: *deleted
-    expect: { log: "!lockkeeper retire", writes: 0 }
+    expect: { log: "!lockkeeper aws retire", writes: 0 }

@@ -25,7 +25,7 @@ steps:
     expect: { code: USAGE, says: covers every plan }
   - night: true
     chaos: &deleted [{ provider: github, on: GET /repos/*/*, fail: { status: 404 }, times: 1000 }]
-    expect: { log: lockkeeper retire, writes: 0 }
+    expect: { log: lockkeeper aws retire, writes: 0 }
   - command: retire Acme/Storefront
     as: admin
     chaos: *deleted

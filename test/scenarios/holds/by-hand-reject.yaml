@@ -18,7 +18,7 @@ steps:
   - merge: true
   - command: reject 0123456789ab
     as: robin
-    expect: { code: QUESTION_UNKNOWN, says: [lockkeeper hold production --reason] }
+    expect: { code: QUESTION_UNKNOWN, says: [lockkeeper env hold production --reason] }
   - comment: /lockkeeper reject 0123456789ab
     as: robin
     expect: { comment: [/lockkeeper hold --env production why] }

@@ -29,7 +29,7 @@ steps:
     expect: { holdNotice: [is soaking in staging, Hold] }
   - command: cancel $run
     as: kim
-    expect: { code: RUN_OVER, says: [lockkeeper hold production --reason] }
+    expect: { code: RUN_OVER, says: [lockkeeper env hold production --reason] }
   - click: Hold
     as: robin
     expect:
@@ -40,13 +40,13 @@ steps:
     as: kim
     expect: { codes: [ENV_HELD], says: [ENV_HELD, robin stopped commit] }
   - command: status --env production
-    expect: { says: [Blocked, robin stopped commit, 1 approver other than kim, lockkeeper unhold production] }
+    expect: { says: [Blocked, robin stopped commit, 1 approver other than kim, lockkeeper env unhold production] }
   - schedule: 61
     expect:
       status: awaiting
       writes: 0
       card: [production is held]
-      dashboard: [Blocked, robin stopped commit, lockkeeper unhold production]
+      dashboard: [Blocked, robin stopped commit, lockkeeper env unhold production]
   - click: Lift hold
     as: kim
     expect: { writes: 0, whisper: [may not lift it] }

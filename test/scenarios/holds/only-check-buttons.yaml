@@ -10,4 +10,4 @@ steps:
   - main: true
   - { press: reject, as: robin }
   - command: status --env production
-    expect: { says: [approve the next release, "!lockkeeper unhold"] }
+    expect: { says: [approve the next release, "!lockkeeper env unhold"] }

@@ -6,4 +6,4 @@ steps:
   - command: approve $digest
     as: robin
     expect:
-      { exit: 2, says: ["When done, run: lockkeeper confirm invite --env production --branch main --stack lockkeeper"] }
+      { exit: 2, says: ["When done, run: lockkeeper run confirm invite --env production --branch main --installation lockkeeper"] }

@@ -8,7 +8,7 @@ steps:
     expect:
       exit: 2
       code: MANUAL_STEP_PENDING
-      says: ["Manual step for line invite: Invite the bot", "Press Invite.", "lockkeeper confirm invite"]
+      says: ["Manual step for line invite: Invite the bot", "Press Invite.", "lockkeeper run confirm invite"]
       lines: { db: applied, invite: waiting }
   - command: confirm invite
     expect: { exit: 0, status: complete, lines: { db: unchanged, invite: applied } }

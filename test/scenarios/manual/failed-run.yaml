@@ -9,14 +9,14 @@ steps:
     expect:
       status: failed
       lines: { invite: waiting, callback: failed }
-      comment: [Press Invite., "!lockkeeper confirm invite", Confirm the step in the next run]
+      comment: [Press Invite., "!lockkeeper run confirm invite", Confirm the step in the next run]
   - command: receipt $run
-    expect: { says: ["Manual step for line invite", "!lockkeeper confirm", in the next run] }
+    expect: { says: ["Manual step for line invite", "!lockkeeper run confirm", in the next run] }
   - command: apply
-    expect: { status: partial, says: [lockkeeper confirm invite] }
+    expect: { status: partial, says: [lockkeeper run confirm invite] }
   - command: runs
-    expect: { says: ["Waiting:", "invite: Invite the bot", "lockkeeper confirm invite"] }
+    expect: { says: ["Waiting:", "invite: Invite the bot", "lockkeeper run confirm invite"] }
   - command: show
-    expect: { says: ["invite: Invite the bot", "lockkeeper confirm invite"] }
+    expect: { says: ["invite: Invite the bot", "lockkeeper run confirm invite"] }
   - command: confirm invite
     expect: { status: complete }

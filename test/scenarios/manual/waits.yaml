@@ -19,7 +19,7 @@ steps:
           status: waiting
           waitingFor: confirmation
           code: MANUAL_STEP_PENDING
-          says: lockkeeper confirm invite
+          says: lockkeeper run confirm invite
           report: { manual: { title: "Invite the bot to #releases", action: do, observable: false } }
         callback: { status: waiting, waitingFor: confirmation, waitingOn: invite }
       neon: [feat]

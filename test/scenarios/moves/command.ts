@@ -1,4 +1,4 @@
-/** Runs a scenario's CLI commands through the real parser, either locally or as with `--stack`. */
+/** Runs a scenario's CLI commands through the real parser, either locally or as with `--installation`. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -583,7 +583,7 @@ async function runConfirm(fixture: ScenarioFixture, invocation: Invocation, step
   return readRunResult(fixture, 'done' in found ? found.run : found.run.id);
 }
 
-/** Freezes or unfreezes an environment, locally or as with `--stack`. */
+/** Freezes or unfreezes an environment, locally or as with `--installation`. */
 async function runFreeze(
   fixture: ScenarioFixture,
   invocation: Invocation & { command: 'freeze' | 'unfreeze' },
@@ -630,7 +630,7 @@ async function runFreeze(
   );
 }
 
-/** Sets a hold or votes, locally or as with `--stack`. */
+/** Sets a hold or votes, locally or as with `--installation`. */
 async function runHold(
   fixture: ScenarioFixture,
   invocation: Invocation & { env: string },

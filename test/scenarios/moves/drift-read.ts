@@ -1,4 +1,4 @@
-/** Runs `lockkeeper drift` in a scenario, locally or as with `--stack`. */
+/** Runs `lockkeeper drift` in a scenario, locally or as with `--installation`. */
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';

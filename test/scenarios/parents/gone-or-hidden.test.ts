@@ -39,7 +39,7 @@ const webhook: Child = {
 const refuse = (provider: string, status: number, message = 'Not Found', on = 'GET /**'): object[] => [
   { provider, on, times: 999, fail: { status, message } },
 ];
-const advice = 'run `lockkeeper forget it --pr 1`';
+const advice = 'run `lockkeeper resource forget it --pr 1`';
 
 describe('a credential that may only have lost access', () => {
   it.each([
@@ -85,7 +85,7 @@ describe('a credential that may only have lost access', () => {
       {
         command: 'prune --all',
         chaos: refuse('neon', 403),
-        expect: { lines: { it: { code: 'DESTROY_FAILED', says: '`lockkeeper forget it --orphans --pr 1`' } } },
+        expect: { lines: { it: { code: 'DESTROY_FAILED', says: '`lockkeeper resource forget it --orphans --pr 1`' } } },
       },
       {
         command: 'forget it --orphans --pr 1',

@@ -13,6 +13,6 @@ steps:
   - edit: [{ vercel.set: { key: A, branch: feat, value: theirs } }]
   - command: apply --only net --replace thing.a --reconcile
     chaos: [{ provider: vercel, on: POST /v13/deployments, fail: { status: 429, retryAfter: 7200 } }]
-    expect: { status: partial, lines: { net: applied }, says: [lockkeeper retry, "!same command"] }
+    expect: { status: partial, lines: { net: applied }, says: [lockkeeper run retry, "!same command"] }
   - schedule: 125
     expect: { status: complete, round: 2, lines: { net: unchanged } }

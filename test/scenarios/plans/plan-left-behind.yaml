@@ -35,7 +35,7 @@ steps:
   - push: true
     expect:
       status: complete
-      warnings: [{ code: PLAN_LEFT_BEHIND, says: Plan data, hint: lockkeeper move --all --to main }]
+      warnings: [{ code: PLAN_LEFT_BEHIND, says: Plan data, hint: lockkeeper resource move --all --to main }]
   - command: move db --to main --plan data --as Not.An.Id
     expect: { code: USAGE, says: is not a line id }
   - command: move --all --to main --plan data

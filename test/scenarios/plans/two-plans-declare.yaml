@@ -22,4 +22,4 @@ steps:
   - command: apply --plan data.plan.yaml
     expect:
       status: failed
-      lines: { more: { code: OWNED_BY_OTHER_SCOPE, says: lockkeeper move vars --to data --as more } }
+      lines: { more: { code: OWNED_BY_OTHER_SCOPE, says: lockkeeper resource move vars --to data --as more } }

@@ -29,7 +29,7 @@ steps:
   - schedule: 60
     expect:
       runs: [failed, skipped]
-      problem: { code: PROMOTION_PENDING, says: failed in staging (smoke), hint: lockkeeper retry }
+      problem: { code: PROMOTION_PENDING, says: failed in staging (smoke), hint: lockkeeper run retry }
       checks: { lockkeeper / staging · verify: [failure] }
       card: [Verification failed at smoke, does not go on to production]
       summaries:

@@ -28,7 +28,7 @@ steps:
       neon: [staging-one]
       checks: { lockkeeper / staging: [success], lockkeeper / production: [neutral] }
   - command: apply --env production --branch main
-    expect: { exit: 2, code: PROMOTION_PENDING, says: [is soaking in staging until, lockkeeper hotfix], writes: 0 }
+    expect: { exit: 2, code: PROMOTION_PENDING, says: [is soaking in staging until, lockkeeper run hotfix], writes: 0 }
   - schedule: 30
     expect: { runs: [], ran: [] }
   - schedule: 15

@@ -17,7 +17,7 @@ steps:
       kind: recover
       status: complete
       writes: 0
-      says: ["line cb would be restored", "line other unchanged", "lockkeeper recover --yes"]
+      says: ["line cb would be restored", "line other unchanged", "lockkeeper state recover --yes"]
   - command: recover --yes
     expect: { exit: 0, kind: recover, status: complete, writes: 0, managed: 2, says: "line cb restored" }
   - close: true

@@ -8,7 +8,7 @@ steps:
     except: { replay: a redelivery would hit the corruption }
   - command: apply
     except: { replay: a redelivery would hit the corruption }
-    expect: { exit: 1, code: RECEIPT_CORRUPT, writes: 0, says: lockkeeper recover }
+    expect: { exit: 1, code: RECEIPT_CORRUPT, writes: 0, says: lockkeeper state recover }
   - command: plan
     except: { replay: a redelivery would hit the corruption }
     expect: { exit: 1, code: RECEIPT_CORRUPT }

@@ -12,7 +12,7 @@ steps:
   - { main: true, files: { NOTES.md: one }, unheard: true }
   - minutes: 1
   - command: apply --env production
-    expect: { status: rejected, says: lockkeeper retry }
+    expect: { status: rejected, says: lockkeeper run retry }
   - minutes: 1
   - command: retry $run
     expect: { status: awaiting }

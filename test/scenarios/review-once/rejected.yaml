@@ -27,7 +27,7 @@ steps:
       writes: 0
       report:
         { decisions: [{ verdict: reject, reason: not before Monday, from: { pullRequest: 1 } }, { person: robin }] }
-      check: { says: lockkeeper retry }
+      check: { says: lockkeeper run retry }
   - minutes: 1
   - main: true
     files: { NOTES.md: unrelated }

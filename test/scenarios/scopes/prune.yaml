@@ -14,7 +14,7 @@ steps:
       status: complete
       drift: [{ kind: orphan, line: old }]
       writes: 0
-      says: ["Would remove 1 orphan", "`lockkeeper prune old --pr 1 --stack lockkeeper`"]
+      says: ["Would remove 1 orphan", "`lockkeeper resource prune old --pr 1 --installation lockkeeper`"]
   - command: prune cb
     expect: { exit: 2, code: USAGE, problem: { says: "`old`" }, writes: 0 }
   - command: prune --all old

@@ -27,7 +27,7 @@ steps:
     expect:
       {
         runs: [failed, complete],
-        dashboard: [Released at, Since then, 1 update not undone, Stopped, lockkeeper receipt, "!sk-status-canary"],
+        dashboard: [Released at, Since then, 1 update not undone, Stopped, lockkeeper run receipt, "!sk-status-canary"],
       }
   - command: status
     expect:

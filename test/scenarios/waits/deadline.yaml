@@ -14,7 +14,7 @@ steps:
     expect:
       status: failed
       check: failure
-      lines: { callback: { status: skipped, code: WAIT_TIMEOUT, says: [2 hours, lockkeeper retry] } }
+      lines: { callback: { status: skipped, code: WAIT_TIMEOUT, says: [2 hours, lockkeeper run retry] } }
       vercel: { MODE@preview/feat: one }
   - edit: [{ vercel.finish: { sha: $sha } }]
   - comment: /lockkeeper retry

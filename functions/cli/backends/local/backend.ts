@@ -80,7 +80,7 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
     async retire() {
       const hint =
         'Local state does not need the remote: destroy or forget each scope in the clone, keeping its remote’s address unchanged.';
-      throw usageError('retire acts on an installation and needs --stack.', hint);
+      throw usageError('aws retire acts on an installation and needs --installation.', hint);
     },
     scan: (request) => startLocalScan(request, local),
   };

@@ -67,4 +67,4 @@ async function followWoken(sessions: RecoverableSession, woken: Run, polling: Po
 }
 
 const resumedText = ({ id, commit, outcome, phase }: Run): string =>
-  `The run of commit ${commit.slice(0, 7)} went on, and is now ${outcome ?? phaseLabels[phase]}. See \`lockkeeper receipt ${id.slice(0, 12)}\`.`;
+  `The run of commit ${commit.slice(0, 7)} went on, and is now ${outcome ?? phaseLabels[phase]}. See \`lockkeeper run receipt ${id.slice(0, 12)}\`.`;

@@ -150,7 +150,7 @@ it.skipIf(!hasTerraform)('a removal whose commit is gone keeps what it needs, an
   const problem = report?.lines.find(({ id }) => id === 'migrate')?.problem;
   expect([exit, ran(), hasUrl()]).toEqual([1, 'create;', true]);
   expect(problem?.message).toContain(applied.slice(0, 7));
-  expect(problem?.hint).toContain('`lockkeeper forget migrate');
+  expect(problem?.hint).toContain('`lockkeeper resource forget migrate');
 
   const [, ...push] = /`(git push .*?)`/.exec(problem?.hint ?? '')?.[1]?.split(' ') ?? [];
   git('-C', colleague, 'remote', 'set-url', 'origin', origin);

@@ -77,7 +77,7 @@ it('replaces a lease that is not JSON, and says so', async () => {
   const { run, sql } = await withRequest();
   await run('apply --pr 7');
   sql("UPDATE items SET json = '[{' WHERE sk = 'LEASE' AND pk LIKE '%pr-7'");
-  expect((await run('apply --pr 7')).report?.problem?.hint).toContain('lockkeeper recover');
+  expect((await run('apply --pr 7')).report?.problem?.hint).toContain('lockkeeper state recover');
   expect((await run('recover --pr 7')).report?.recovery).toMatchObject({ dry: true, lease: 'replace' });
   expect((await run('recover --pr 7 --yes')).report?.recovery).toMatchObject({ dry: false, lease: 'replace' });
   expect((await run('apply --pr 7')).exit).toBe(0);

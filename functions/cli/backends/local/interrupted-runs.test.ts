@@ -128,5 +128,5 @@ it('reports an interrupted run that then fails', async () => {
     { ...polling, everyMs: 1, progress: { ...polling.progress, show: () => void fail() } },
     note,
   );
-  expect(notes[1]).toMatch(new RegExp(`^The interrupted run failed.*lockkeeper receipt ${id.slice(0, 12)}`));
+  expect(notes[1]).toMatch(new RegExp(`^The interrupted run failed.*lockkeeper run receipt ${id.slice(0, 12)}`));
 });

@@ -46,7 +46,7 @@ export async function finishInterruptedRuns(
     const { outcome } = await pollRun(sessions, run.id, polling);
     if (outcome === 'failed')
       note(
-        `The interrupted run failed. To see why and what it rolled back, run \`lockkeeper receipt ${run.id.slice(0, 12)}\`.`,
+        `The interrupted run failed. To see why and what it rolled back, run \`lockkeeper run receipt ${run.id.slice(0, 12)}\`.`,
       );
   }
 }

@@ -43,7 +43,7 @@ async function checkFolderUse({ stateDir }: StorageOptions, { cwd, environment, 
   const home = await stateHome(cwd, environment);
   if (home.store === 'installation')
     reporter.note(
-      `This uses only the local state. To use the repository’s installation, add \`--stack ${home.name}\`.`,
+      `This uses only the local state. To use the repository’s installation, add \`--installation ${home.name}\`.`,
     );
   if (home.store === 'postgres')
     throw secretMissing(inCi(environment), existsSync(databaseFile(resolve(cwd, stateDir))));

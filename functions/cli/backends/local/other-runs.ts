@@ -38,7 +38,7 @@ async function warningOf(store: Store, run: Run): Promise<Problem[]> {
   if (traitsOf(run).onlyReads) return [];
   const [id, commit] = [run.id.slice(0, 12), run.commit.slice(0, 7)];
   const warning = (text: string): Problem[] => [
-    { code: 'OTHER_RUN_ENDED', message: `${text} See \`lockkeeper receipt ${id}\`.` },
+    { code: 'OTHER_RUN_ENDED', message: `${text} See \`lockkeeper run receipt ${id}\`.` },
   ];
   const hasFailed = run.outcome === 'failed';
   if (isVerification(run))

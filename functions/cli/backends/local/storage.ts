@@ -1,3 +1,4 @@
+import { named } from '../../../../events/command-spelling.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
 import { createDatabase, openDatabase } from '../../../../shared/platform/sqlite/database.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
@@ -73,7 +74,10 @@ function createFolderStorage(options: StorageOptions, context: Context): LocalSt
       if (folder === undefined || !(await isFolderHeld(folder))) return false;
       const holder = readLock(folder)?.record;
       // A command that only reads serves the runs of those that attach to it, but none from before.
-      const isReader = isReadingCommand(holder?.command.replace('lockkeeper ', '') ?? '', { all: true, yes: true });
+      const isReader = isReadingCommand(named(holder?.command.replace('lockkeeper ', '') ?? ''), {
+        all: true,
+        yes: true,
+      });
       return !isReader || Date.parse(run.request.startedAt) >= Date.parse(holder?.startedAt ?? '');
     },
     async write(gitFolder, use) {

@@ -37,7 +37,7 @@ it('leaves an approved release waiting, and names the command that continues it'
     notes.length = 0;
     const { document } = await run(line);
     expect(document['waiting'], line).toMatchObject([{ run: release, environment: 'production', reason: 'decided' }]);
-    expect(notes.join(), line).toContain(`To continue it, run \`lockkeeper retry ${release.slice(0, 12)}\``);
+    expect(notes.join(), line).toContain(`To continue it, run \`lockkeeper run retry ${release.slice(0, 12)}\``);
     expect(JSON.stringify([document['waiting'], notes])).not.toContain('canary');
     expect(sim.writes(), line).toEqual([]);
   }

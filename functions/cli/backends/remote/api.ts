@@ -63,7 +63,7 @@ function failure(
   problem?: z.infer<typeof refusal>['problem'],
 ): LockkeeperError {
   const hint =
-    'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';
+    'The request may have been recorded: check `lockkeeper run list` with the same --installation before you repeat it.';
   if (problem) return installationError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
   // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
   if (statusCode === 403) {

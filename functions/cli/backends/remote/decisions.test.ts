@@ -77,6 +77,6 @@ describe('waiting for a remote decision', () => {
     leaving.abort();
     const left = await evaluated(leaving.signal).catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);
-    expect((left as Interrupted).hint).toContain(`lockkeeper log ${run.id.slice(0, 12)} --stack Lockkeeper`);
+    expect((left as Interrupted).hint).toContain(`lockkeeper run log ${run.id.slice(0, 12)} --installation Lockkeeper`);
   });
 });

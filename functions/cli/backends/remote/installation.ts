@@ -67,7 +67,7 @@ export async function findRepository(
   const repository = await knownRepository(table, owner, name);
   if (repository) return repository;
   const message = `The installation has not received any event or command for ${owner}/${name}.`;
-  const hint = 'Check the --stack name, and that the GitHub App is installed on the repository.';
+  const hint = 'Check the --installation name, and that the GitHub App is installed on the repository.';
   throw codedError('NOT_FOUND', message, hint);
 }
 
@@ -88,5 +88,5 @@ export async function waitForRemoteRun(
 export const stillRunning = ({ name }: Installation, id: string): Interrupted =>
   new Interrupted(
     id,
-    `The run continues in the installation. Follow it with \`lockkeeper log ${id.slice(0, 12)} --stack ${name}\`.`,
+    `The run continues in the installation. Follow it with \`lockkeeper run log ${id.slice(0, 12)} --installation ${name}\`.`,
   );

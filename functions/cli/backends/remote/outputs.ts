@@ -52,7 +52,7 @@ const installationNotFound = (name: string): LockkeeperError =>
   codedError(
     'STACK_UNKNOWN',
     `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.`,
-    'Check --stack, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper setup`.',
+    'Check --installation, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper aws setup`.',
   );
 
 export function requireOutputs(
@@ -62,7 +62,7 @@ export function requireOutputs(
   const missing = Object.keys(variableOfOutput).filter((output) => !outputs[output]);
   if (missing.length === 0) return outputs;
   const message = `CloudFormation stack ${name} is missing the outputs ${missing.join(', ')}. It is not a Lockkeeper installation, or is an older version.`;
-  const hint = 'Check --stack. To update an older installation, see docs/guides/upgrade.md.';
+  const hint = 'Check --installation. To update an older installation, see docs/guides/upgrade.md.';
   throw codedError('STACK_UNKNOWN', message, hint);
 }
 

@@ -21,7 +21,7 @@ export const isDeployedBySetup = ({ outputs, description }: Origin): boolean =>
 
 export function remediesFor(name: string, cfnStack: Origin): Remedies {
   if (isDeployedBySetup(cfnStack)) {
-    const setup = (flags = ''): string => `Run \`lockkeeper setup${flags} --stack ${shellQuote(name)}\`.`;
+    const setup = (flags = ''): string => `Run \`lockkeeper aws setup${flags} --installation ${shellQuote(name)}\`.`;
     return {
       deploy: setup(),
       revertDrift: setup(' --revert-drift'),

@@ -18,7 +18,9 @@ import { environmentsOf, type Pipeline, type Stage, variablesOf } from './pipeli
 export function commandInputs(pipeline: Pipeline): object {
   const options = environmentsOf(pipeline).map(({ environment }) => environment);
   return {
-    command: { description: 'A command, such as "recreate migrate --pr 7". An empty form runs the daily jobs.' },
+    command: {
+      description: 'A command, such as "resource recreate migrate --pr 7". An empty form runs the daily jobs.',
+    },
     environment: { description: 'The environment for that command.', type: 'choice', options, default: options[0] },
   };
 }
@@ -46,7 +48,7 @@ export function commandJobs(stage: Stage, action: string): Entry[] {
   const digest = expression(`needs.${id}.outputs.digest`);
   const approval: Entry = {
     id: jobId('approve-run', stage),
-    comment: ["Waits for the reviewers, then applies that command's plan, or runs a command such as `confirm`."],
+    comment: ["Waits for the reviewers, then applies that command's plan, or runs a command such as `run confirm`."],
     body: {
       needs: [id],
       if: `${hasStatus('needs-review')} || (${hasStatus('awaiting')} && vars.${byHand} != 'true')`,

@@ -209,7 +209,7 @@ function rollbackJobs(stage: Stage, plan: StagePlan): Entry[] {
   const rules = [{ if: onPush, when: 'manual', allow_failure: true }];
   const environment = { name: ciEnvironment(stage, 'release') };
   const planFlag = stage.plans.length > 1 || plan.path !== defaultPlanPath ? ` --plan ${plan.name}` : '';
-  const command = `lockkeeper dispatch "rollback${planFlag} \${${rollbackFlags}:-}" --env ${stage.environment}`;
+  const command = `lockkeeper tools dispatch "rollback${planFlag} \${${rollbackFlags}:-}" --env ${stage.environment}`;
   const comment = [
     `Returns ${stage.environment} to its previous release. Set ${rollbackFlags} for flags such as --to.`,
   ];
@@ -233,9 +233,9 @@ function commandJobs(stage: Stage, { previews, releases }: Pipeline): Entry[] {
   const isAmong = (stages: readonly Stage[]): boolean => stages.some((one) => one.environment === stage.environment);
   const conditions = [...(isAmong(previews) ? [onMergeRequest] : []), ...(isAmong(releases) ? [onDefaultBranch] : [])];
   const rules = conditions.map((condition) => ({ if: condition, when: 'manual', allow_failure: true }));
-  const comment = [`Runs the command in the job variable ${commandVariable}, such as "recreate migrate".`];
+  const comment = [`Runs the command in the job variable ${commandVariable}, such as "resource recreate migrate".`];
   // The leading space keeps the text from being read as a flag.
-  const command = `lockkeeper dispatch " \${${commandVariable}:-}" --env ${stage.environment}`;
+  const command = `lockkeeper tools dispatch " \${${commandVariable}:-}" --env ${stage.environment}`;
   const name = ciEnvironment(stage, isAmong(releases) ? 'release' : 'command');
   const environment = { name, action: 'prepare' };
   if (!stage.isProtected)
@@ -265,13 +265,13 @@ function scheduledJob(verb: string, stage: Stage, comment: string, commands: rea
 function text(pipeline: Pipeline, source: string, stageName: string): string {
   const { previews, releases } = pipeline;
   const expiry = 'Removes idle previews, and those whose stop job never ran.';
-  const drift = ['drift --all-plans --fail-on-drift --text', 'clean-up'];
+  const drift = ['drift --all-plans --fail-on-drift --text', 'env clean-up'];
   const entries = [
     template(source, stageName),
     ...previews.flatMap((stage) => previewJobs(stage, releases)),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline))),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => rollbackJobs(stage, plan))),
-    ...previews.map((stage) => scheduledJob('clean-up', stage, expiry, ['clean-up --comment'])),
+    ...previews.map((stage) => scheduledJob('clean-up', stage, expiry, ['env clean-up --comment'])),
     ...releases.map((stage) => scheduledJob('drift', stage, 'Fails if it finds drift.', drift)),
     ...environmentsOf(pipeline).flatMap((stage) => commandJobs(stage, pipeline)),
   ];

@@ -144,7 +144,7 @@ async function checkSecretNamesFree(account: Account, { resources }: RenderedTem
     if (await account.secretExists(name))
       throw setupFailed(
         `The secret ${name} belongs to another or an earlier installation.`,
-        'Name that installation with --stack, delete its data with `lockkeeper setup --remove`, or choose another --secrets-prefix.',
+        'Name that installation with --installation, delete its data with `lockkeeper aws setup --remove`, or choose another --secrets-prefix.',
       );
   }
 }

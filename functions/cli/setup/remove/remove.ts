@@ -47,7 +47,7 @@ const ownsCode = ({ hasCode, codeUsedBy }: Survey): boolean => hasCode && codeUs
 const ownsData = ({ data, dataUsedBy }: Survey): boolean => data.length > 0 && dataUsedBy === undefined;
 
 const removeCommand = ({ installation }: SetupSession, flags = ''): string =>
-  `\`lockkeeper setup --remove${flags} --stack ${shellQuote(installation)}\``;
+  `\`lockkeeper aws setup --remove${flags} --installation ${shellQuote(installation)}\``;
 
 /** A CDK app's CloudFormation stack can hold other resources, and the app's next deployment would create it again. */
 function cdkInstallationError(

@@ -47,7 +47,7 @@ export async function surveyInstallation(session: SetupSession, account: Account
   const candidates = found && (await account.cfnStacks.dataOf(found, !cfnStack));
   if (cfnStack && !candidates) {
     const message = `${session.installation} is not a Lockkeeper installation. Nothing was changed.`;
-    throw codedError('STACK_UNKNOWN', message, 'Check --stack.');
+    throw codedError('STACK_UNKNOWN', message, 'Check --installation.');
   }
   if (!found || !candidates) return undefined;
   const existing = await Promise.all(candidates.map((resource) => account.data.exists(resource)));

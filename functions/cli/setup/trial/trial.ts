@@ -40,7 +40,7 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
   if (repositories || githubUrl || githubAppId || secretFrom || slack || replaceSlack)
     throw usageError(
       '--sim uses a simulated repository, App and secrets, and no Slack.',
-      'Run `lockkeeper setup --sim` alone.',
+      'Run `lockkeeper aws setup --sim` alone.',
     );
   return withMinistack(context, async (endpoint) => {
     const id = String(randomInt(1e7, 1e8));
@@ -56,7 +56,7 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
       if (receipt.status !== 'complete')
         throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
       const next =
-        'That is the receipt of the simulated pull request.\nTo install in your AWS account, run `lockkeeper setup` in your repository.\nIn a checkout of Lockkeeper, `npm link` puts that command on your path.\n';
+        'That is the receipt of the simulated pull request.\nTo install in your AWS account, run `lockkeeper aws setup` in your repository.\nIn a checkout of Lockkeeper, `npm link` puts that command on your path.\n';
       return {
         exit: 0,
         document: { ...result.document, receipt },

@@ -58,7 +58,7 @@ export async function deleteByPatch(
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
     message: `The API accepted the PATCH that should delete ${label}, but the object is unchanged.`,
-    hint: 'If the API deletes with a delay, run again. Otherwise correct `delete.body` and apply, or leave the object with `lockkeeper forget <line>`.',
+    hint: 'If the API deletes with a delay, run again. Otherwise correct `delete.body` and apply, or leave the object with `lockkeeper resource forget <line>`.',
   });
 }
 

@@ -78,6 +78,6 @@ const unlistedError = (path: string): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_RESPONSE',
     message: `The line’s object still exists, but ${path} does not list it.`,
-    hint: 'If a filter in `find.path` excludes it, remove the filter. If the list has more pages, add `next`, `page_param` or `offset_param` to `find`. If the object was archived, restore it, or run `lockkeeper forget <line>` to create a new one.',
+    hint: 'If a filter in `find.path` excludes it, remove the filter. If the list has more pages, add `next`, `page_param` or `offset_param` to `find`. If the object was archived, restore it, or run `lockkeeper resource forget <line>` to create a new one.',
     details: { path },
   });

@@ -75,11 +75,11 @@ const readers: Readonly<Record<string, Reader>> = {
     const asking = runsOf(harness).find(({ phase }) => phase === 'awaiting');
     return asking && (await answer(harness, asking)).id;
   },
-  'lockkeeper receipt': async (harness) => {
+  'lockkeeper run receipt': async (harness) => {
     (await latestReceipt(storeOf(harness), place, flags)).text(screen);
     return undefined;
   },
-  'lockkeeper receipt <run>': async (harness, random) => {
+  'lockkeeper run receipt <run>': async (harness, random) => {
     const { id } = random.one(runsOf(harness).filter(({ progress }) => progress.report));
     (await receiptOfRun({ store: storeOf(harness), repository, run: id, flags } as View)).text(screen);
     return undefined;

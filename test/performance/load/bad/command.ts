@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
-import { commands } from '../../../../functions/cli/command-table.ts';
+import { commandTable } from '../../../../functions/cli/command-table.ts';
+import { commandPaths } from '../../../../functions/cli/command-words.ts';
 import { ingestCommand } from '../../../../functions/cli/commands/drift-ingest.ts';
 import { validate } from '../../../../functions/cli/commands/validate.ts';
 import type { CommandResult } from '../../../../functions/cli/model/result.ts';
@@ -26,7 +27,7 @@ const flags = [
   '--json',
   '--state-dir',
   '--sim',
-  '--stack',
+  '--installation',
   '--local',
   '--concurrency',
   '--wait',
@@ -62,9 +63,22 @@ const flags = [
 /** Generates arguments that are sometimes valid. */
 function typed(random: Random): string[] {
   const word = (): string =>
-    random.one([...oddTexts, ...Object.keys(commands), 'ingest', '1', '-1', '1e9', '99999999999', 'a', 'main', 'pr-7']);
+    random.one([
+      ...oddTexts,
+      ...Object.keys(commandTable),
+      'ingest',
+      '1',
+      '-1',
+      '1e9',
+      '99999999999',
+      'a',
+      'main',
+      'pr-7',
+    ]);
   const words = Array.from({ length: random.below(7) }, () => (random.chance(0.5) ? random.one(flags) : word()));
-  return random.chance(0.8) ? [random.one(Object.keys(commands)), ...words] : words;
+  return random.chance(0.8)
+    ? [...random.one([...commandPaths, ...Object.keys(commandTable)]).split(' '), ...words]
+    : words;
 }
 
 function parsed(random: Random): InputResult {

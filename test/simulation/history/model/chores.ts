@@ -34,7 +34,7 @@ export const chores = table({
       });
     },
   },
-  /** The providers refuse a preview's `destroy`, and `lockkeeper clean-up` runs next. It needs state in PostgreSQL. */
+  /** The providers refuse a preview's `destroy`, and `lockkeeper env clean-up` runs next. It needs state in PostgreSQL. */
   cleanUp: byPlayer(0, 'cleanUp', ['open']),
   /** Ends the history: the player deletes the repository and retires it, instead of removing its scopes. */
   retire: { weight: 0, on: ['default'], perform: () => [] },

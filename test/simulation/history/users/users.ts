@@ -357,7 +357,7 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
             host.remove?.(repository) ?? '',
             '--yes',
             ...(forgets ? ['--forget'] : []),
-            '--stack',
+            '--installation',
             'lockkeeper',
           ],
         },

@@ -117,7 +117,7 @@ export async function checkKeys(store: Writer, keys: Keys, access: 'read' | 'wri
   throw new LockkeeperError({
     code: 'KEY_CHANGED',
     message: `The key in LOCKKEEPER_STATE or LOCKKEEPER_STATE_KEY is not the key of this state, which was written with ${use} key ${recorded[use]}, not ${keys[use].id}. Nothing was changed.`,
-    hint: 'Use the latest value for this database and role. If that key is lost, run `lockkeeper keys reset` to see how to continue without it.',
+    hint: 'Use the latest value for this database and role. If that key is lost, run `lockkeeper state keys reset` to see how to continue without it.',
     details: { key: use, needed: recorded[use], current: keys[use].id },
   });
 }

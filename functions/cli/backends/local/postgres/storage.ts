@@ -77,6 +77,6 @@ export function createPostgresStorage(url: string, options: StorageOptions, cont
 
 function withRunnerHint(error: Interrupted): Interrupted {
   if (error.hint !== undefined || error.run === undefined) return error;
-  const hint = `The next command for this scope and environment finishes or cancels the run, on any machine. To abandon it now, run \`lockkeeper cancel ${error.run.slice(0, 12)}\`.`;
+  const hint = `The next command for this scope and environment finishes or cancels the run, on any machine. To abandon it now, run \`lockkeeper run cancel ${error.run.slice(0, 12)}\`.`;
   return new Interrupted(error.run, hint);
 }

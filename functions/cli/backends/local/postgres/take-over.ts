@@ -71,7 +71,7 @@ async function failureNotes(store: Store, run: Run): Promise<string[]> {
   const outputs = report ? await readShownOutputs(store, report).catch(() => []) : [];
   const line = report?.lines.find(({ problem }) => problem?.code === 'COMMAND_FAILED');
   const why = line ? ` The command of line ${line.id} did not succeed, so the next apply runs it again.` : '';
-  const advice = `To see why and what it rolled back, run \`lockkeeper receipt ${run.id.slice(0, 12)}\`.`;
+  const advice = `To see why and what it rolled back, run \`lockkeeper run receipt ${run.id.slice(0, 12)}\`.`;
   return [...outputs.map((end) => outputText(end)), `That run failed. ${advice}${run.kind === 'apply' ? why : ''}`];
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { spelled } from '../../../../../events/command-spelling.ts';
 import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
 import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { definedFields } from '../../../../../shared/json/defined-fields.ts';
@@ -29,9 +30,11 @@ export async function lockFolder(
 ): Promise<Held | Attached> {
   const end = Date.now() + olderCliTimeoutMs;
   for (;;) {
-    const lock = await acquireOrAttach(folder, { command: `lockkeeper ${command}` }).catch((error: unknown) => {
-      throw error instanceof LockkeeperError ? error : stateFolderError(folder, error);
-    });
+    const lock = await acquireOrAttach(folder, { command: `lockkeeper ${spelled(command)}` }).catch(
+      (error: unknown) => {
+        throw error instanceof LockkeeperError ? error : stateFolderError(folder, error);
+      },
+    );
     if (lock.held) {
       await releaseOnFailure(lock, () => migrate(folder, reporter.note));
       return lock;

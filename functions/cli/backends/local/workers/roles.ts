@@ -11,7 +11,7 @@ export const localRoles = (environment: Context['environment']): Required<Roles>
     throw codedError(
       'ROLE_REFUSED',
       `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
-      'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
+      'Run with `--installation <name>`, or use an environment whose `stacks` policy has no role.',
     );
   },
   async federate(role, session, audiences) {
@@ -26,7 +26,7 @@ export const localRoles = (environment: Context['environment']): Required<Roles>
       const hint = 'Sign in to AWS and set AWS_PROFILE or AWS_REGION, then run again.';
       throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
     });
-    const untrusted = 'Add your own AWS principal to the role’s trust policy, or run with `--stack <name>`.';
+    const untrusted = 'Add your own AWS principal to the role’s trust policy, or run with `--installation <name>`.';
     return assumedRoles(client, untrusted).federate(role, session, audiences);
   },
 });

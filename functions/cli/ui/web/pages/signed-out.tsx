@@ -11,7 +11,7 @@ const texts: Readonly<Record<SignedOutReason, string>> = {
   'no-access':
     'Your GitHub account is not a collaborator of any repository that this installation serves. If your organization uses single sign-on, open one of its repositories on GitHub first.',
   'not-set-up':
-    'Sign-in is not set up: the GitHub App needs this console’s callback URL and a client secret. An operator can add them with `lockkeeper setup --console`.',
+    'Sign-in is not set up: the GitHub App needs this console’s callback URL and a client secret. An operator can add them with `lockkeeper aws setup --console`.',
   failed: 'GitHub did not complete the sign-in. If this lasts, an operator finds the cause in the console’s log.',
 };
 
