@@ -8,14 +8,14 @@ import { queueJob, type Requeue } from '../runtime/queue-job.ts';
 
 export const deadLetterJob = (
   open: () => BasePorts & Pick<WorkerPorts, 'redactor'>,
-  handBack: Requeue,
+  requeue: Requeue,
   log: () => Log,
 ) =>
   queueJob({
     message: z.union([lineMessage, controlMessage]),
     open,
     log,
-    handBack,
+    requeue,
     work: async (ports, message) =>
       'line' in message ? handleDeadLine(ports, message) : handleDeadStep(ports, message),
   });

@@ -5,5 +5,5 @@ import type { WorkerPorts } from '../../shared/runtime/ports.ts';
 import { queueJob, type Requeue } from '../runtime/queue-job.ts';
 
 /** Processes each line message with its own set of ports. */
-export const lineJob = (open: () => Promise<WorkerPorts>, handBack: Requeue, log: () => Log) =>
-  queueJob({ message: lineMessage, open, log, handBack, work: workLine });
+export const lineJob = (open: () => Promise<WorkerPorts>, requeue: Requeue, log: () => Log) =>
+  queueJob({ message: lineMessage, open, log, requeue, work: workLine });

@@ -6,12 +6,12 @@ import { isCommandId } from '../../shared/table/keys.ts';
 import { controlBackoff, queueJob, type Requeue } from '../runtime/queue-job.ts';
 
 /** Processes each control message with its own set of ports. */
-export const controlJob = (open: () => Promise<Ports>, handBack: Requeue, log: () => Log) =>
+export const controlJob = (open: () => Promise<Ports>, requeue: Requeue, log: () => Log) =>
   queueJob({
     message: controlMessage,
     open,
     log,
-    handBack,
+    requeue,
     work: controlStep,
     claimDelay: controlBackoff,
     failureDelay,

@@ -14,7 +14,7 @@ const line = { ...wake, round: 1, phase: 'applying', line: 'a' } as const;
 /** Runs a job on one message body. Returns whether it will be retried, and the log. */
 async function handleMessage(which: 'control' | 'lines' | 'dead', body: string, { broken }: { broken?: Error } = {}) {
   const harness = createHarness();
-  const handBack = async (): Promise<void> => undefined;
+  const requeue = async (): Promise<void> => undefined;
   const open = () => {
     if (broken) throw broken;
     return harness.world();
@@ -22,15 +22,15 @@ async function handleMessage(which: 'control' | 'lines' | 'dead', body: string, 
   const jobs = {
     control: controlJob(
       async () => open(),
-      handBack,
+      requeue,
       () => harness.log,
     ),
     lines: lineJob(
       async () => open(),
-      handBack,
+      requeue,
       () => harness.log,
     ),
-    dead: deadLetterJob(open, handBack, () => harness.log),
+    dead: deadLetterJob(open, requeue, () => harness.log),
   };
   const record = { ...recordOf({ queue: 'control', message: wake, at: 0 }, 3, 'm-7'), body };
   const { batchItemFailures } = await jobs[which]({ Records: [record] } as SQSEvent, {} as Context);
@@ -112,19 +112,19 @@ describe('a job that fails', () => {
     const harness = createHarness();
     const world = harness.world();
     const table = { ...world.table, get: () => Promise.reject(new RetryLater('claimed by another worker', 7)) };
-    const handedBack: number[] = [];
+    const requeued: number[] = [];
     const job = controlJob(
       async () => ({ ...world, table }),
-      async (_record, seconds) => void handedBack.push(seconds),
+      async (_record, seconds) => void requeued.push(seconds),
       () => harness.log,
     );
     const { batchItemFailures } = await job(
       { Records: [recordOf({ queue: 'control', message: wake, at: 0 }, 1, 'm-1')] } as SQSEvent,
       {} as Context,
     );
-    expect({ back: batchItemFailures.length, handedBack, logged: harness.logged }).toEqual({
+    expect({ back: batchItemFailures.length, requeued, logged: harness.logged }).toEqual({
       back: 1,
-      handedBack: [7],
+      requeued: [7],
       logged: [],
     });
   });

@@ -19,7 +19,7 @@ export interface QueueJob<M extends object, W extends LoggingPorts> {
   readonly open: () => W | Promise<W>;
   /** Fallback logger for failures that occur before the ports exist. */
   readonly log: () => Log;
-  readonly handBack: Requeue;
+  readonly requeue: Requeue;
   readonly work: (ports: W, message: M) => Promise<void>;
   /** Retry delay in seconds when another worker holds the claim. Defaults to the claim's remaining time. */
   readonly claimDelay?: (claimEnds: number, receives: number) => number;
@@ -35,7 +35,7 @@ export interface QueueJob<M extends object, W extends LoggingPorts> {
  * logged, but ordinary waits are not.
  */
 export function queueJob<M extends object, W extends LoggingPorts>(job: QueueJob<M, W>) {
-  const { message, open, log, handBack, work, claimDelay = (claimEnds) => claimEnds, isSwept = () => false } = job;
+  const { message, open, log, requeue, work, claimDelay = (claimEnds) => claimEnds, isSwept = () => false } = job;
   const processRecord = async (record: SQSRecord): Promise<void> => {
     let parsed: M | undefined;
     let ports: W | undefined;
@@ -52,7 +52,7 @@ export function queueJob<M extends object, W extends LoggingPorts>(job: QueueJob
           ...errorFields(error, ports),
         });
       if (error instanceof RetryLater && error.because !== 'unavailable') {
-        await handBack(
+        await requeue(
           record,
           hostSeconds ?? (error.because === 'claimed' ? claimDelay(error.seconds, receives) : error.seconds),
         );
@@ -67,7 +67,7 @@ export function queueJob<M extends object, W extends LoggingPorts>(job: QueueJob
         parsed ? 'a job failed; the message will be retried' : 'a message cannot be read',
         fields,
       );
-      if (retrySeconds !== undefined) await handBack(record, retrySeconds);
+      if (retrySeconds !== undefined) await requeue(record, retrySeconds);
       throw error;
     }
   };

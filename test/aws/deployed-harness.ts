@@ -26,22 +26,22 @@ export function jobsOf(harness: Harness, change: (of: keyof Jobs, world: Ports) 
     return { ...world, ...change(of, world) };
   };
   return {
-    control: (handBack) =>
+    control: (requeue) =>
       controlJob(
         async () => open('control'),
-        handBack,
+        requeue,
         () => open('control').log,
       ),
-    lines: (handBack) =>
+    lines: (requeue) =>
       lineJob(
         async () => open('lines'),
-        handBack,
+        requeue,
         () => open('lines').log,
       ),
-    dead: (handBack) =>
+    dead: (requeue) =>
       deadLetterJob(
         () => open('dead'),
-        handBack,
+        requeue,
         () => open('dead').log,
       ),
   };

@@ -66,7 +66,7 @@ async function createQueues(
       message: JSON.parse(Body),
       receives: Number(Attributes.ApproximateReceiveCount),
       group: Attributes.MessageGroupId,
-      handBack: (seconds) => deferMessage(client, url, ReceiptHandle, seconds),
+      requeue: (seconds) => deferMessage(client, url, ReceiptHandle, seconds),
       finish: async () => void (await finish(url, message)),
     };
   }

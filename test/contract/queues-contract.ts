@@ -13,7 +13,7 @@ export interface Received {
   /** The message group id. */
   readonly group: string | undefined;
   /** Makes it visible again after so many seconds. */
-  handBack(seconds: number): Promise<void>;
+  requeue(seconds: number): Promise<void>;
   finish(): Promise<void>;
 }
 
@@ -131,7 +131,7 @@ export function queuesContract(
           const received = await only('lines');
           expect(received).toMatchObject({ message, receives });
           expect(await under.receive('lines', 600)).toEqual([]);
-          await received.handBack(0);
+          await received.requeue(0);
         }
         await (await only('lines')).finish();
         expect(await taken('lines')).toEqual([]);
@@ -151,7 +151,7 @@ export function queuesContract(
       test('is redelivered after the deferral delay, overriding the original timeout', async () => {
         const message = line();
         await under.queues.lines([message]);
-        await (await only('lines', 600)).handBack(1);
+        await (await only('lines', 600)).requeue(1);
         under.pass(1);
         const again = await only('lines', 600, 'waiting');
         expect(again).toMatchObject({ message, receives: 2 });
@@ -162,7 +162,7 @@ export function queuesContract(
         await under.queues.lines([line()]);
         const received = await only('lines');
         await received.finish();
-        await received.handBack(0);
+        await received.requeue(0);
         expect(await taken('lines')).toEqual([]);
       });
 
@@ -171,7 +171,7 @@ export function queuesContract(
         await under.queues.lines(messages);
         const batch: Received[] = [];
         while (batch.length < 3) batch.push(...(await under.receive('lines', 600, 'waiting')));
-        for (const one of batch) await ((one.message as LineMessage).line === 'b' ? one.handBack(0) : one.finish());
+        for (const one of batch) await ((one.message as LineMessage).line === 'b' ? one.requeue(0) : one.finish());
         expect(await taken('lines')).toEqual([messages[1]]);
       });
 
@@ -185,7 +185,7 @@ export function queuesContract(
             expect(await under.dead(queue)).toEqual([]);
             const received = await only(queue);
             expect(received).toMatchObject({ message, receives });
-            await received.handBack(0);
+            await received.requeue(0);
           }
           expect(await under.receive(queue, 600)).toEqual([]);
           expect(await under.dead(queue)).toEqual([message]);

@@ -43,7 +43,7 @@ export function queuesInMemory(): QueuesUnderTest {
           message: mail.message,
           receives: mail.received ?? 0,
           group: groupOf(mail),
-          async handBack(seconds) {
+          async requeue(seconds) {
             if (hidden.has(mail)) hidden.set(mail, clock.now() + seconds * 1000);
           },
           finish: async () => void hidden.delete(mail),

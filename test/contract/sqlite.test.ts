@@ -51,7 +51,7 @@ queuesContract(
             message,
             receives: delivery.receives,
             group: message.group,
-            handBack: (seconds) => queues.defer(delivery, seconds),
+            requeue: (seconds) => queues.defer(delivery, seconds),
             finish: () => queues.remove(delivery),
           };
         }),

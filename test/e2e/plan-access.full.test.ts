@@ -86,9 +86,11 @@ describe.skipIf(!isInstalled('terraform'))('with real Terraform', () => {
     harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify(policy) } });
     // The state holds the real value, which the stand-in appears to replace.
     const root = `${localBackend(base, 'net')}variable "db" {}\nresource "terraform_data" "db" { input = var.db }\n`;
-    writeFiles(base, { 'hand/main.tf': root, 'live/.keep': '' });
+    writeFiles(base, { 'manual/main.tf': root, 'live/.keep': '' });
     for (const args of [['init'], ['apply', '-auto-approve', '-var=db=CANARY-real']])
-      expect(spawnSync(terraform, args, { cwd: join(base, 'hand'), env: { CHECKPOINT_DISABLE: '1' } }).status).toBe(0);
+      expect(spawnSync(terraform, args, { cwd: join(base, 'manual'), env: { CHECKPOINT_DISABLE: '1' } }).status).toBe(
+        0,
+      );
     const line = {
       id: 'net',
       adapter: 'terraform',
@@ -145,7 +147,7 @@ describe.skipIf(!isInstalled('terraform'))('with real Terraform', () => {
     const added = { 'net/b.tf': 'resource "terraform_data" "b" {}' };
     git(trial.clone, 'checkout', '-b', 'feat');
     commitFiles(trial.clone, added);
-    writeFiles(join(base, 'hand'), added);
+    writeFiles(join(base, 'manual'), added);
     await trial.byHand('net', 'init');
     const addresses = (text: string): string[] => [...new Set(text.match(/(?<=[+#] )terraform_data\.\w+/g))];
     const before = trial.snapshot();

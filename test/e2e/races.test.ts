@@ -180,10 +180,10 @@ describe('two events of one pull request', () => {
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'applying');
     const copy = { format: 1, run: run.id, round: 1, phase: 'applying', line: 'db', group: run.repository.id } as const;
 
-    const handedBack = async () => (await harness.emulator.counts()).functions['sqs.ChangeMessageVisibility'] ?? 0;
-    const before = await handedBack();
+    const requeued = async () => (await harness.emulator.counts()).functions['sqs.ChangeMessageVisibility'] ?? 0;
+    const before = await requeued();
     await queuesOf(harness).lines(Array.from({ length: 5 }, () => copy));
-    await until('the copies to meet the claim', async () => (await handedBack()) >= before + 5 || undefined);
+    await until('the copies to meet the claim', async () => (await requeued()) >= before + 5 || undefined);
     harness.sim.control.release();
     const done = await harness.runOf(pull.sha);
 

@@ -22,7 +22,7 @@ const record = (messageId: string, body: object): SQSRecord =>
 async function handled(message: z.ZodType<object>, records: readonly SQSRecord[]) {
   const work = vi.fn(async (_world: object, _message: object) => undefined);
   const { world: open, log } = createHarness();
-  const job = queueJob({ message, open: () => open(), log: () => log, handBack: async () => undefined, work });
+  const job = queueJob({ message, open: () => open(), log: () => log, requeue: async () => undefined, work });
   const answer = await job({ Records: [...records] } as SQSEvent, {} as Context);
   return {
     back: answer.batchItemFailures.map((failure) => failure.itemIdentifier),

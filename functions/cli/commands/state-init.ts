@@ -25,7 +25,7 @@ import { chooseGithub, type GithubFlags, githubOutcome } from '../state-init/git
 import { type Administrator, createRoles, type NewUrls, replacePassword } from '../state-init/init-roles.ts';
 import { vendorRequirements, workflowVariables } from '../state-init/requirements.ts';
 import {
-  assertKeyAtHand,
+  assertKeyAvailable,
   assertOwnFile,
   describeSecrets,
   otherDatabaseWarnings,
@@ -118,7 +118,7 @@ async function setUpRoles(
   const variables = workflowVariables(context.cwd);
   if (newPassword && database.side !== 'single') {
     assertOwnFile(admin, newPassword);
-    if (!force && variables.includes(stateVariable)) await assertKeyAtHand(admin, newPassword, given);
+    if (!force && variables.includes(stateVariable)) await assertKeyAvailable(admin, newPassword, given);
   }
   const { urls, warnings, ...done } = await initialize(admin, input);
   const secrets = await saveSecrets(admin, urls, given);

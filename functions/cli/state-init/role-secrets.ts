@@ -116,7 +116,7 @@ export function assertOwnFile(admin: Administrator, side: RoleSide): void {
 }
 
 /** A CI host never shows a secret, so a new password would make the key in it unusable. @throws LockkeeperError USAGE */
-export async function assertKeyAtHand(admin: Administrator, side: RoleSide, given?: StateSecret): Promise<void> {
+export async function assertKeyAvailable(admin: Administrator, side: RoleSide, given?: StateSecret): Promise<void> {
   const { database, logins } = admin;
   const saved = savedSecrets(admin, side, given);
   // A session of the role may have locked the table that names the key.

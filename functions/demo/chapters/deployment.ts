@@ -43,7 +43,7 @@ export const deployment: Chapter = {
     await sim.control.deliver(webhookUrl, hook, webhookSecret);
     await untilHeld(context, 'the request for the redirect');
     const twin = await deliverTwice(context, waiting);
-    check(twin.handedBack, 'the second worker returns the claimed job to the queue');
+    check(twin.requeued, 'the second worker returns the claimed job to the queue');
     sim.control.release();
 
     const run = await runOf(context, pull.sha, (one) => one.round === 2 && one.phase === 'done');

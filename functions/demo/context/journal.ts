@@ -8,13 +8,13 @@ export interface Invocation {
   /** The invocation ended or its process died. */
   readonly over: boolean;
   /** The message was returned to the queue. */
-  readonly handedBack: boolean;
+  readonly requeued: boolean;
 }
 
 /** The start or end of an invocation. */
 type Entry =
-  | ({ readonly at: 'begin' } & Omit<Invocation, 'over' | 'handedBack'>)
-  | ({ readonly at: 'end' } & Pick<Invocation, 'id' | 'handedBack'>);
+  | ({ readonly at: 'begin' } & Omit<Invocation, 'over' | 'requeued'>)
+  | ({ readonly at: 'end' } & Pick<Invocation, 'id' | 'requeued'>);
 
 /** An append-only file that records invocations from all processes. */
 export interface Journal {
@@ -36,7 +36,7 @@ function read(file: string): Invocation[] {
   return entries.flatMap((entry) => {
     if (entry.at === 'end') return [];
     const end = ends.get(entry.id);
-    return [{ ...entry, over: end !== undefined || !isAlive(entry.pid), handedBack: end?.handedBack ?? false }];
+    return [{ ...entry, over: end !== undefined || !isAlive(entry.pid), requeued: end?.requeued ?? false }];
   });
 }
 
@@ -57,13 +57,13 @@ export function journaled(file: string, entry: string, handler: Handler): Handle
     const id = (context as { awsRequestId: string }).awsRequestId;
     const records = (event as { Records?: { body: string }[] }).Records ?? [];
     note(file, { at: 'begin', id, entry, pid: process.pid, bodies: records.map((record) => record.body) });
-    let handedBack = true;
+    let requeued = true;
     try {
       const answer = await handler(event, context);
-      handedBack = ((answer as { batchItemFailures?: unknown[] } | undefined)?.batchItemFailures ?? []).length > 0;
+      requeued = ((answer as { batchItemFailures?: unknown[] } | undefined)?.batchItemFailures ?? []).length > 0;
       return answer;
     } finally {
-      note(file, { at: 'end', id, handedBack });
+      note(file, { at: 'end', id, requeued });
     }
   };
 }

@@ -125,7 +125,7 @@ function changesOnlyDatabase(job: CommandContext, command: CommandLine, { databa
 
 function whyRepeated({ outcome, afterDestroy }: NonNullable<CommandEntry['last']>): string {
   if (afterDestroy) return 'a removal has run its `destroy` since it last ran';
-  return outcome === 'failed' ? 'its last run did not succeed' : 'its last run is still going or was interrupted';
+  return outcome === 'failed' ? 'its last run did not succeed' : 'its last run is still in progress or was interrupted';
 }
 
 async function recordOf(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry> {

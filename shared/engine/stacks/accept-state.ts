@@ -16,20 +16,20 @@ export async function acceptState(
   job: StackApplyContext,
   found: StateFacts,
 ): Promise<{ readonly job: StackApplyContext; readonly problem?: Problem }> {
-  const { ports, scope, hand, guard } = job;
-  const entry = entryOf(job.ledger, hand.identity) as Entry;
-  const origin = await judgeState(job, hand, entry, found);
+  const { ports, scope, resolved, guard } = job;
+  const entry = entryOf(job.ledger, resolved.identity) as Entry;
+  const origin = await judgeState(job, resolved, entry, found);
   if ('code' in origin) return { job, problem: origin };
   guard.beforeWrite(ports.timing.storeTimeout);
   const isSaved = origin.is === 'own' && !entry.stack?.unverified && isRecordedState(entry, found);
   const next = isSaved ? job : { ...job, ledger: await saveEntry(job, acceptedEntry(job, entry, found, origin)) };
-  const problem = await listStack(ports, stateKeys(found, scope), hand.identity, (others) =>
-    findSharing(job, hand, entry, found, others),
+  const problem = await listStack(ports, stateKeys(found, scope), resolved.identity, (others) =>
+    findSharing(job, resolved, entry, found, others),
   );
   if (problem) return { job: next, problem };
   // The removal of the earlier entry looks for successors under its own state.
   if (origin.is === 'moved')
-    await listStack(ports, stateKeys(knownState(origin.from.entry.stack as StackEntry), scope), hand.identity);
+    await listStack(ports, stateKeys(knownState(origin.from.entry.stack as StackEntry), scope), resolved.identity);
   return { job: next };
 }
 
@@ -38,7 +38,7 @@ export async function acceptState(
  * one. If it would be refused, the job reports the real one first, because the commit may have corrected the backend.
  */
 export async function assumeRecordedState(base: StackApplyContext): Promise<StackApplyContext> {
-  const own = entryOf(base.ledger, base.hand.identity);
+  const own = entryOf(base.ledger, base.resolved.identity);
   if (!own?.stack?.observed || latestStack(base.ledger, own) !== own) return base;
   const { job, problem } = await acceptState(base, own.stack.observed);
   return problem
@@ -87,14 +87,14 @@ function inherited(
 
 /** Lists the state as a job left it: a first apply gives it a lineage and resources. Keys that it no longer has are dropped. */
 export async function relistState(
-  { ports, scope, hand, ledger }: StackApplyContext,
+  { ports, scope, resolved, ledger }: StackApplyContext,
   found: StateFacts | undefined,
 ): Promise<void> {
   if (!found) return;
   const keys = stateKeys(found, scope);
-  const { observed, succeeds } = entryOf(ledger, hand.identity)?.stack ?? {};
-  await listStack(ports, keys, hand.identity);
+  const { observed, succeeds } = entryOf(ledger, resolved.identity)?.stack ?? {};
+  await listStack(ports, keys, resolved.identity);
   const outdated =
     observed && !succeeds ? stateKeys(observed, scope).filter(({ pk }) => !keys.some((key) => key.pk === pk)) : [];
-  await unlistStack(ports, outdated, hand.identity);
+  await unlistStack(ports, outdated, resolved.identity);
 }

@@ -9,11 +9,11 @@ import { revertedDriftNotes } from './reverted-drift.ts';
 
 /** The notes of a successful apply. @param drift the edits that it may have overwritten. */
 export function appliedNotes(
-  { ledger, hand, line }: StackApplyContext,
+  { ledger, resolved, line }: StackApplyContext,
   outcome: Extract<StackResult, { did: 'applied' }>,
   drift: readonly DriftItem[],
 ): Record<string, string> {
-  const entry = entryOf(ledger, hand.identity);
+  const entry = entryOf(ledger, resolved.identity);
   // The server has checked every change by now.
   const changes = outcome.changes.map(({ unvalidated: _unvalidated, ...change }) => change);
   const edited = new Set(drift.map(({ resource }) => resource.label ?? resource.key));

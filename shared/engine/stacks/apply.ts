@@ -36,27 +36,27 @@ import { isWatched, skipIfUnchanged } from './when-changed.ts';
  * entry as begun, record and start the job, poll it, then update the entry and close the job record in one write.
  */
 export async function applyStack(
-  base: Omit<StackApplyContext, 'hand'>,
+  base: Omit<StackApplyContext, 'resolved'>,
   stackOp: StackOp,
   begun: boolean,
 ): Promise<JobOutcome> {
-  const job: StackApplyContext = { ...base, hand: await resolveStack(base, stackOp) };
+  const job: StackApplyContext = { ...base, resolved: await resolveStack(base, stackOp) };
   return begun ? pollApply(job) : startApply(job);
 }
 
 /** Checks the approval and claims the stack before the tool may write. */
 async function startApply(job: StackApplyContext): Promise<JobOutcome> {
-  const { ports, run, line, scope, op, hand, guard } = job;
-  const { identity } = hand;
-  const problem = secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
+  const { ports, run, line, scope, op, resolved, guard } = job;
+  const { identity } = resolved;
+  const problem = secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
   const { approved } = line.spec;
-  if (approved && approved.length > 0 && !isApproved(hand, approved)) return waitEnded(job);
+  if (approved && approved.length > 0 && !isApproved(resolved, approved)) return waitEnded(job);
   if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job)))
     return markStale(job, 'drift', staleMessage(line.spec.id));
   if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
-  const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, hand);
+  const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, resolved);
   if (skipped) return recordRelease(job).then(() => skipped);
   const hasDependents = line.spec.dependants.length > 0;
   if (isDone && !hasDependents && isRecorded(job)) {
@@ -85,17 +85,17 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const claim = await takeClaim(ports, identity, scope, line.spec.id, idleLines(job));
   if (!claim.ours) {
     const owner = known.owner.by === 'other' ? known.owner : claim.owner;
-    const problem = stackOwnedByOther(op, hand.stack, identity, owner, { scope, line: line.spec.id });
+    const problem = stackOwnedByOther(op, resolved.stack, identity, owner, { scope, line: line.spec.id });
     return { result: { ...emptyResult, status: 'blocked', problem } };
   }
   const users = run.settings.gated ? undefined : await relyingScopes(ports.table, run, claim);
   if (users)
-    return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(hand.stack), users) } };
+    return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(resolved.stack), users) } };
   const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger);
-  const entry = begunEntry(owned, hand, before, isSettled(owned.ledger, before));
+  const entry = begunEntry(owned, resolved, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);
   const begun = { ...owned, ledger: await saveEntry(owned, entry) };
-  const found = hand.given.observed;
+  const found = resolved.given.observed;
   return found ? applyIfAccepted(begun, found, undefined) : pollApply(await assumeRecordedState(begun));
 }
 
@@ -128,13 +128,13 @@ async function applyIfAccepted(
 }
 
 /** An unchanged stack still runs the tool once if its entry is missing, is an orphan, has another state, or lacks a current baseline for `when_changed`. */
-function isRecorded({ ledger, hand, run }: StackApplyContext): boolean {
-  const entry = entryOf(ledger, hand.identity);
-  const found = hand.given.observed;
+function isRecorded({ ledger, resolved, run }: StackApplyContext): boolean {
+  const entry = entryOf(ledger, resolved.identity);
+  const found = resolved.given.observed;
   // The plan of an excluded stack reads no state. Its job runs again, so that the release reports the exclusion too.
-  if (!found && stackTools[hand.stack.tool].canExclude) return false;
+  if (!found && stackTools[resolved.stack.tool].canExclude) return false;
   if (found && !(isSettled(ledger, entry) && isRecordedState(entry, found))) return false;
-  return entry !== undefined && !entry.orphan && (!isWatched(hand) || ledger.external?.run === run.id);
+  return entry !== undefined && !entry.orphan && (!isWatched(resolved) || ledger.external?.run === run.id);
 }
 
 /** The stack was approved as pending. The next round plans it. */
@@ -156,18 +156,18 @@ async function outputsOnly(job: StackApplyContext): Promise<JobOutcome> {
 
 /** Starts or polls the tool job, and records its outcome once it ends. */
 async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
-  const { line, hand } = job;
+  const { line, resolved } = job;
   const limits = stateLimits(job);
   const asks = limits.expects === undefined && ({ asks: true } as const);
   try {
     const ran = await runUnderLease(
       job,
       { ...job, ledger: job.ledger },
-      stackRequest(job, hand, {
+      stackRequest(job, resolved, {
         ...buildApplyCommand(job),
         ...wantedOutputs(job.op, line.spec),
         ...limits,
-        ...lastSeenOf(job.ledger, hand.identity),
+        ...lastSeenOf(job.ledger, resolved.identity),
         ...asks,
       }),
     );
@@ -178,7 +178,7 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
     const found = stateToJudge(ran);
     if (!found) return await finishApply(job, ran, line);
     // An attempt that refused the state and then crashed has already reverted the entry.
-    return await (entryOf(job.ledger, hand.identity)?.stack?.begun
+    return await (entryOf(job.ledger, resolved.identity)?.stack?.begun
       ? applyIfAccepted(job, found, ran.record)
       : startApply(job));
   } catch (error) {

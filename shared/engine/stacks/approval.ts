@@ -11,14 +11,14 @@ import { driftOptions, type ResolvedStack, type StackCommand } from './job.ts';
 import type { StackApplyContext } from './record.ts';
 
 /** False if the stack was approved while still pending, because approvers have not seen its plan. */
-export const isApproved = (hand: ResolvedStack, approved: readonly Effect[]): boolean =>
-  savedPlanOf(approved.filter(({ address }) => address === stackHeadEffect(hand.identity).address)) !== undefined ||
-  approvedChanges(hand.identity.key, approved).length > 0;
+export const isApproved = (resolved: ResolvedStack, approved: readonly Effect[]): boolean =>
+  savedPlanOf(approved.filter(({ address }) => address === stackHeadEffect(resolved.identity).address)) !== undefined ||
+  approvedChanges(resolved.identity.key, approved).length > 0;
 
 /** Whether an earlier round or attempt of this run applied this exact saved plan. If so, the stack is replanned to check that no changes remain (P7). */
-export function isApplied({ run, ledger, hand }: StackApplyContext, approved: readonly Effect[]): boolean {
+export function isApplied({ run, ledger, resolved }: StackApplyContext, approved: readonly Effect[]): boolean {
   const saved = savedPlanOf(approved)?.sha256;
-  return saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, hand.identity)) === saved;
+  return saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, resolved.identity)) === saved;
 }
 
 /** Checks that the saved plan exists and was encrypted with the installation's current key. The tool job verifies its hash. */
@@ -30,12 +30,12 @@ export async function isSavedPlanAvailable({ ports, line }: StackApplyContext): 
 
 /** Applies the approved saved plan if there is one. Otherwise plans and applies in one job, limited to the approved changes if the line has an approval. */
 export function buildApplyCommand(job: StackApplyContext): StackCommand {
-  const { ports, run, line, hand } = job;
+  const { ports, run, line, resolved } = job;
   const { approved, stack } = line.spec;
   const saved = approved && savedPlanOf(approved);
   const driftCheck = driftOptions(isDashboardRun(run));
   if (!approved) return { do: 'plan-and-apply', lock: true, ...driftCheck };
-  const changes = approvedChanges(hand.identity.key, approved);
+  const changes = approvedChanges(resolved.identity.key, approved);
   if (!saved || !stack?.saved || isApplied(job, approved))
     return { do: 'plan-and-apply', lock: true, ...driftCheck, approved: { changes } };
   const { sha256, lineage, serial } = saved;

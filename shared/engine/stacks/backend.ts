@@ -12,20 +12,20 @@ import { type ResolvedStack, stackIdentity } from './job.ts';
  */
 export async function withPolicyBackend(
   { ports, run }: Pick<InspectContext, 'ports' | 'run'>,
-  hand: ResolvedStack,
+  resolved: ResolvedStack,
 ): Promise<ResolvedStack> {
-  const { given, identity } = hand;
+  const { given, identity } = resolved;
   if (
     given.backends === undefined ||
-    !stackTools[hand.stack.tool].takesPolicyBackend ||
-    hand.stack.root.backend !== undefined
+    !stackTools[resolved.stack.tool].takesPolicyBackend ||
+    resolved.stack.root.backend !== undefined
   )
-    return hand;
+    return resolved;
   const backend = given.backends[run.environment] ?? 'default';
-  const stack = { ...hand.stack, root: { ...hand.stack.root, backend } };
-  const suffixed = { ...hand, stack, identity: stackIdentity(identity.adapter, identity.account, stack) };
+  const stack = { ...resolved.stack, root: { ...resolved.stack.root, backend } };
+  const suffixed = { ...resolved, stack, identity: stackIdentity(identity.adapter, identity.account, stack) };
   const [plainClaim, suffixedClaim] = await together([readClaim(ports, identity), readClaim(ports, suffixed.identity)]);
-  if (plainClaim?.scope === runScope(run)) return hand;
+  if (plainClaim?.scope === runScope(run)) return resolved;
   if (suffixedClaim !== undefined) return suffixed;
   const isOwnedIn = (environment: string): boolean =>
     plainClaim?.scope.startsWith(
@@ -33,5 +33,5 @@ export async function withPolicyBackend(
     ) === true;
   return Object.entries(given.backends).some(([environment, other]) => other !== backend && isOwnedIn(environment))
     ? suffixed
-    : hand;
+    : resolved;
 }

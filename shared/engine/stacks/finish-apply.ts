@@ -48,7 +48,7 @@ export async function finishApply(
   ran: Exclude<ToolRunStatus, { later: number }>,
   line: RunLine,
 ): Promise<JobOutcome> {
-  const { ports, run, hand } = job;
+  const { ports, run, resolved } = job;
   const { record } = ran;
   if ('lost' in ran) {
     await (ran.lost === 'not-begun'
@@ -67,7 +67,7 @@ export async function finishApply(
   const { outcome } = ran;
   if (outcome.did === 'planned')
     throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
-  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, hand, outcome);
+  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
   return outcome.did === 'failed'
     ? recordFailure(job, record, outcome, toolResult, ran)
     : recordSuccess(job, record, outcome, toolResult);
@@ -82,17 +82,17 @@ async function recordSuccess(
   outcome: Applied,
   toolResult: ToolResult,
 ): Promise<JobOutcome> {
-  const { ports, line, op, hand, ledger } = job;
-  const { key } = hand.identity;
+  const { ports, line, op, resolved, ledger } = job;
+  const { key } = resolved.identity;
   const stored = storeStackOutputs(ports, op, line.spec, outcome.outputs);
   const made = createdAddresses(outcome.changes);
-  const entry = entryOf(ledger, hand.identity);
+  const entry = entryOf(ledger, resolved.identity);
   const found = entry !== undefined && hadExistingResources(ports, entry, outcome.resources, made);
   const plan = planOf(job);
   const missing = missingOutputs(stored);
   const baseline =
     record && !missing && outcome.differs.length === 0
-      ? await createBaseline(job, hand, record, outcome.outputs, stored)
+      ? await createBaseline(job, resolved, record, outcome.outputs, stored)
       : undefined;
   const known = {
     ...(outcome.state ? { state: outcome.state } : {}),
@@ -112,7 +112,7 @@ async function recordSuccess(
   const later = {
     from: serialBefore(job, outcome.plan),
     createdNothing: !hasCreates(outcome.changes),
-    completed: isWhole ? hand.commit : undefined,
+    completed: isWhole ? resolved.commit : undefined,
   };
   await recordJobEnd(job, record, (one) =>
     afterLaterJob(
@@ -136,7 +136,7 @@ async function recordSuccess(
     drift,
     ...(missing ? { problem: missing } : {}),
     ...(Object.keys(notes).length > 0 ? { notes } : {}),
-    names: stackNames(hand, writes, true),
+    names: stackNames(resolved, writes, true),
     stack: { key, ...toolResult.stack, ...(outcome.plan ? { version: outcome.plan.version } : {}) },
   };
   return { result, secret: stored.secret };
@@ -146,8 +146,8 @@ async function recordSuccess(
 const planOf = ({ line }: StackApplyContext): string | undefined =>
   line.spec.approved && savedPlanOf(line.spec.approved)?.sha256;
 
-const serialBefore = ({ line, hand }: StackApplyContext, plan: StackPlan | undefined): number | undefined =>
-  (plan?.state ?? savedPlanOf(line.spec.approved ?? []) ?? hand.given.observed)?.serial;
+const serialBefore = ({ line, resolved }: StackApplyContext, plan: StackPlan | undefined): number | undefined =>
+  (plan?.state ?? savedPlanOf(line.spec.approved ?? []) ?? resolved.given.observed)?.serial;
 
 const hasWrites = (changes: Applied['changes']): boolean =>
   changes.some(
@@ -176,8 +176,8 @@ async function recordFailure(
   }
   if (failure.cause === 'excluded') {
     // A destroy uses the recorded commit, and has to see the exclusion.
-    await recordNoWrites(job, record, encryptInputs(ports, job.hand));
-    return excludedResult(job, job.hand, failure, toolResult);
+    await recordNoWrites(job, record, encryptInputs(ports, job.resolved));
+    return excludedResult(job, job.resolved, failure, toolResult);
   }
   if (failure.cause === 'deletes-existing') {
     const addresses = unownedDeletions(
@@ -186,17 +186,20 @@ async function recordFailure(
       ports.redactor.mask,
     );
     await recordNoWrites(job, record);
-    const problem = deletesExisting(stackLabel(job.hand.stack), listAddresses(addresses));
+    const problem = deletesExisting(stackLabel(job.resolved.stack), listAddresses(addresses));
     return { result: { ...emptyResult, status: 'blocked', problem, ...identityFields(job, false), ...toolResult } };
   }
-  const problem = failure.planned && refusalFor(job, job.hand, failure.planned, failure.cause);
+  const problem = failure.planned && refusalFor(job, job.resolved, failure.planned, failure.cause);
   if (problem && failure.planned) {
     await recordNoWrites(job, record);
-    const shown = { ...blockedChanges(line.spec, job.hand, failure.planned, problem), ...identityFields(job, false) };
+    const shown = {
+      ...blockedChanges(line.spec, job.resolved, failure.planned, problem),
+      ...identityFields(job, false),
+    };
     return { result: { ...emptyResult, status: 'blocked', problem, ...shown, ...toolResult } };
   }
   // Every planned create counts as ours, finished or not, because the resource did not exist before.
-  const planned = failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []);
+  const planned = failure.planned?.changes ?? approvedChanges(job.resolved.identity.key, approved ?? []);
   const imported = hasImports(planned.filter(({ address }) => !failure.notDone?.includes(address)));
   const known = {
     ...(failure.state ? { state: failure.state } : {}),
@@ -215,7 +218,7 @@ async function recordFailure(
     await recordJobEnd(job, record, (entry) => {
       const ended = finalizedEntry(ports, withReleasedInputs(entry, observed), { ...known, observed });
       const next = afterLaterJob(withPreviousRevision(job, ended, failure.planned), later);
-      return isUnsaved ? withUnsaved(next, run.id, job.hand.commit, copy) : next;
+      return isUnsaved ? withUnsaved(next, run.id, job.resolved.commit, copy) : next;
     });
   }
   const stopped =
@@ -240,8 +243,11 @@ async function recordFailure(
 }
 
 /** Whether an interrupted apply started with no state. Pulumi plans do not reveal this. */
-function wasEmpty({ hand, line: { spec } }: StackApplyContext, { cause, planned, done = [] }: ToolFailure): boolean {
-  if (!stackTools[hand.stack.tool].plansNameState || (cause !== 'apply-failed' && done.length === 0)) return false;
+function wasEmpty(
+  { resolved, line: { spec } }: StackApplyContext,
+  { cause, planned, done = [] }: ToolFailure,
+): boolean {
+  if (!stackTools[resolved.stack.tool].plansNameState || (cause !== 'apply-failed' && done.length === 0)) return false;
   if (planned) return planned.state === undefined;
   const saved = spec.approved && savedPlanOf(spec.approved);
   return saved !== undefined && saved.lineage === undefined;
@@ -261,13 +267,16 @@ export async function markStale(
 }
 
 /** Names the stack in every result, for conflict detection and so that its entry is kept whatever the outcome. */
-export const identityFields = ({ hand }: StackApplyContext, writes: boolean): Pick<LineResult, 'names' | 'stack'> => ({
-  names: stackNames(hand, writes, true),
-  stack: { key: hand.identity.key },
+export const identityFields = (
+  { resolved }: StackApplyContext,
+  writes: boolean,
+): Pick<LineResult, 'names' | 'stack'> => ({
+  names: stackNames(resolved, writes, true),
+  stack: { key: resolved.identity.key },
 });
 
-export function stateLimits({ ledger, hand }: StackApplyContext): StateLimits {
-  const entry = entryOf(ledger, hand.identity);
+export function stateLimits({ ledger, resolved }: StackApplyContext): StateLimits {
+  const entry = entryOf(ledger, resolved.identity);
   const { observed, unverified, takesOver } = entry?.stack ?? {};
   const deletable = deletableAddresses(entry);
   return {

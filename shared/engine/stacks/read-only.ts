@@ -16,10 +16,14 @@ export async function readUnselectedStack(job: StackPlanContext, stackOp: StackO
   const { ports, line, op } = job;
   if (line.spec.dependants.length === 0 || leaves(job.params).some(({ value }) => value.kind !== 'known'))
     return { result: unselectedResult };
-  const hand = await resolveStack(job, stackOp);
-  if (secretInIdentity(ports, 'The name of a stack', [hand.identity.key]) ?? checkStackRunnable(job, hand))
+  const resolved = await resolveStack(job, stackOp);
+  if (secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved))
     return { result: unselectedResult };
-  const ran = await runForPlan(job, line, stackRequest(job, hand, { do: 'plan', lock: false, ...driftOptions(false) }));
+  const ran = await runForPlan(
+    job,
+    line,
+    stackRequest(job, resolved, { do: 'plan', lock: false, ...driftOptions(false) }),
+  );
   if ('later' in ran) return ran;
   if ('lost' in ran || ran.outcome.did !== 'planned') return { result: unselectedResult };
   const { changes, outputs } = ran.outcome.plan;

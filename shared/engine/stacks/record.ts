@@ -15,23 +15,23 @@ import type { ResolvedStack } from './job.ts';
 export interface StackApplyContext extends ApplyContext {
   readonly line: RunLine;
   readonly secrets: RunSecrets;
-  readonly hand: ResolvedStack;
+  readonly resolved: ResolvedStack;
 }
 
 export function saveEntry(
-  { ports, scope, lease, run, ledger, line, hand }: StackApplyContext,
+  { ports, scope, lease, run, ledger, line, resolved }: StackApplyContext,
   entry: Entry,
 ): Promise<LedgerLine> {
   const { adapter, op } = line.spec;
   return saveLedgerLine(ports, scope, lease, run.id, ledger, {
-    entries: replaced(ledger, hand, entry),
+    entries: replaced(ledger, resolved, entry),
     adapter,
     op,
   });
 }
 
-function replaced(ledger: LedgerLine, hand: ResolvedStack, entry: Entry | undefined): Entry[] {
-  const wanted = identityHash(hand.identity);
+function replaced(ledger: LedgerLine, resolved: ResolvedStack, entry: Entry | undefined): Entry[] {
+  const wanted = identityHash(resolved.identity);
   return [...ledger.entries.filter((one) => identityHash(one) !== wanted), ...(entry ? [entry] : [])];
 }
 
@@ -44,12 +44,12 @@ export async function recordNoWrites(
   record: ToolRecord | undefined,
   released?: StackInputs,
 ): Promise<void> {
-  const { ports, scope, run, line, hand } = job;
+  const { ports, scope, run, line, resolved } = job;
   const isNew = (entry: Entry) => entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
-  const entry = entryOf(job.ledger, hand.identity);
-  const claim = entry && isNew(entry) ? await readClaim(ports, hand.identity) : undefined;
+  const entry = entryOf(job.ledger, resolved.identity);
+  const claim = entry && isNew(entry) ? await readClaim(ports, resolved.identity) : undefined;
   await recordJobEnd(job, record, (one) => (isNew(one) ? undefined : untouchedEntry(one, released)));
-  if (claim?.scope === scope && claim.line === line.spec.id) await dropClaim(ports, hand.identity, claim);
+  if (claim?.scope === scope && claim.line === line.spec.id) await dropClaim(ports, resolved.identity, claim);
 }
 
 /**
@@ -57,12 +57,12 @@ export async function recordNoWrites(
  * @param next returns the new entry, or undefined to remove it.
  */
 export async function recordJobEnd(
-  { ports, scope, lease, run, ledger, hand }: StackApplyContext,
+  { ports, scope, lease, run, ledger, resolved }: StackApplyContext,
   record: ToolRecord | undefined,
   next: (entry: Entry) => Entry | undefined,
 ): Promise<void> {
-  const entry = entryOf(ledger, hand.identity);
-  const entries = entry ? { entries: replaced(ledger, hand, next(entry)) } : {};
+  const entry = entryOf(ledger, resolved.identity);
+  const entries = entry ? { entries: replaced(ledger, resolved, next(entry)) } : {};
   const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
   if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;
   await saveLedgerLine(ports, scope, lease, run.id, ledger, {

@@ -14,15 +14,15 @@ import { type StackApplyContext, saveEntry } from './record.ts';
  * release writes nothing, so that it does not make other approvals stale.
  */
 export async function recordRelease(job: StackApplyContext): Promise<void> {
-  const { ports, hand, guard } = job;
-  const entry = entryOf(job.ledger, hand.identity) as Entry;
+  const { ports, resolved, guard } = job;
+  const entry = entryOf(job.ledger, resolved.identity) as Entry;
   if (isTargeted(job.run, job.line.spec.id) || isReleased(job, entry)) return;
   const { version: _version, before: _before, secrets: _secrets, baseline, ...stack } = entry.stack as StackEntry;
-  const found = hand.given.observed;
+  const found = resolved.given.observed;
   const next: StackEntry = {
     ...stack,
-    ...encryptInputs(ports, hand),
-    ...encryptFormerSecrets(job, hand),
+    ...encryptInputs(ports, resolved),
+    ...encryptFormerSecrets(job, resolved),
     ...(found && { observed: observedState(job, found) }),
     ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
   };
@@ -31,11 +31,11 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
   await saveEntry(job, { ...entry, stack: next });
 }
 
-function isReleased({ ports, hand }: StackApplyContext, entry: Entry): boolean {
+function isReleased({ ports, resolved }: StackApplyContext, entry: Entry): boolean {
   const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
-  if (commit !== hand.commit || encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return false;
+  if (commit !== resolved.commit || encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return false;
   return isDeepStrictEqual(
     { tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) },
-    hand.stack,
+    resolved.stack,
   );
 }

@@ -60,7 +60,7 @@ describe('a stack changed outside Lockkeeper', () => {
   it('names paths and keyed fingerprints, and no value (I1)', () => {
     const text = JSON.stringify(scan(plan));
     expect(text).not.toContain('CANARY');
-    expect(text).not.toContain('edited-by-hand');
+    expect(text).not.toContain('edited-by-resolved');
   });
 
   it('has a head effect without the saved plan, whose bytes vary', () => {

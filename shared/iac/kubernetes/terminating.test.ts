@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { addressOf, byAddress, type KubeObject } from './object.ts';
-import { goingAway } from './terminating.ts';
+import { terminatingObjects } from './terminating.ts';
 
 const map = (name: string): KubeObject => ({
   apiVersion: 'v1',
@@ -18,6 +18,6 @@ it.each([
   ['a declared object, and no other', [home, deleted(map('a')), map('b'), deleted(map('c'))], ['ConfigMap/shop/a']],
   ['a namespace with what is still in it', [deleted(home), map('b')], ['ConfigMap/shop/b', 'Namespace/shop']],
   ['an object whose namespace cannot be read', [deleted(map('a'))], ['ConfigMap/shop/a']],
-])('finds going away: %s', (_, live, expected) => {
-  expect(goingAway([map('a'), map('b')], byAddress(live)).map(addressOf)).toEqual(expected);
+])('finds terminating objects: %s', (_, live, expected) => {
+  expect(terminatingObjects([map('a'), map('b')], byAddress(live)).map(addressOf)).toEqual(expected);
 });

@@ -7,10 +7,13 @@ export const namespacesAround = (objects: readonly ObjectRef[]): KubeObject[] =>
 ];
 
 /**
- * Those of the declared objects and their namespaces that are going away, as they are live. The cluster marks the
+ * Those of the declared objects and their namespaces that are being deleted, as they are live. The cluster marks the
  * objects in a namespace only some seconds after the namespace.
  */
-export function goingAway(declared: readonly KubeObject[], live: ReadonlyMap<string, KubeObject>): KubeObject[] {
+export function terminatingObjects(
+  declared: readonly KubeObject[],
+  live: ReadonlyMap<string, KubeObject>,
+): KubeObject[] {
   const isMarked = (ref: ObjectRef): boolean => isTerminating(live.get(addressOf(ref)));
   return [...byAddress([...declared, ...namespacesAround(declared)]).values()]
     .filter((one) => isMarked(one) || namespacesAround([one]).some(isMarked))

@@ -52,7 +52,7 @@ export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<
     loadWork: () => loadApprovedWork(ports, run),
   });
   if (gate.is === 'open' && gate.consumed)
-    await checkPlan(ports, gate.run, { ...held, head: gate.head, going: gate.work }, gate.consumed);
+    await checkPlan(ports, gate.run, { ...held, head: gate.head, approvedWork: gate.work }, gate.consumed);
 }
 
 async function checkPlan(
@@ -61,7 +61,7 @@ async function checkPlan(
   held: CheckedScope,
   consumed: ConsumedApproval,
 ): Promise<void> {
-  const approvedWork = held.going;
+  const { approvedWork } = held;
   const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
   if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
   if (approvedWork.recipes !== undefined && plan.document.plan.recipes !== approvedWork.recipes) {
@@ -84,14 +84,14 @@ interface CheckedScope {
   readonly lease: HeldLease;
   readonly tookOver?: string;
   readonly head: Head;
-  readonly going: ApprovedWork;
+  readonly approvedWork: ApprovedWork;
 }
 
 /** Queues the lines with their approved effects. The task token is completed last, because a large plan takes several steps. */
 async function startApprovedLines(
   ports: Ports,
   run: RunWithRequest,
-  { lease, tookOver, head, going: approvedWork }: CheckedScope,
+  { lease, tookOver, head, approvedWork }: CheckedScope,
   consumed: ConsumedApproval,
   document: PlanDocument,
 ): Promise<void> {

@@ -37,16 +37,13 @@ const observed =
     const handler = await (handlers[entry] as HandlerLoader)();
     return async (event, context) => {
       const phase = (await currentRun())?.phase;
-      const handedBack = () => ({
+      const requeued = () => ({
         batchItemFailures: (event as SQSEvent).Records.map(({ messageId }) => ({ itemIdentifier: messageId })),
       });
-      if (entry === 'run-controller' && phase && phase === heldIn) return handedBack();
+      if (entry === 'run-controller' && phase && phase === heldIn) return requeued();
       invoked.add(`${phase} ${entry}`);
       const crashed = Promise.withResolvers<void>();
-      return Promise.race([
-        crash.run(crashed.resolve, () => handler(event, context)),
-        crashed.promise.then(handedBack),
-      ]);
+      return Promise.race([crash.run(crashed.resolve, () => handler(event, context)), crashed.promise.then(requeued)]);
     };
   };
 

@@ -77,7 +77,7 @@ describe.skipIf(missing.length > 0).each(tools)('Lockkeeper does what %s does by
     const keyed = 'terraform_data.keyed["a b"]';
     const flags = ['-target=terraform_data.one', `-target=${keyed}`, `-replace=${keyed}`];
     await trial.applyByHand();
-    commitFiles(join(base, 'hand'), edit);
+    commitFiles(join(base, 'manual'), edit);
     await trial.byHand(name, 'apply', '-auto-approve', ...flags);
     const targeted = trial.snapshot();
     expect(targeted[`${name}.out`]).toBe('a b\na b\n');

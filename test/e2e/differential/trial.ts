@@ -46,11 +46,12 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
     NODE_COMPILE_CACHE: join(inject('built'), 'compiled'),
   };
   const origin = commitLayouts(base, tool, layouts, settings);
-  const [hand, clone] = [cloneOf(origin, join(base, 'hand')), cloneOf(origin, join(base, 'clone'))];
+  const [manual, clone] = [cloneOf(origin, join(base, 'manual')), cloneOf(origin, join(base, 'clone'))];
 
   async function byHand(name: string, ...args: string[]): Promise<string> {
     const { tool: program = tool, path = name } = layouts[name]?.line ?? {};
-    return (await run(String(program), args, { cwd: join(hand, String(path)), env: { ...env, TF_INPUT: '0' } })).stdout;
+    return (await run(String(program), args, { cwd: join(manual, String(path)), env: { ...env, TF_INPUT: '0' } }))
+      .stdout;
   }
 
   return {
@@ -58,7 +59,7 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
     byHand,
     async applyByHand() {
       for (const [name, { line, init = [], apply = [], first }] of Object.entries(layouts)) {
-        if (first) await run('sh', ['-c', first], { cwd: join(hand, name), env });
+        if (first) await run('sh', ['-c', first], { cwd: join(manual, name), env });
         await byHand(name, 'init', ...init);
         if (line?.['workspace']) await byHand(name, 'workspace', 'new', String(line['workspace']));
         await byHand(name, 'apply', '-auto-approve', ...apply);

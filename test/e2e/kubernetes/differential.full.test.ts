@@ -23,9 +23,9 @@ const linesOf = (document: Record<string, unknown>): readonly Line[] =>
 
 /** Returns what both sides have. */
 async function expectSame(trial: Trial): Promise<Snapshot> {
-  const { hand, line } = await trial.snapshots();
-  expect.soft(line).toEqual(hand);
-  return hand;
+  const { manual, line } = await trial.snapshots();
+  expect.soft(line).toEqual(manual);
+  return manual;
 }
 
 /** Expects the receipt to name exactly the objects that the tools changed by hand, hooks and Helm's records apart. */
@@ -120,9 +120,9 @@ describe.skipIf(!hasCluster())('Lockkeeper does what the tools do by hand', () =
 
     await trial.removeByHand();
     await approved('destroy');
-    const { hand, line } = await trial.snapshots();
-    expect(Object.keys(hand)).toEqual(['volumes/ConfigMap/kept']);
-    expect(line).toEqual({ ...hand, 'volumes/PersistentVolumeClaim/uploads': expect.anything() });
+    const { manual, line } = await trial.snapshots();
+    expect(Object.keys(manual)).toEqual(['volumes/ConfigMap/kept']);
+    expect(line).toEqual({ ...manual, 'volumes/PersistentVolumeClaim/uploads': expect.anything() });
     expect(line['volumes/PersistentVolumeClaim/uploads']).not.toHaveProperty('metadata.deletionTimestamp');
     expectNoSecret(trial, cluster.login.token);
   });

@@ -13,14 +13,14 @@ import { type Snapshot, snapshotOf } from './snapshot.ts';
 
 export interface Trial {
   /** Each side's namespaces are `<prefix>-<layout>`. */
-  readonly prefixes: { readonly hand: string; readonly line: string };
+  readonly prefixes: { readonly manual: string; readonly line: string };
   /** Gives both sides that commit's files. */
   checkOut(commit: Stage['commit']): void;
   applyByHand(): Promise<void>;
   removeByHand(): Promise<void>;
   /** Runs with `--json`, expects the exit code and returns the document. */
   lockkeeper(exit: number, ...args: string[]): Promise<Record<string, unknown>>;
-  snapshots(): Promise<{ readonly hand: Snapshot; readonly line: Snapshot }>;
+  snapshots(): Promise<{ readonly manual: Snapshot; readonly line: Snapshot }>;
   /** Everything that Lockkeeper printed or stored. */
   traces(): string;
 }
@@ -28,7 +28,7 @@ export interface Trial {
 /** The namespaces exist beforehand, so that a removal leaves what there is to compare. */
 export async function openTrial(cluster: Cluster, layouts: Layouts): Promise<Trial> {
   const run = uniqueName('trial');
-  const prefixes = { hand: `${run}-hand`, line: `${run}-line` };
+  const prefixes = { manual: `${run}-manual`, line: `${run}-line` };
   onTestFinished(cluster.simulateNodes(run));
   for (const prefix of Object.values(prefixes))
     for (const name of Object.keys(layouts))
@@ -49,7 +49,7 @@ export async function openTrial(cluster: Cluster, layouts: Layouts): Promise<Tri
       return { id, namespace, ...layout({ namespace, commit, host }) };
     });
   const byHand = (commands: (layout: Placed) => (readonly string[])[]) => async (): Promise<void> => {
-    const each = layoutsOf(prefixes.hand).map(async (layout) => {
+    const each = layoutsOf(prefixes.manual).map(async (layout) => {
       const tool = isRelease(layout) ? cluster.helm : cluster.kubectl;
       for (const args of commands(layout)) await tool([...args, '--namespace', layout.namespace], { cwd });
     });
@@ -62,7 +62,7 @@ export async function openTrial(cluster: Cluster, layouts: Layouts): Promise<Tri
       commit = next;
       for (const id of Object.keys(layouts))
         for (const folder of [cwd, user.folder]) rmSync(join(folder, id), { recursive: true, force: true });
-      writeFiles(cwd, filesOf(layoutsOf(prefixes.hand)));
+      writeFiles(cwd, filesOf(layoutsOf(prefixes.manual)));
       commitFiles(user.folder, { ...filesOf(layoutsOf(prefixes.line)), ...configuration(layoutsOf(prefixes.line)) });
       user.git('branch', '--move', 'main');
     },
@@ -77,7 +77,7 @@ export async function openTrial(cluster: Cluster, layouts: Layouts): Promise<Tri
       return ended.document;
     },
     snapshots: async () => ({
-      hand: await snapshotOf(cluster.api, prefixes.hand),
+      manual: await snapshotOf(cluster.api, prefixes.manual),
       line: await snapshotOf(cluster.api, prefixes.line),
     }),
     traces: () => [...printed, stored(user)].join('\n'),

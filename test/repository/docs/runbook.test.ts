@@ -43,14 +43,14 @@ function chained(harness: Harness, broken: () => keyof Jobs | undefined = () => 
   const get = (): Promise<never> => Promise.reject(new Error('the planted cause'));
   const job =
     (of: keyof Jobs): Jobs['control'] =>
-    (handBack) =>
+    (requeue) =>
     (event) =>
       lambdaHandler((_event: SQSEvent, context) => {
         const jobs = jobsOf(harness, (_of, { table }) => ({
           log: context.log,
           table: broken() === of ? { ...table, get } : table,
         }));
-        return jobs[of](handBack)(event, context);
+        return jobs[of](requeue)(event, context);
       })(event, contextOf(groups[of]));
   return { control: job('control'), lines: job('lines'), dead: job('dead') };
 }

@@ -107,9 +107,9 @@ async function withdraw(scene: SeedState): Promise<string> {
 
 async function cancel(scene: SeedState): Promise<string> {
   const { simulator, random } = scene;
-  const going = runsOf(simulator.harness).filter(({ phase }) => phase !== 'done');
-  if (going.length === 0 || random.chance(0.7)) return 'nobody cancels';
-  const run = random.one(going);
+  const unfinished = runsOf(simulator.harness).filter(({ phase }) => phase !== 'done');
+  if (unfinished.length === 0 || random.chance(0.7)) return 'nobody cancels';
+  const run = random.one(unfinished);
   await cancelRun(ungatedPorts(scene), run, { name: 'olga' });
   return `run ${run.id.slice(0, 6)} is cancelled`;
 }

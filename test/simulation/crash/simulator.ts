@@ -147,14 +147,14 @@ export function openSimulator({ mode = 'installation', ...parts }: SimulatorOpti
     const received = (mail.received ?? 0) + 1;
     const takenAt = clock.now();
     let away: number | undefined;
-    const handBack: Requeue = async (_record, seconds) => {
+    const requeue: Requeue = async (_record, seconds) => {
       away = seconds;
     };
     const record = recordOf(mail, received, `m-${++records}`);
     let settled = false;
     return start(
       `${mail.dead ? 'dead letter' : mail.queue} ${JSON.stringify(mail.message)}`,
-      () => house.working(mail, () => handlers.message(mail, record, handBack)),
+      () => house.working(mail, () => handlers.message(mail, record, requeue)),
       {
         ended(answer) {
           if (settled) return;

@@ -189,12 +189,12 @@ async function stopAt(
   restore(stage, node);
   stage.harness.fates.plan(at, 'frozen', isChange);
   const still = stage.harness.fates.frozen().then(() => true);
-  const going = move.make(stage).then(() => false);
-  if (!(await Promise.race([still, going]))) return undefined;
+  const finished = move.make(stage).then(() => false);
+  if (!(await Promise.race([still, finished]))) return undefined;
   return {
     async goOn() {
       stage.harness.fates.thaw();
-      await going;
+      await finished;
     },
   };
 }

@@ -26,7 +26,7 @@ export const webhookSecret = 'the webhook secret of the simulator, long enough';
 export interface Handlers {
   readonly jobs: Jobs;
   /** Calls the handler for the message's queue. */
-  message(mail: ReceivedMessage, record: SQSRecord, handBack: Requeue): Promise<SQSBatchResponse>;
+  message(mail: ReceivedMessage, record: SQSRecord, requeue: Requeue): Promise<SQSBatchResponse>;
   webhook(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
   click(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
   schedule(which: 'tick' | 'night', scheduledAt?: number): Promise<unknown>;

@@ -59,9 +59,9 @@ async function announce(release: Release, latest: Revision, deleted: readonly Ku
   const locate = await locatorOf(release);
   const stored = declaredDocuments(record.manifest);
   const unserved = byAddress(await unservedAmong(release, stored.flatMap(objectsIn).map(locate)));
-  const going = new Set(deleted.map(addressOf).filter((address) => !unserved.has(address)));
+  const removed = new Set(deleted.map(addressOf).filter((address) => !unserved.has(address)));
   const documents = withObjects(stored, (object) => {
-    if (going.has(addressOf(locate(object)))) return object;
+    if (removed.has(addressOf(locate(object)))) return object;
     const annotations = { ...object.metadata.annotations, [keepPolicy]: 'keep' };
     return { ...object, metadata: { ...object.metadata, annotations } };
   });

@@ -37,7 +37,7 @@ export async function upgradeRelease(
   compared: Compared,
   changes: readonly StackChange[],
 ): Promise<ApplyResult> {
-  await waitToRecreate(release, compared.going, (await release.revisions()).length > 0);
+  await waitToRecreate(release, compared.terminating, (await release.revisions()).length > 0);
   return reporting(release, compared, async () => {
     await recover(release);
     const revision = ((await release.revisions()).at(-1)?.record.version ?? 0) + 1;
@@ -80,7 +80,7 @@ export async function restoreRelease(release: Release, to: StateVersion): Promis
   if (rollbackNoteOf(target) && !release.cluster.rollsBack)
     return restoreRelease({ ...release, cluster: { ...release.cluster, rollsBack: true } }, to);
   const compared = await compare(release, wholeRendering(target));
-  await waitToRecreate(release, compared.going, true);
+  await waitToRecreate(release, compared.terminating, true);
   return reporting(release, compared, async () => {
     await recover(release);
     const documents = await asPlanned(

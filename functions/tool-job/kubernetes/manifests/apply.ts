@@ -58,7 +58,7 @@ type Outcome = Pick<ApplyResult, 'outputs' | 'resources' | 'kept'>;
 async function release(session: Session, compared: Compared, done: Set<string>): Promise<Outcome> {
   const { job, kubectl, cluster } = session;
   const { applied, declared, previous, removal } = compared;
-  await waitToRecreate(session, compared.going, session.records.inventory !== undefined);
+  await waitToRecreate(session, compared.terminating, session.records.inventory !== undefined);
   const home = await prepareNamespace(session, compared, done);
   const inventory = await beginRevision(session, compared);
   await makeClaims(session, compared.claims);

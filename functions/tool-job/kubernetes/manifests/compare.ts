@@ -54,9 +54,9 @@ export interface Compared {
   readonly applied: readonly KubeObject[];
   /** How each object in `applied` differs from the cluster. */
   readonly written: PlannedObjects['objects'];
-  /** Without `going`. */
+  /** Without `terminating`. */
   readonly live: ReadonlyMap<string, KubeObject>;
-  readonly going: PlannedObjects['going'];
+  readonly terminating: PlannedObjects['terminating'];
   readonly finished: PlannedObjects['finished'];
   /** In a rollback: the Jobs that can expire, which its revision must remember as run. */
   readonly carried: readonly KubeObject[];
@@ -128,7 +128,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       const owner = found && used.has(address) ? otherLineOf(found, cluster) : undefined;
       return marked(manifest, found, owner ?? cluster, owner === undefined && isAdoption(arrivals.get(address)));
     });
-    const { plan, objects, going, finished, claims, takenContent } = await planObjects(job, kubectl, {
+    const { plan, objects, terminating, finished, claims, takenContent } = await planObjects(job, kubectl, {
       desired: declared,
       previous,
       since: inventory?.removing ? [[]] : latest ? [latest] : [],
@@ -149,7 +149,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       );
       return compare(new Map([...used].filter(([address]) => !differing.has(address))));
     }
-    const lost = byAddress(going);
+    const lost = byAddress(terminating);
     const toSend = new Map(objects.map(({ address, desired }) => [address, desired]));
     const applied = declared.flatMap((one) => (used.has(addressOf(one)) ? [] : (toSend.get(addressOf(one)) ?? [])));
     return {
@@ -159,7 +159,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       written: objects.filter(({ address, desired }) => desired && !used.has(address)),
       previous,
       live: new Map([...live].filter(([address]) => !lost.has(address))),
-      going,
+      terminating,
       finished,
       takenContent,
       carried: isRollback(session) ? (completed ?? []).filter(expires) : [],
@@ -244,10 +244,10 @@ async function removalOf(
     kept.push(keptObject(session, object, passed.get(object) ?? wasReceived));
     staying.push(object);
   }
-  const going = leaving.filter((one) => !spared.includes(one));
+  const removable = leaving.filter((one) => !spared.includes(one));
   // Whoever can write to the namespace can edit the inventory.
-  await checkLimits(session, going.filter(isNamespace));
-  const removal = await planRemoval(session, going, wanted, isRecordOf(session));
+  await checkLimits(session, removable.filter(isNamespace));
+  const removal = await planRemoval(session, removable, wanted, isRecordOf(session));
   await checkLimits(session, removal.deleted);
   return { ...removal, kept: [...kept, ...removal.kept], staying: [...staying, ...unserved, ...removal.staying] };
 }

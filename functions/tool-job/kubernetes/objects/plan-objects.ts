@@ -4,7 +4,7 @@ import { withoutDelegatedFields } from '../../../../shared/iac/kubernetes/delega
 import { contestedPart } from '../../../../shared/iac/kubernetes/fields/contested-fields.ts';
 import { addressOf, byAddress, type KubeObject, type ObjectRef } from '../../../../shared/iac/kubernetes/object.ts';
 import { expires } from '../../../../shared/iac/kubernetes/rollout/readiness.ts';
-import { goingAway, namespacesAround } from '../../../../shared/iac/kubernetes/terminating.ts';
+import { namespacesAround, terminatingObjects } from '../../../../shared/iac/kubernetes/terminating.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { compareTexts } from '../../../../shared/text/compare.ts';
 import type { StackContext } from '../../stack/driver.ts';
@@ -49,7 +49,7 @@ export interface PlannedObjects {
   /** Every object, sorted by address, unmasked. */
   readonly objects: readonly Comparison[];
   /** Declared objects and their namespaces that are being deleted. An apply must wait until they are gone. */
-  readonly going: readonly KubeObject[];
+  readonly terminating: readonly KubeObject[];
   /** Declared Jobs that have run and expired. They are not in `objects`, and must not be applied. */
   readonly finished: readonly KubeObject[];
   readonly takenContent: TakenContent;
@@ -79,9 +79,11 @@ export async function planObjects(job: StackContext, kubectl: Kubectl, input: Ob
   const finished = await finishedJobs(kubectl, input.desired, { own: constant, others: input.released }, read);
   for (const one of finished) refs.delete(addressOf(one));
   const wanted = input.desired.filter((one) => !finished.includes(one));
-  const going = goingAway(wanted, read.live);
+  const terminating = terminatingObjects(wanted, read.live);
   // A write would not save them, so ours are planned as if they were gone already.
-  const lost = byAddress(going.filter((one) => refs.has(addressOf(one)) && isOwn(one, recorded.has(addressOf(one)))));
+  const lost = byAddress(
+    terminating.filter((one) => refs.has(addressOf(one)) && isOwn(one, recorded.has(addressOf(one)))),
+  );
   const found = { ...read, live: new Map([...read.live].filter(([address]) => !lost.has(address))) };
   const isPruned = (address: string): boolean =>
     !found.live.has(address) && !found.forbidden.has(address) && since.some((declared) => !declared.has(address));
@@ -127,7 +129,7 @@ export async function planObjects(job: StackContext, kubectl: Kubectl, input: Ob
   const taken = describeTaken(job, described.changes, { objects, handed, claims });
   return {
     objects,
-    going,
+    terminating,
     finished,
     claims,
     takenContent: takenContent(takenOver),

@@ -24,14 +24,14 @@ export async function stillThere({ kubectl }: Rollout, objects: readonly KubeObj
  */
 export async function waitToRecreate(
   rollout: Rollout,
-  going: readonly KubeObject[],
+  terminating: readonly KubeObject[],
   hasRecord: boolean,
 ): Promise<void> {
-  if (going.length === 0) return;
-  await waitUntilGone(rollout, going);
+  if (terminating.length === 0) return;
+  await waitUntilGone(rollout, terminating);
   const { namespace } = rollout.cluster;
   const message = `The namespace ${namespace} was deleted with the line’s revisions. Nothing was applied.`;
-  if (hasRecord && going.some((one) => isNamespace(one) && one.metadata.name === namespace))
+  if (hasRecord && terminating.some((one) => isNamespace(one) && one.metadata.name === namespace))
     throw new ToolFailed({ cause: 'state-moved', message });
 }
 

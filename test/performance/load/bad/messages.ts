@@ -11,13 +11,13 @@ import type { EntryPoint } from './entry-point.ts';
 import { messageSamples } from './events.ts';
 
 const harness = createHarness('installation');
-const handedBack: number[] = [];
-const handBack = async (_record: SQSRecord, seconds: number): Promise<void> => void handedBack.push(seconds);
+const requeued: number[] = [];
+const requeue = async (_record: SQSRecord, seconds: number): Promise<void> => void requeued.push(seconds);
 const log = () => harness.log;
 const jobs = {
-  control: controlJob(async () => harness.world(), handBack, log),
-  lines: lineJob(async () => harness.world(), handBack, log),
-  dead: deadLetterJob(() => harness.world(), handBack, log),
+  control: controlJob(async () => harness.world(), requeue, log),
+  lines: lineJob(async () => harness.world(), requeue, log),
+  dead: deadLetterJob(() => harness.world(), requeue, log),
 };
 
 export const messages: EntryPoint = {
@@ -33,7 +33,7 @@ export const messages: EntryPoint = {
       body,
     };
     const [written, said] = [harness.memory.writes.length, harness.logged.length];
-    handedBack.length = 0;
+    requeued.length = 0;
     const { batchItemFailures } = await jobs[queue]({ Records: [record] } as SQSEvent, {} as Context);
     // A command for an unknown repository may be processed. Other messages must change nothing.
     const changed = harness.memory.writes
@@ -47,7 +47,7 @@ export const messages: EntryPoint = {
     if (batchItemFailures.length === 0) return { answer: 'nothing to do' };
     if (changed.length > 0)
       return { answer: 'not acknowledged', wrong: `not acknowledged, and it wrote ${JSON.stringify(changed[0]?.key)}` };
-    if (handedBack.length > 0) return { answer: 'handed back' };
+    if (requeued.length > 0) return { answer: 'handed back' };
     const why = newLogLines.find(({ level, fields }) => level === 'error' && fields?.['code'] !== undefined)?.fields;
     if (!why) return { answer: 'not acknowledged', wrong: 'it is not acknowledged, and the log does not say why' };
     const code = String(why['code']);

@@ -22,7 +22,7 @@ const isClaim = ({ key, change }: Write): boolean =>
 const own = String((JSON.parse(fixture.messages[0]?.body ?? '{}') as { run?: string }).run);
 
 /** Checks that a function retries data in a newer format without writing anything. */
-async function handsBack(simulator: Simulator, what: string, work: () => Promise<void>): Promise<void> {
+async function requeues(simulator: Simulator, what: string, work: () => Promise<void>): Promise<void> {
   const { memory } = simulator.harness;
   const before = memory.writes.length;
   await work();
@@ -56,7 +56,7 @@ async function deliverEach(simulator: Simulator, as: (mail: ReceivedMessage) => 
 /** Gives this version a run item and messages written by a newer one. */
 async function meetsLater(simulator: Simulator): Promise<void> {
   const { harness } = simulator;
-  await handsBack(simulator, 'messages', () =>
+  await requeues(simulator, 'messages', () =>
     deliverEach(
       simulator,
       (mail) => ({ ...mail, message: { ...mail.message, format: later } }) as unknown as ReceivedMessage,
@@ -65,7 +65,7 @@ async function meetsLater(simulator: Simulator): Promise<void> {
   const key = { pk: `RUN#${own}`, sk: 'META' };
   const saysFormat = (format: number) => harness.memory.table.write(key, { set: { format } }, { is: 'always' });
   await saysFormat(later);
-  await handsBack(simulator, 'a run', () => deliverEach(simulator, (mail) => mail));
+  await requeues(simulator, 'a run', () => deliverEach(simulator, (mail) => mail));
   await saysFormat(1);
 }
 
