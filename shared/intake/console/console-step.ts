@@ -7,7 +7,6 @@ import {
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isProtected } from '../../policy/policy.ts';
 import { findTakeover, takeoverText } from '../../reporting/status/taken-over.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -17,10 +16,10 @@ import { findRun } from '../../store/runs/find-run.ts';
 import { deliveryKey } from '../../table/keys.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
-import { answerOf, placeName } from '../requests/hold-command.ts';
+import { answerOf } from '../requests/hold-command.ts';
 import { isServed } from '../requests/is-served.ts';
 import { recordHotfix } from '../requests/record-hotfix.ts';
-import { startRollback } from '../requests/start-rollback.ts';
+import { rollbackStartedTexts, startRollback } from '../requests/start-rollback.ts';
 import { unlessTransient } from '../requests/transient.ts';
 import { answerConsoleRequest } from './answer.ts';
 import { type ConsoleOrigin, decideInConsole } from './console-decision.ts';
@@ -74,11 +73,7 @@ async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleActio
     }
     case 'rollback': {
       const { id, run } = await startRollback(ports, place, { person, start }, { plan: action.plan, of: action.of });
-      const texts = [
-        `The rollback of ${placeName(policy, [{ plan: action.plan, environment }])} to commit ${run.commit.slice(0, 7)} has started.`,
-        ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
-      ];
-      return { texts, run: id };
+      return { texts: rollbackStartedTexts(place, action.plan, run.commit), run: id };
     }
   }
 }

@@ -4,15 +4,16 @@ import type { RollbackFlags } from '../../../events/rollback-command.ts';
 import { authorizeHold, type HeldPlace } from '../../approvals/hold-voters.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { PlanSource } from '../../model/run/run-request.ts';
+import type { PlanSource } from '../../model/run/plan-source.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { isProtected } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { newRollback } from '../../store/receipts/new-rollback.ts';
 import { createRun, type NewRun, runIdOf } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { listed, quoted } from '../../text/quoted.ts';
-import type { HoldOrigin } from './hold-command.ts';
+import { type HoldOrigin, placeName } from './hold-command.ts';
 import { formerPlan, listedPlan, type StoredPlan, storedPlans } from './stored-plans.ts';
 
 interface RollbackOrigin extends HoldOrigin {
@@ -53,6 +54,12 @@ export async function startRollback(
   await check?.(run);
   return { id: await createRun(ports, start, run), run };
 }
+
+/** The answer to a button that started a rollback. */
+export const rollbackStartedTexts = ({ policy, environment }: HeldPlace, plan: string, commit: string): string[] => [
+  `The rollback of ${placeName(policy, [{ plan, environment }])} to commit ${commit.slice(0, 7)} has started.`,
+  ...(isProtected(policy, environment) ? ['Nothing goes back until its plan is approved.'] : []),
+];
 
 /** Also queues its step, in case the first delivery was cut short. */
 async function findStartedRollback(
