@@ -29,7 +29,10 @@ export async function uiFiles(): Promise<Readonly<Record<string, string>>> {
   return Object.fromEntries(outputFiles.map(({ path, text }) => [basename(path), text]));
 }
 
-/** Replaces this module with the result of `uiFiles`, so that the console function is one file and needs no esbuild. */
+/**
+ * Replaces `infra/bundle-ui.ts`, which `functions/console/assets.ts` imports, with a module whose `uiFiles` returns the
+ * built files. The console function is then one file and needs no esbuild.
+ */
 export const inlineUi: Plugin = {
   name: 'inline-ui',
   setup: (bundler) =>
