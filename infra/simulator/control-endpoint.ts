@@ -1,20 +1,34 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { ZodError, z } from 'zod';
+import type { Control } from './control.ts';
 import type { WebhookKind } from './github/webhook.ts';
 import { NotFoundError } from './kit/edit.ts';
 import { objectOf, ok, type SimResponse } from './kit/message.ts';
 import { type EditName, edits } from './registry/edits.ts';
 import { type Provider, providers } from './registry/providers.ts';
 import type { SettingsInput } from './registry/settings.ts';
-import type { Sim } from './sim.ts';
+import type { SimState } from './registry/state.ts';
 import { parseState } from './state-file.ts';
-import type { LogQuery } from './wire/log.ts';
+import type { LoggedRequest, LoggedWrite, LogQuery } from './wire/log.ts';
 import type { RuleInput } from './wire/rule.ts';
 import type { ActiveRule } from './wire/rulebook.ts';
 import { respond } from './wire/server.ts';
 
-type Controlled = Omit<Sim, 'controlUrl' | 'stateOf' | 'answer' | 'stop'> & { rules(): readonly ActiveRule[] };
+/** What the simulator offers both in its process and through the control endpoint. */
+export interface SimAccess {
+  /** Base URL of each provider, as its `*_API_URL` variable takes it. */
+  readonly urls: Readonly<Record<Provider, string>>;
+  readonly control: Control;
+  /** A copy of everything the cloud holds. */
+  state(): SimState;
+  /** Write requests in arrival order. */
+  writes(query?: LogQuery): LoggedWrite[];
+  /** Every request with its body, in the order of arrival. */
+  requests(query?: LogQuery): LoggedRequest[];
+}
+
+type Controlled = SimAccess & { rules(): readonly ActiveRule[] };
 
 /** The help text returned by `GET /_control`. */
 const commands = {

@@ -3,11 +3,11 @@
  * of an API is not copied into both. Each provider's `routes.ts` lists its assumptions.
  */
 import { Cloud, type CloudOptions } from './cloud.ts';
-import { type Control, controlOf } from './control.ts';
-import { controlServer } from './control-endpoint.ts';
+import { controlOf } from './control.ts';
+import { controlServer, type SimAccess } from './control-endpoint.ts';
 import { type Provider, providers } from './registry/providers.ts';
 import type { SimState } from './registry/state.ts';
-import { type LoggedRequest, type LoggedWrite, type LogQuery, select, writesOf } from './wire/log.ts';
+import { type LogQuery, select, writesOf } from './wire/log.ts';
 import { listen, serve, type WireRequest, type WireResponse } from './wire/server.ts';
 
 export interface SimOptions extends CloudOptions {
@@ -15,20 +15,11 @@ export interface SimOptions extends CloudOptions {
   readonly ports?: Partial<Record<Provider | 'control', number>>;
 }
 
-export interface Sim {
-  /** Base URL of each provider, as its `*_API_URL` variable takes it. */
-  readonly urls: Readonly<Record<Provider, string>>;
+export interface Sim extends SimAccess {
   /** Base URL of the control endpoint: `http://127.0.0.1:<port>/_control`. */
   readonly controlUrl: string;
-  readonly control: Control;
-  /** A copy of everything the cloud holds. */
-  state(): SimState;
   /** A copy of one part of that, which is much cheaper. */
   stateOf<Part extends keyof SimState>(part: Part): SimState[Part];
-  /** Write requests in arrival order. */
-  writes(query?: LogQuery): LoggedWrite[];
-  /** Every request with its body, in the order of arrival. */
-  requests(query?: LogQuery): LoggedRequest[];
   /** Answers a request without a socket. Undefined, with nothing done, for an unknown address or while a fault rule is set. */
   answer(request: WireRequest): Promise<WireResponse | undefined>;
   stop(): Promise<void>;

@@ -1,4 +1,4 @@
-import type { PlanSource } from '../model/run/run-request.ts';
+import type { PlanSource } from '../model/run/plan-source.ts';
 import { mainScope } from '../plan/scope.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';

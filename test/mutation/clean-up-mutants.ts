@@ -1,5 +1,5 @@
 import { replace, setCondition, setValue, skip } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 /** `lockkeeper env clean-up`, and the guard of the database that holds the state. */
 export const cleanUpMutants: readonly GateMutant[] = [

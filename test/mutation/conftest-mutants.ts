@@ -1,5 +1,5 @@
 import { replace, setCondition, setValue } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 export const conftestMutants: readonly GateMutant[] = [
   {

@@ -6,7 +6,8 @@ import { clusterLineMutants } from './cluster-line-mutants.ts';
 import { clusterObjectMutants } from './cluster-object-mutants.ts';
 import { captureOriginalAfterWrite, destroyCopies, ignoreTokenOrder, ignoreTransferDeadline } from './common-edits.ts';
 import { conftestMutants } from './conftest-mutants.ts';
-import { dropCondition, type Edit, moveBefore, replace, setCondition, setValue, skip } from './edits.ts';
+import { dropCondition, moveBefore, replace, setCondition, setValue, skip } from './edits.ts';
+import type { GateMutant } from './gate-mutant.ts';
 import { helmMutants } from './helm-mutants.ts';
 import { httpMutants } from './http-mutants.ts';
 import { moveMutants } from './move-mutants.ts';
@@ -20,16 +21,6 @@ import { sharedBuildMutants } from './shared-build-mutants.ts';
 import { sideMutants } from './side-mutants.ts';
 import { windowMutants } from './window-mutants.ts';
 import { writeGateMutants } from './write-gate-mutants.ts';
-
-/** A removed safeguard of approvals, ownership or tool jobs that an ordinary test must catch. */
-export interface GateMutant {
-  readonly name: string;
-  readonly edits: readonly Edit[];
-  /** The protocol rules or invariants it violates, if any are numbered. */
-  readonly breaks?: string;
-  /** The tag in the title of the test that must fail. */
-  readonly test: string;
-}
 
 export const gateMutants: readonly GateMutant[] = [
   ...sharedBuildMutants,

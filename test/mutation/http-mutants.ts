@@ -1,5 +1,5 @@
 import { setValue } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 /** Removed safeguards of the fields that an HTTP line does not manage. */
 export const httpMutants: readonly GateMutant[] = [

@@ -1,5 +1,5 @@
 import { replace, setCondition, setValue, skip } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 /** `lockkeeper state copy` (P17). */
 export const moveMutants: readonly GateMutant[] = [

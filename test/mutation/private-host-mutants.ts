@@ -1,5 +1,5 @@
 import { setCondition, setValue, skip } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 /** Their tests fake the resolver and the connection, so no mutant can send a packet. */
 export const privateHostMutants: readonly GateMutant[] = [

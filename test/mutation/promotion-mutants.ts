@@ -1,5 +1,5 @@
 import { type Edit, replace, setCondition, setValue, skip } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 const mutant = (name: string, test: number, ...edits: Edit[]): GateMutant => ({
   name: `promotion: ${name}`,

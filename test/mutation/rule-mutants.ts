@@ -1,5 +1,5 @@
 import { insertBefore, replace, setValue, skip } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 /** Removed safeguards of rule matching. */
 export const ruleMutants: readonly GateMutant[] = [

@@ -1,5 +1,5 @@
 import { setCondition, setValue, skip } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 /** The two sides of a store with roles (P16). */
 export const sideMutants: readonly GateMutant[] = [

@@ -1,5 +1,5 @@
 import { replace, setValue } from './edits.ts';
-import type { GateMutant } from './gate-mutants.ts';
+import type { GateMutant } from './gate-mutant.ts';
 
 export const ignoreWindows = replace('window.binds', '$target ? $_ : $_', 'true');
 export const trustAnyHotfix = replace('hotfix.eligible', '$_.allowed', 'true');

@@ -1,5 +1,5 @@
 import type { Expectation } from './expectation.ts';
-import type { Scenario } from './scenario.ts';
+import type { Scenario } from './options.ts';
 
 type CodeOr = string | { readonly code?: string | null | undefined } | null | undefined;
 

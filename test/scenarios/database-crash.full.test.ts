@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openCloud } from '../support/harness/cloud.ts';
+import type { Step } from './options.ts';
 import { play } from './play.ts';
-import { readScenario, type Step } from './scenario.ts';
+import { readScenario } from './scenario.ts';
 
 describe.each(['supabase', 'planetscale'] as const)('a %s preview', (provider) => {
   const scenario = {

@@ -13,7 +13,7 @@ import { canaries } from '../support/canaries/values.ts';
 import type { ClockedCloud } from '../support/harness/cloud.ts';
 import { type CloudHarness, createCloudHarness } from '../support/harness/cloud-harness.ts';
 import { credentials, plantedSecrets } from './canaries.ts';
-import type { Scenario, Step } from './scenario.ts';
+import type { Scenario, Step } from './options.ts';
 
 export const planPath = 'release.plan.yaml';
 

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openCloud } from '../support/harness/cloud.ts';
+import type { Step } from './options.ts';
 import { play } from './play.ts';
-import { readScenario, type Step } from './scenario.ts';
+import { readScenario } from './scenario.ts';
 
 const scenario = readScenario(join(import.meta.dirname, 'http/found-another-way.yaml'));
 const [open, edit] = scenario.steps as [Step, Step];

@@ -4,7 +4,7 @@ import { openSearch, type Tally } from '../support/canaries/search.ts';
 import { canaries } from '../support/canaries/values.ts';
 import { credentials, foundSecrets, plantedSecrets } from './canaries.ts';
 import type { ScenarioFixture } from './fixture.ts';
-import type { Step } from './scenario.ts';
+import type { Step } from './options.ts';
 
 const shortest = 5;
 

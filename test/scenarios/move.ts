@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Outcome, ScenarioFixture } from './fixture.ts';
-import type { Step } from './scenario.ts';
+import type { Step } from './options.ts';
 
 /** A kind of scenario step: its input schema and implementation. */
 export interface Move {

@@ -3,8 +3,8 @@ import type { Tally } from '../support/canaries/search.ts';
 import type { ClockedCloud } from '../support/harness/cloud.ts';
 import { createFixture, type ScenarioFixture } from './fixture.ts';
 import { leakScan } from './leaks.ts';
+import type { Scenario, Step } from './options.ts';
 import { checkedSteps, playStep } from './play.ts';
-import type { Scenario, Step } from './scenario.ts';
 import type { CanaryScenario } from './with-canaries.ts';
 
 export interface LeakPlay {

@@ -9,8 +9,9 @@ import { createFixture, type ScenarioFixture } from './fixture.ts';
 import { brokenChains, changedByReplay, leftoverState, snapshot, unmanagedChanges } from './invariants.ts';
 import { leakScan } from './leaks.ts';
 import { moves } from './moves.ts';
+import type { Scenario, Step } from './options.ts';
 import { play } from './play.ts';
-import { readScenario, type Scenario, type Step } from './scenario.ts';
+import { readScenario } from './scenario.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {

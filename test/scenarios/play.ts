@@ -22,7 +22,8 @@ import {
 import { leakScan } from './leaks.ts';
 import { moves } from './moves.ts';
 import { type Observed, observeStep, takeBaseline } from './observed.ts';
-import { type Meanwhile, moveOf, type Scenario, type Step } from './scenario.ts';
+import type { Meanwhile, Scenario, Step } from './options.ts';
+import { moveOf } from './scenario.ts';
 
 /** @throws Error with the first failing step's differences and run report. */
 export const play = (cloud: ClockedCloud, scenario: Scenario): Promise<void> => playOn(createFixture(cloud, scenario));

@@ -2,8 +2,9 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { type ClockedCloud, openCloud, type Transport } from '../support/harness/cloud.ts';
+import type { Scenario } from './options.ts';
 import { play } from './play.ts';
-import { readScenario, type Scenario } from './scenario.ts';
+import { readScenario } from './scenario.ts';
 
 /** Sorted paths, relative to the scenarios folder. */
 export const scenarioFiles = (): string[] =>

@@ -1,6 +1,6 @@
 import { spellingsOf } from '../support/canaries/spellings.ts';
 import { canaries } from '../support/canaries/values.ts';
-import type { Scenario, Step } from './scenario.ts';
+import type { Scenario, Step } from './options.ts';
 
 type File = Scenario['plan'];
 type Line = Record<string, unknown>;

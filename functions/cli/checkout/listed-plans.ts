@@ -4,7 +4,7 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
-import type { PlanSource } from '../../../shared/model/run/run-request.ts';
+import type { PlanSource } from '../../../shared/model/run/plan-source.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';

@@ -1,6 +1,7 @@
 import pc from 'picocolors';
 import { progressBar } from './progress-bar.ts';
 import type { DemoResult } from './result.ts';
+import type { Screen } from './screen.ts';
 import { summaryTable } from './summary-table.ts';
 
 /** Prints the demo's progress. */
@@ -11,14 +12,6 @@ export interface Printer {
   show(title: string, lines: readonly string[]): void;
   wait<T>(what: string, expectedMs: number, coming: Promise<T>): Promise<T>;
   end(result: DemoResult): void;
-}
-
-export interface Screen {
-  print(text: string): void;
-  /** Output is a terminal, so lines may be redrawn. */
-  readonly live: boolean;
-  readonly colour: boolean;
-  readonly columns: number;
 }
 
 /** Used for `--json`. */

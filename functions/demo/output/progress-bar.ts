@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { secondsUntil } from '../../../shared/time/timestamps.ts';
-import type { Screen } from './printer.ts';
+import type { Screen } from './screen.ts';
 
 const width = 30;
 const redrawMs = 100;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { CommandContext } from './context.ts';
 import { historyFinding } from './history-finding.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CurrentInputs } from './inputs.ts';
 
 test.each([
   [undefined, 'branch:preview/pr-3', 'warn'],

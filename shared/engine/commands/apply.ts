@@ -27,11 +27,11 @@ import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from
 import { laggingWarnings, unrecordedWarning, withLagging, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
+import type { CommandContext } from './context.ts';
 import { removalAhead } from './crossing.ts';
 import { unseededWarning } from './edited-seed.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
-import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { isNewDatabase } from './new-database.ts';

@@ -14,10 +14,10 @@ import { shownChanges } from '../inspect/inspect.ts';
 import { standingWarning } from '../migrations/unrecorded.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
+import type { CommandContext } from './context.ts';
 import { editedWarning, unseededWarning } from './edited-seed.ts';
 import type { CommandEvaluation } from './evaluate.ts';
 import { withFinding } from './history-finding.ts';
-import type { CommandContext } from './inputs.ts';
 import { repeatedRun } from './repeated-run.ts';
 import { unseenWarnings } from './unseen-warnings.ts';
 

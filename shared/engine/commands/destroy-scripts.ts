@@ -4,8 +4,7 @@ import { posix } from 'node:path';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { resolvePath, type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
-import type { DestroyCommand } from '../../model/ledger/command-entry.ts';
-import type { Teardown } from '../../model/ledger/teardown.ts';
+import type { DestroyCommand, Teardown } from '../../model/ledger/command-entry.ts';
 import { type CheckoutPorts, readKeptCheckout } from './kept-checkout.ts';
 
 /** The text of each file, by the word that names it. */

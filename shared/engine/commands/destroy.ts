@@ -1,9 +1,10 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
+import type { Teardown } from '../../model/ledger/command-entry.ts';
 import { type CommandEntry, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { type Teardown, teardownsOf } from '../../model/ledger/teardown.ts';
+import { teardownsOf } from '../../model/ledger/teardown.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';

@@ -4,7 +4,8 @@ import type { Problem } from '../../errors/error.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
 import { reseedAdvice } from '../inspect/recreate-advice.ts';
 import { compareKnown } from '../values/compare-known.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CommandContext } from './context.ts';
+import type { CurrentInputs } from './inputs.ts';
 import { addressesIn, hasGainedDatabase } from './new-database.ts';
 import { relayDoubt } from './relayed-database.ts';
 import { variablesOf } from './values.ts';
@@ -19,7 +20,7 @@ export function unseededWarning(job: CommandContext, current: CurrentInputs, las
       message: `Line ${id} has not run on a database address that its \`env\` has gained. It stays unchanged, because it has already run on another.`,
       hint: `Restore the line, and give the new database a seed line of its own. Or, to seed all of them, ${again}`,
     };
-  const message = relayDoubt(job, current, last);
+  const message = relayDoubt(job, current.databases, last);
   return message ? { code: 'TOOL_WARNING', message, hint: `If the seed’s rows are gone, ${again}` } : undefined;
 }
 

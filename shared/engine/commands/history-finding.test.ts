@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import type { CommandContext } from './context.ts';
 import { historyFinding } from './history-finding.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CurrentInputs } from './inputs.ts';
 
 const uses = 'Neon branch shop, owned by pr-6 (preview, plan web)';
 

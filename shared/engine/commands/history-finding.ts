@@ -9,7 +9,8 @@ import { isReclaimed } from '../inspect/owner-mark.ts';
 import { keptNote, needlessNote } from '../inspect/rebuild.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CommandContext } from './context.ts';
+import type { CurrentInputs } from './inputs.ts';
 import { areDisjoint, isNewDatabase, isRenewedSince } from './new-database.ts';
 import { relayDoubt } from './relayed-database.ts';
 
@@ -23,7 +24,7 @@ export const historyFinding = (job: CommandContext, current: CurrentInputs): His
 function relayFinding(job: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
   const ranOn = job.line.spec.command?.history?.ranOn;
   if (!ranOn || areDisjoint(current.inputs.addresses ?? [], ranOn.addresses ?? [])) return undefined;
-  const message = relayDoubt(job, current, ranOn);
+  const message = relayDoubt(job, current.databases, ranOn);
   return message
     ? migrationsChanged('warn', message, 'Check the schema, or take the URL directly from the database’s line.')
     : undefined;

@@ -16,18 +16,12 @@ import { leaves } from '../../plan/resolve.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { InspectContext } from '../inspect/context.ts';
 import { hasGainedMigrations, skippedIn } from '../migrations/unrecorded.ts';
 import { readProducer } from '../values/carried-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
+import type { CommandContext } from './context.ts';
 import { addressesIn, type CommandDatabase, unreachedMarks } from './new-database.ts';
 import { withRelays } from './relayed-database.ts';
-
-export interface CommandContext extends InspectContext {
-  readonly needs: readonly LineDependency[];
-  readonly secrets: RunSecrets;
-}
 
 interface DependencyMark extends ResourceMark {
   /** The run that replaced the resource, or plans to. */

@@ -12,8 +12,8 @@ import { sourceProblem } from '../stacks/job.ts';
 import { blockedBy } from '../values/job-outcomes.ts';
 import { type CheckedOutputs, checkProductionOutputs } from '../values/production-outputs.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
+import type { CommandContext } from './context.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
-import type { CommandContext } from './inputs.ts';
 import { interruptionStep } from './interrupted.ts';
 import { resultWithOutputs } from './values.ts';
 

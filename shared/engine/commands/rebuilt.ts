@@ -14,7 +14,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { isWrittenSince, writersOf } from '../../store/ledger/ran-first.ts';
 import { writerOf } from '../../store/ledger/written-by.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import type { CommandContext } from './inputs.ts';
+import type { CommandContext } from './context.ts';
 
 /** Reasons for a command to run. Empty unless this is a rollback, or the command last ran in one. */
 export async function afterEarlierBuilds(job: CommandContext, own: CommandAttempt): Promise<string[]> {

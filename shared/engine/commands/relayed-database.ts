@@ -7,7 +7,7 @@ import { usesToolJob } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CommandContext } from './context.ts';
 import { addressesIn, type CommandDatabase, isRenewedSince } from './new-database.ts';
 import { variablesOf } from './values.ts';
 
@@ -53,7 +53,7 @@ function serversOfLine({ ports, secrets }: CommandContext, line: LineDependency)
 /** Says that a database which the command may reach through another line is new since `earlier`. */
 export function relayDoubt(
   { line }: CommandContext,
-  { databases }: CurrentInputs,
+  databases: readonly CommandDatabase[],
   earlier: DatabaseMarks,
 ): string | undefined {
   const renewed = databases.find((one) => one.relay === 'possible' && isRenewedSince(earlier, one));

@@ -1,8 +1,9 @@
 /** `destroy` never runs against a resource that another scope or plan keeps using (P10). */
 
+import type { Teardown } from '../../model/ledger/command-entry.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import { possibleTeardowns, resourcesUsedBy, type Teardown } from '../../model/ledger/teardown.ts';
+import { possibleTeardowns, resourcesUsedBy } from '../../model/ledger/teardown.ts';
 import { type Holder, readClaim } from '../../store/lease/claim.ts';
 import { holderLabel, rankOf, readUsers } from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';

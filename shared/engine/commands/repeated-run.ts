@@ -7,9 +7,9 @@ import type { LineResult } from '../../model/run/run-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { hasRun, pairMigrations } from '../migrations/conflicts.ts';
 import { isDefinite, unpackMigrations } from '../migrations/record.ts';
+import type { CommandContext } from './context.ts';
 import { editedVariables } from './edited-seed.ts';
 import type { CommandEvaluation } from './evaluate.ts';
-import type { CommandContext } from './inputs.ts';
 import { isNewDatabase } from './new-database.ts';
 
 /** A migration can read the value of `-x`. */

@@ -12,9 +12,10 @@ import { opOf } from '../../runtime/line-call.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
+import type { CommandContext } from './context.ts';
 import { editedVariables } from './edited-seed.ts';
 import { commandOf, hasSameVariables } from './entry.ts';
-import { type CommandContext, type CurrentInputs, definitionOf } from './inputs.ts';
+import { type CurrentInputs, definitionOf } from './inputs.ts';
 import { hasGainedDatabase, isNewDatabase } from './new-database.ts';
 
 export async function reusedIdProblem(

@@ -2,9 +2,9 @@
 
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
-import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import type { CommandAttempt, Teardown } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import { possibleTeardowns, type Teardown } from '../../model/ledger/teardown.ts';
+import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';

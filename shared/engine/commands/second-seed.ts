@@ -5,8 +5,9 @@ import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
+import type { CommandContext } from './context.ts';
 import { commandOf, hasSameVariables, readRemovedCommands } from './entry.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CurrentInputs } from './inputs.ts';
 import { type CommandDatabase, isKnownTo, isNewDatabase, isRenewedSince } from './new-database.ts';
 import { relayDoubt } from './relayed-database.ts';
 import { readAttemptsIn, readOtherHolders } from './shared-database.ts';
@@ -29,7 +30,7 @@ function afterOwnRun(job: CommandContext, current: CurrentInputs, last: CommandE
   );
   if (kept[0] && current.databases.some((one) => isRenewedSince(last, one)))
     return warningOf(job, `it also uses ${kept[0].line}, which is not new`, hint);
-  const message = current.inputs.addresses?.length ? undefined : relayDoubt(job, current, last);
+  const message = current.inputs.addresses?.length ? undefined : relayDoubt(job, current.databases, last);
   return message ? { code: 'TOOL_WARNING', message, hint } : undefined;
 }
 

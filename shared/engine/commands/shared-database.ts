@@ -10,8 +10,9 @@ import { inBatches } from '../../table/in-batches.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import { pairMigrations, pathOf } from '../migrations/conflicts.ts';
 import { isDefinite, unpackMigrations } from '../migrations/record.ts';
+import type { CommandContext } from './context.ts';
 import { commandOf, hasSameVariables } from './entry.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CurrentInputs } from './inputs.ts';
 import { readIntactLedger } from './neighbours.ts';
 import { isNewDatabase } from './new-database.ts';
 

@@ -1,7 +1,7 @@
 /** Which variables may name the thing that a `destroy` command removes. */
 
 import { outputVariable } from '../../model/iac/command-work.ts';
-import type { Teardown } from '../../model/ledger/teardown.ts';
+import type { Teardown } from '../../model/ledger/command-entry.ts';
 import { textOf } from './destroy-scripts.ts';
 import { isSetting } from './target.ts';
 import type { CommandValues, SealedValues } from './values.ts';

@@ -5,6 +5,7 @@ import { readOutcome } from '../../iac/jobs/worker-mailbox.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
+import type { Teardown } from '../../model/ledger/command-entry.ts';
 import {
   type CommandAttempt,
   type CommandEntry,
@@ -13,7 +14,7 @@ import {
   withAbandonedAttempt,
 } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { resourcesUsedBy, type Teardown, teardownOf, teardownsOf } from '../../model/ledger/teardown.ts';
+import { resourcesUsedBy, teardownOf, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { shownCommand } from '../../text/shell-quote.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CommandContext } from './context.ts';
+import type { CurrentInputs } from './inputs.ts';
 import { readUnseen, unseenWarnings, withWarned } from './unseen-warnings.ts';
 
 const noon = Date.parse('2026-03-01T12:00:00Z');

@@ -9,7 +9,8 @@ import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import type { CommandContext, CurrentInputs } from './inputs.ts';
+import type { CommandContext } from './context.ts';
+import type { CurrentInputs } from './inputs.ts';
 import { isNewDatabase } from './new-database.ts';
 
 /** They share a ledger item with two records of migrations. */

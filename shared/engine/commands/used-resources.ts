@@ -1,11 +1,11 @@
+import type { UsedResources } from '../../model/ledger/command-entry.ts';
 import { isOneTimeEntry } from '../../model/ledger/entry.ts';
-import type { UsedResources } from '../../model/ledger/teardown.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readProducer } from '../values/carried-outputs.ts';
 import { isSensitive } from '../values/production-outputs.ts';
-import type { CommandContext } from './inputs.ts';
+import type { CommandContext } from './context.ts';
 
 /** The resources whose outputs a command receives. A credential is followed through the lines that may pass it on. */
 export async function readUsedResources({ ports, run, scope, line }: CommandContext): Promise<UsedResources[]> {

@@ -1,8 +1,7 @@
 /** Decides from the live state whether an update can be restored. Writes nothing. */
 
 import type { Effect } from '../../model/approval/effect.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
-import type { PreviousValue } from '../../model/ledger/previous-value.ts';
+import type { Entry, PreviousValue } from '../../model/ledger/entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { canDecrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';

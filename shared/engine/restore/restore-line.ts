@@ -1,7 +1,7 @@
 import { badResponse, isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { type PreviousValue, withRecordedValue } from '../../model/ledger/previous-value.ts';
+import type { Entry, LedgerLine, PreviousValue } from '../../model/ledger/entry.ts';
+import { withRecordedValue } from '../../model/ledger/previous-value.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { takeClaim } from '../../store/lease/claim.ts';

@@ -4,7 +4,7 @@ import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { purposeOfCommand } from '../../model/run/command-purpose.ts';
-import type { PlanSource } from '../../model/run/run-request.ts';
+import type { PlanSource } from '../../model/run/plan-source.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';

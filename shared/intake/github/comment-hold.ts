@@ -5,7 +5,7 @@ import { isReleased, readReleasedCommit } from '../../approvals/gate/is-released
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { PlanSource } from '../../model/run/run-request.ts';
+import type { PlanSource } from '../../model/run/plan-source.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
 import { isPushed } from '../../policy/promotion.ts';

@@ -3,7 +3,7 @@
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import type { HeldPlace } from '../../approvals/hold-voters.ts';
 import { codedError } from '../../errors/error.ts';
-import type { PlanSource } from '../../model/run/run-request.ts';
+import type { PlanSource } from '../../model/run/plan-source.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -18,10 +18,10 @@ import {
 import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { StackSpec } from '../../model/run/run-line.ts';
-import type { PlanSource } from '../../model/run/run-request.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { resolveParams, type ValueSources } from '../../plan/resolve.ts';
 import type { Ports } from '../../runtime/ports.ts';

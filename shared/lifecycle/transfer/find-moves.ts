@@ -5,9 +5,9 @@ import { type Declaration, declaresKey, matchesPattern } from '../../engine/insp
 import type { Problem } from '../../errors/error.ts';
 import { countManaged, type Entry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { flagsForPlan, type PlanLineRef } from '../../model/run/move-command.ts';
+import type { PlanSource } from '../../model/run/plan-source.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
-import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { count } from '../../render/text/labels.ts';

@@ -4,8 +4,8 @@ import type { CommandText, CommandWork } from '../iac/command-work.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts';
 import type { ToolFailureCause } from '../iac/tool-work.ts';
+import type { Identity } from './identity.ts';
 import type { DatabaseMarks, MigrationRecord, ShownWarnings } from './migration-record.ts';
-import type { Teardown, UsedResources } from './teardown.ts';
 
 /** What a command ran with. A later run compares it with its own inputs. */
 export interface CommandInputs extends DatabaseMarks {
@@ -70,6 +70,39 @@ export interface CommandAttempt extends CommandInputs {
   /** The outputs, and the variables that `destroy` needs, encrypted with the long-lived key. */
   readonly sealed?: string;
   readonly warned?: ShownWarnings;
+}
+
+/** The resources of one line whose outputs a command received. */
+export interface UsedResources extends Omit<Identity, 'key'> {
+  readonly keys: readonly string[];
+  /** `credentials`: it received a sensitive output. `names`: only others. */
+  readonly by: 'credentials' | 'names';
+}
+
+/** One run of a `destroy` command that is owed. */
+export interface Teardown {
+  /** The id and time of the run whose variables and outputs `destroy` receives. */
+  readonly run: string;
+  readonly at: string;
+  /**
+   * `succeeded`: the outputs are the last good ones. `wrote`: a run that did not succeed wrote them. `tried`: such a run
+   * wrote nothing new, so the next attempt with the same target replaces the record.
+   */
+  readonly origin: 'succeeded' | 'wrote' | 'tried';
+  readonly destroy: DestroyCommand;
+  readonly commit: string;
+  /** The files that the attempt ran. `commit` is used if they are gone. */
+  readonly checkout?: EncryptedArtifact;
+  readonly sources?: readonly CredentialSource[];
+  readonly uses?: readonly UsedResources[];
+  /** The variables and outputs, encrypted like those of an attempt. */
+  readonly sealed?: string;
+  /** Declared outputs whose value, as this attempt left it, is unknown. Empty if their names are unknown too. */
+  readonly unrecorded?: readonly string[];
+  /** Values that its run wrote and then replaced, such as `id=a`. They are only reported. */
+  readonly overwritten?: string;
+  /** Its `destroy` has failed, so it and those with the same command take the command and files of the line's next attempt. */
+  readonly hasFailed?: true;
 }
 
 /** `unknown`: the command was interrupted, or its job gave no result. */

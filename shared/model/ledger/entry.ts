@@ -5,7 +5,6 @@ import type { Recall } from '../op/resource.ts';
 import type { ActionEntry } from './action-entry.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { type Identity, identityHash } from './identity.ts';
-import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 import type { StackEntry } from './stack-entry.ts';
 
 /**
@@ -107,6 +106,55 @@ export interface Entry {
   readonly command?: CommandEntry;
   /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger, and absent if its last request failed. */
   readonly action?: ActionEntry;
+}
+
+/** The fields of an entry that describe its value. A restore puts them back with the value. */
+export const valueFields = [
+  'fingerprint',
+  'wrote',
+  'literals',
+  'kept',
+  'nowKept',
+  'cleanAt',
+  'updatedBy',
+  'recall',
+  'secretFingerprints',
+  'onceInputs',
+  'onceValues',
+] as const;
+
+export type RecordedValue = Pick<Entry, (typeof valueFields)[number]>;
+
+/** What a resource held before the run in `Entry.updatedBy` updated it. */
+export interface PreviousValue {
+  readonly run: string;
+  readonly fence: number;
+  /** Finds the resource and selects the fields that `before` and `after` cover. */
+  readonly id?: string;
+  readonly recall?: Recall;
+  /** The live state before the update. */
+  readonly before: Fingerprint;
+  /** The live state after it. Absent until the write is confirmed. */
+  readonly after?: Fingerprint;
+  /** Encrypted under the long-lived key, for this resource only. Absent if the value could not be read. */
+  readonly sealed?: string;
+  readonly recorded: RecordedValue;
+  /** The update before this one, so that a failed follow-up does not prevent undoing it. One level is kept. */
+  readonly earlier?: PreviousValue;
+  /** Lines whose outputs the new value contains. */
+  readonly sources: readonly string[];
+  /** The redeploy group that needs a build after a restore. */
+  readonly redeploy?: string;
+  /** When an unconfirmed update or restore began, epoch ms. */
+  readonly pendingSince?: number;
+  /** The run that began a restore, and the live state it found. */
+  readonly restoring?: { readonly run: string; readonly found: Fingerprint };
+}
+
+/** The value last written to a write-only resource, encrypted. Valid while the live state has the fingerprint `of`. */
+export interface WrittenCopy {
+  readonly of: Fingerprint;
+  readonly sealed: string;
 }
 
 /** A resource's state before Lockkeeper first overwrote it. */

@@ -4,8 +4,8 @@ import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { Selection } from '../../../events/selection.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../scan/scan-options.ts';
+import type { PlanSource } from './plan-source.ts';
 import type { RollbackRequest } from './rollback.ts';
-import type { PlanSource } from './run-request.ts';
 
 /** What `--only` selected. */
 export interface Selected {

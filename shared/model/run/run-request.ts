@@ -1,3 +1,4 @@
+import type { PlanSource } from './plan-source.ts';
 import type { Purpose } from './purpose.ts';
 import type { RunIntent } from './run-kind.ts';
 
@@ -16,13 +17,6 @@ export interface RunRequest {
   readonly leaseFirst?: true;
   /** Started by a pull request's webhook, the sweep or promotion. It brings an expired preview back only for a new commit. */
   readonly automatic?: true;
-}
-
-/** A plan of the policy. `object` is the bucket key of an uncommitted plan file. */
-export interface PlanSource {
-  readonly name: string;
-  readonly path: string;
-  readonly object?: string;
 }
 
 /** Modifiers that go with several purposes. What tells one variant of a run from another belongs in its purpose. */

@@ -33,6 +33,7 @@ import { unreleasedText } from '../text/unreleased-text.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
 import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
+import type { CardContext } from './frame.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { holdButton } from './hold-notice.ts';
 import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
@@ -71,17 +72,6 @@ interface ButtonValue {
   readonly run: string;
   readonly q: number;
   readonly digest: string;
-}
-
-/** Card data that is not in the report. */
-export interface CardContext {
-  /** The block id used to find the message again. */
-  readonly id: string;
-  /** GitHub login of the user who started the run. */
-  readonly asker?: string;
-  readonly checkUrl?: string;
-  /** Base URL for commit and pull request links. */
-  readonly repositoryUrl?: string;
 }
 
 export interface OpenCard extends CardContext {

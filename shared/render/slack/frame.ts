@@ -4,9 +4,19 @@ import type { RunReport } from '../../model/run/report.ts';
 import { shortDigest } from '../text/approval-text.ts';
 import { consolePage } from '../text/console-page.ts';
 import type { ShownReport } from '../text/shown-report.ts';
-import type { CardContext } from './card.ts';
 import { slackPageLink } from './console-links.ts';
 import { code, link, mrkdwn } from './mrkdwn.ts';
+
+/** Card data that is not in the report. */
+export interface CardContext {
+  /** The block id used to find the message again. */
+  readonly id: string;
+  /** GitHub login of the user who started the run. */
+  readonly asker?: string;
+  readonly checkUrl?: string;
+  /** Base URL for commit and pull request links. */
+  readonly repositoryUrl?: string;
+}
 
 export const nameOf = ({ repository, plan }: RunReport): string =>
   `${repository.owner}/${repository.name}${plan.name === 'main' ? '' : `, plan ${plan.name}`}`;

@@ -160,11 +160,11 @@ describe('the dependency rules', () => {
 });
 
 describe('the lint rule against circular imports', () => {
-  it('finds a cycle but ignores type-only imports', async () => {
+  it('finds a cycle, even through a type-only import', async () => {
     const tree = plant({ 'shared/a.ts': 'shared/b.ts', 'shared/b.ts': 'shared/a.ts', 'shared/c.ts': 'shared/d.ts' });
     writeFileSync(join(tree, 'shared/d.ts'), "import type { y } from './c.ts';\nexport const x: typeof y | 1 = 1;\n");
     copyFileSync(join(root, 'biome.json'), join(tree, 'biome.json'));
-    expect(await filesInCycles(tree)).toEqual(['shared/a.ts', 'shared/b.ts']);
+    expect(await filesInCycles(tree)).toEqual(['shared/a.ts', 'shared/b.ts', 'shared/c.ts', 'shared/d.ts']);
   });
 });
 

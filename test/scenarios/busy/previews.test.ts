@@ -4,7 +4,7 @@ import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { createFixture, type ScenarioFixture } from '../fixture.ts';
 import { leakScan } from '../leaks.ts';
 import { code } from '../moves/github.ts';
-import type { Scenario, Step } from '../scenario.ts';
+import type { Scenario, Step } from '../options.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {

@@ -116,7 +116,7 @@ import {
   type ScenarioFixture,
 } from '../fixture.ts';
 import { move } from '../move.ts';
-import type { Step } from '../scenario.ts';
+import type { Step } from '../options.ts';
 import { consoleOf, driftIngest, driftRead } from './drift-read.ts';
 
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };

@@ -24,7 +24,7 @@ import { readFindings } from '../../../shared/store/scans/store-findings.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/harness/cli-api.ts';
 import { drainQueues, planPath, type ScenarioFixture } from '../fixture.ts';
-import type { Step } from '../scenario.ts';
+import type { Step } from '../options.ts';
 
 type Where = Pick<CommandRequest, 'environment' | 'branch' | 'commit'> & { readonly pullRequest?: number };
 

@@ -6,7 +6,7 @@ import { queueBot } from '../../../infra/simulator/github/merge-queue.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { filesOf, type Outcome, pullOf, type ScenarioFixture, sendWebhook } from '../fixture.ts';
 import { move } from '../move.ts';
-import type { Step } from '../scenario.ts';
+import type { Step } from '../options.ts';
 
 const yes = z.literal(true);
 const pressing = z.strictObject({

@@ -4,7 +4,7 @@ import { pressed, type SlackRequest, signed } from '../../../infra/simulator/sla
 import { signingSecret } from '../../support/harness/cloud-harness.ts';
 import { drainQueues, type Outcome, type ScenarioFixture } from '../fixture.ts';
 import { move } from '../move.ts';
-import type { Step } from '../scenario.ts';
+import type { Step } from '../options.ts';
 
 const yes = z.literal(true);
 const button = z.enum(['Approve', 'Reject', 'Hold', 'Lift hold']);

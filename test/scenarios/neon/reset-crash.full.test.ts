@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { createFixture } from '../fixture.ts';
+import type { Step } from '../options.ts';
 import { playStep } from '../play.ts';
-import { type Step, scenarioSchema } from '../scenario.ts';
+import { scenarioSchema } from '../scenario.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {

@@ -10,7 +10,7 @@ import { runsOf } from '../property/state.ts';
 import { pushHook } from './hooks.ts';
 import { approveAll, release, runFinalChecks } from './scenario.ts';
 import { commitTo } from './scenarios/approval.ts';
-import type { SeedState } from './seeds.ts';
+import type { SeedState } from './seed-state.ts';
 
 const approvers = ['robin', 'alex', 'kim'] as const;
 

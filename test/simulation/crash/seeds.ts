@@ -1,12 +1,12 @@
 /** Runs concurrent functions under a seeded scheduler that picks the next call and its fault. Each seed is deterministic. */
-import { type Random, randomOf } from '../interleaving/random.ts';
+import { randomOf } from '../interleaving/random.ts';
 import { approvalActions, finishApprovalSeed, push } from './approval-seeds.ts';
 import { type Fault, isWriteToProvider, type Stall } from './gate.ts';
 import { pullHook } from './hooks.ts';
 import { collectResult, type SimulationResult } from './result.ts';
 import { close, release, runFinalChecks } from './scenario.ts';
-import { openSimulator, type Simulator } from './simulator.ts';
-import type { Worker } from './worker.ts';
+import type { SeedState } from './seed-state.ts';
+import { openSimulator } from './simulator.ts';
 
 export interface Seeded extends SimulationResult {
   readonly seed: number;
@@ -21,18 +21,6 @@ export const seedOf = (id: string): number | undefined =>
 const maxSkewMs = 30_000;
 const mostWorkers = 4;
 const deadly: readonly Exclude<Fault, Stall>[] = ['before', 'after', 'lost', 'unsent', 'twice'];
-
-export interface SeedState {
-  readonly simulator: Simulator;
-  readonly random: Random;
-  readonly moves: string[];
-  readonly workers: Worker[];
-  /** The remaining fault budget. */
-  faults: number;
-  /** Commit counter, used in commit names. */
-  commits: number;
-  readonly heads: Map<number, string>;
-}
 
 /** Two to five lines, some using earlier outputs. Pull requests 7 and 8 may compete for a resource. */
 function planOf({ random, commits }: SeedState, pull: number): object[] {

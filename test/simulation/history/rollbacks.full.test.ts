@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { faulty, faultyHost } from './faulty.ts';
 import type { Actor, OpenHost } from './hosts/host.ts';
 import { openInstallation } from './hosts/installation.ts';
-import type { Gates } from './model/gates.ts';
+import type { Gates } from './model/gate-settings.ts';
 import type { History } from './model/generate.ts';
 import type { Line } from './model/lines.ts';
 import type { MoveName, Step } from './model/moves.ts';

@@ -3,7 +3,8 @@
  * decisions are merged.
  */
 import { canonical, hashOf } from './canonical.ts';
-import { type Move, movesFrom } from './moves.ts';
+import type { Move } from './move.ts';
+import { movesFrom } from './moves.ts';
 import { checkIdleState, checkTransition, type Snapshot, takeSnapshot } from './on-state.ts';
 import { checkWrite } from './on-write.ts';
 import { type Budget, nothing, type Setting } from './settings.ts';

@@ -15,19 +15,10 @@ import { throughAws } from '../../support/harness/approvals.ts';
 import { repository } from '../../support/harness/harness.ts';
 import { storedRun } from '../../support/harness/stored-run.ts';
 import type { Queued } from '../../support/ports/memory-queues.ts';
+import type { Move } from './move.ts';
 import type { Budget } from './settings.ts';
 import { deliver, type ModelState, type ObservedDecision, push, runOfCommit, scope } from './state.ts';
 import { windowMoves } from './windows.ts';
-
-export interface Move {
-  readonly actor: string;
-  /** Description for traces. */
-  readonly says: string;
-  readonly costs?: keyof Budget;
-  /** Set for deliveries, which can crash or stall. */
-  readonly delivers?: Queued;
-  make(stage: ModelState): Promise<void>;
-}
 
 const itemsOf = ({ harness }: ModelState): readonly Item[] => harness.memory.each();
 const runsIn = (stage: ModelState): Run[] =>

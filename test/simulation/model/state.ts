@@ -14,7 +14,6 @@ import type { Queued } from '../../support/ports/memory-queues.ts';
 import { addRego, conftestPorts } from './conftest.ts';
 import { rulesOf } from './rules.ts';
 import type { Setting } from './settings.ts';
-import { modelWindows, type WindowHistory } from './windows.ts';
 
 export interface ObservedDecision {
   readonly run: string;
@@ -25,6 +24,17 @@ export interface ObservedDecision {
   /** Made before the approval check started. */
   readonly inTime: boolean;
 }
+
+export interface WindowHistory {
+  readonly is?: 'closed' | 'reopened';
+  /** The runs that may write at the closed window: they had started, or an approver gave them a hotfix. */
+  readonly exempt: readonly string[];
+  /** The runs that were shown as approved and waiting when the days passed. */
+  readonly kept?: readonly string[];
+}
+
+/** The clock starts on Thursday, 1 January, at 00:00. A closed window lasts longer than a request. */
+const modelWindows = [{ allow: 'Thu 00:00-06:00', zone: 'UTC' }];
 
 export interface History {
   readonly said: readonly ObservedDecision[];

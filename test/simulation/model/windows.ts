@@ -5,19 +5,10 @@ import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { saveRun } from '../../../shared/store/runs/run-store.ts';
 import { throughAws } from '../../support/harness/approvals.ts';
 import { storedRun } from '../../support/harness/stored-run.ts';
-import type { Move } from './moves.ts';
-import type { ModelState, Sent } from './state.ts';
+import type { Move } from './move.ts';
+import type { ModelState, Sent, WindowHistory } from './state.ts';
 
-export interface WindowHistory {
-  readonly is?: 'closed' | 'reopened';
-  /** The runs that may write at the closed window: they had started, or an approver gave them a hotfix. */
-  readonly exempt: readonly string[];
-  /** The runs that were shown as approved and waiting when the days passed. */
-  readonly kept?: readonly string[];
-}
-
-/** The clock starts on Thursday, 1 January, at 00:00. A closed window lasts longer than a request. */
-export const modelWindows = [{ allow: 'Thu 00:00-06:00', zone: 'UTC' }];
+/** When the window in the model's policy closes, and opens again. */
 const [closing, opening] = [Date.UTC(2026, 0, 1, 6), Date.UTC(2026, 0, 8)];
 
 const runsIn = ({ harness }: ModelState): Run[] =>

@@ -14,9 +14,10 @@ import {
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { putByDigest } from '../../../../shared/model/approval/put-by-digest.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
+import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import type { MoveTarget } from '../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
+import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
 import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';

@@ -6,10 +6,11 @@ import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/confi
 import { lineTraitsOf } from '../../../../shared/model/op/line-kind.ts';
 import { purposeOfCommand } from '../../../../shared/model/run/command-purpose.ts';
 import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
+import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import type { MoveTarget, Purpose } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
+import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';

@@ -1,6 +1,6 @@
 import { codedError } from '../../../../shared/errors/error.ts';
 import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
-import type { PlanSource } from '../../../../shared/model/run/run-request.ts';
+import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import { headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import { defaultPlanName, isPlanName } from '../../checkout/plan-name.ts';

@@ -1,11 +1,7 @@
 /** Workload identity federation: Google exchanges a signed AWS GetCallerIdentity request for a token, so no key is stored. */
-import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { z } from 'zod';
 import { cloudScope } from '../../../secrets/google-key.ts';
 import { explain, LookupFailed, type Session } from './session.ts';
-
-/** The configuration of any AWS client: it has the region, and a signer with the process's credentials. */
-export type AwsSigner = Pick<SecretsManagerClient['config'], 'region' | 'signer'>;
 
 const awsRequestType = 'urn:ietf:params:aws:token-type:aws4_request';
 

@@ -1,6 +1,6 @@
+import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { z } from 'zod';
 import { parseNumbersAsText } from '../../../json/exact-json.ts';
-import type { AwsSigner } from './gcp-federation.ts';
 
 /** The message is a clause for `Resolution.why`. It never quotes a response or a setting's value. */
 export class LookupFailed extends Error {
@@ -15,6 +15,9 @@ export class LookupFailed extends Error {
     this.responseMatches = (pattern) => pattern.test(response);
   }
 }
+
+/** The configuration of any AWS client: it has the region, and a signer with the process's credentials. */
+export type AwsSigner = Pick<SecretsManagerClient['config'], 'region' | 'signer'>;
 
 /** What a store's client can use during one lookup. Methods throw LookupFailed. */
 export interface Session {

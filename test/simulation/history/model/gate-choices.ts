@@ -1,7 +1,7 @@
 /** The generator's choices in a history with gates: which gates, who acts, and what tends to follow what. */
 import type { Random } from '../../interleaving/random.ts';
 import type { Edit } from './edits.ts';
-import type { Gates } from './gates.ts';
+import type { Gates } from './gate-settings.ts';
 import { type MoveName, moves, type Step } from './moves.ts';
 import { authors, type Channel, type Person } from './people.ts';
 import type { Repository } from './repository.ts';

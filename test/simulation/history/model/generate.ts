@@ -3,7 +3,7 @@ import { type Random, randomOf } from '../../interleaving/random.ts';
 import type { ChoreName } from './chores.ts';
 import { applyEdits, type Edit, type EditName, edits } from './edits.ts';
 import { chooseGates, choosePeople, chooseSequel, firstRelease } from './gate-choices.ts';
-import type { Gates } from './gates.ts';
+import type { Gates } from './gate-settings.ts';
 import { generateIncident } from './incidents.ts';
 import { isProducer, type Line, type LineKindName } from './lines.ts';
 import type { Move, Trouble } from './move.ts';

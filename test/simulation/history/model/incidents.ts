@@ -1,29 +1,8 @@
-/** Rollbacks, and what people do around one. The generator puts them between the other moves, if the profile asks for them. */
+/** What people do around a rollback. The generator puts these steps between the other moves, if the profile asks for them. */
 import type { Random } from '../../interleaving/random.ts';
-import { values } from './lines.ts';
-import { byPlayer, push, table } from './move.ts';
 import type { MoveName, Step } from './moves.ts';
 import type { Person } from './people.ts';
 import type { Repository } from './repository.ts';
-
-export const rollbackMoves = table({
-  /** Pushes another value for every line that has one, so that there is something to roll back. */
-  pushFault: {
-    weight: 0,
-    on: ['default'],
-    perform(repository, branch, step) {
-      const after = (value: string): string => values[(values.indexOf(value) + 1) % values.length] ?? '';
-      const edits = branch.tip.tree
-        .flatMap(({ lines }) => lines)
-        .flatMap(({ id, value }) => (value ? { edit: 'change' as const, id, to: { value: after(value) } } : []));
-      return push(repository, branch, { ...step, edits });
-    },
-  },
-  rollback: byPlayer(0, 'rollback'),
-  /** Names the commit or id of a recent run, which may have failed, been partial or run in another environment. */
-  rollbackTo: byPlayer(0, 'rollbackTo'),
-  rollbackInclude: byPlayer(0, 'rollbackInclude'),
-});
 
 type Aftermath = readonly MoveName[];
 

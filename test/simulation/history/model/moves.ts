@@ -2,7 +2,6 @@
 import type { Random } from '../../interleaving/random.ts';
 import { chores } from './chores.ts';
 import { gateMoves } from './gate-moves.ts';
-import { rollbackMoves } from './incidents.ts';
 import {
   type Action,
   become,
@@ -21,6 +20,7 @@ import {
   writerOf,
 } from './move.ts';
 import { type Branch, isLive, plansOf, type Repository } from './repository.ts';
+import { rollbackMoves } from './rollback-moves.ts';
 
 export interface Step extends Choices {
   readonly move: MoveName;

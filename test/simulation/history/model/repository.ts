@@ -1,6 +1,6 @@
 /** A repository as its users know it: commits, branches and pull requests. */
 import { applyEdits, type Edit } from './edits.ts';
-import { defaultGates, type Gates } from './gates.ts';
+import { defaultGates, type Gates } from './gate-settings.ts';
 import type { Place } from './lines.ts';
 import type { Person } from './people.ts';
 import { firstTree, type Tree } from './tree.ts';
