@@ -68,11 +68,11 @@ async function administratorOf(harness: EmulatorHarness, recorder?: Recorder): P
   return variables;
 }
 
-/** The calls that the guides' policies deny, and the rights of move-state.md that no call used. */
+/** The calls that the documented policies deny, and the copy's rights that no call used. */
 function policyGaps({ emulator }: EmulatorHarness, recorder: Recorder): string[] {
-  const under = (guide: string, heading: string) => grantsUnder(guide, heading, 'administrator', emulator.outputs);
-  const own = under('move-state.md', 'Rights in AWS');
-  const grants = [...under('deploy.md', 'Look'), ...under('deploy.md', 'Run'), ...own];
+  const under = (page: string, heading: string) => grantsUnder(page, heading, 'administrator', emulator.outputs);
+  const own = under('state.md', 'Rights in AWS');
+  const grants = [...under('installation.md', 'Look'), ...under('installation.md', 'Run'), ...own];
   const calls = recorder.requests().flatMap((request) => callsOf(request));
   const used = new Set(calls.flatMap((call) => judge(grants, call).by));
   return [

@@ -10,14 +10,14 @@ interface Statement {
   readonly Condition?: Grant['condition'];
 }
 
-/** Reads the policy under a guide's heading as the grants of `entry`, and substitutes its uppercase placeholders. */
+/** Reads the policy under a reference page's heading as the grants of `entry`, and substitutes its uppercase placeholders. */
 export function grantsUnder(
-  guide: string,
+  file: string,
   heading: string,
   entry: string,
   outputs: Readonly<Record<string, string>>,
 ): Grant[] {
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/guides', guide), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/reference', file), 'utf8');
   const [, text] = new RegExp(`## ${heading}\\n[\\s\\S]*?\`\`\`json\\n([\\s\\S]*?)\`\`\``).exec(page) ?? [];
   const names = {
     TABLE: String(outputs['TableName']),

@@ -48,7 +48,7 @@ import { grantsUnder } from './guide-policy.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 
 /**
- * Evaluates `--installation` commands against the user policies in docs/guides/deploy.md. The CloudFormation call is added manually because it is not
+ * Evaluates `--installation` commands against the user policies in docs/reference/installation.md. The CloudFormation call is added manually because it is not
  * emulated. GetCallerIdentity needs no permission.
  */
 const people = ['reader', 'operator', 'approver', 'developer', 'administrator'] as const;
@@ -95,7 +95,7 @@ describe('user access to AWS through --installation', () => {
     expect([...new Set(recorder.requests().map(({ caller }) => caller))].sort()).toEqual([...people].sort());
   });
 
-  it('is allowed by the policies that docs/guides/deploy.md gives them', () => {
+  it('is allowed by the policies that docs/reference/installation.md gives them', () => {
     const denied = calls.filter((call) => !judge(grants, call).allowed);
     expect([
       ...new Set(
@@ -345,5 +345,5 @@ const headings = {
 } as const;
 
 function grantsFor(entry: (typeof people)[number]): Grant[] {
-  return headings[entry].flatMap((heading) => grantsUnder('deploy.md', heading, entry, harness.emulator.outputs));
+  return headings[entry].flatMap((heading) => grantsUnder('installation.md', heading, entry, harness.emulator.outputs));
 }

@@ -1,4 +1,4 @@
-/** The steps of docs/guides/backup.md, with PostgreSQL's own programs. */
+/** The backup and restore of docs/guides/state.md, with PostgreSQL's own programs. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect } from 'vitest';

@@ -17,7 +17,7 @@ import { ofType } from '../../support/template/reading.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
-const page = read('docs/guides/deploy.md');
+const page = read('docs/guides/deploy.md') + read('docs/reference/installation.md');
 const template = synthesizeTemplate({ timing: awsTiming });
 const withConsole = synthesizeTemplate({ timing: awsTiming, console: true });
 
@@ -82,7 +82,7 @@ function routes(): string[] {
   return [...new Set(found)].filter((route) => !route.includes('${')).sort();
 }
 
-describe('docs/guides/deploy.md', () => {
+describe('the deployment guide and its reference', () => {
   it('names the default tool versions and the role to trust', () => {
     const [terraform, tofu, terragrunt, pulumi] = (['terraform', 'tofu', 'terragrunt', 'pulumi'] as const).map(
       (tool) => stackTools[tool].defaultVersion,

@@ -34,8 +34,10 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
 
   it('finds a misspelled input or output', () => {
     const { stdout } = lint(
-      String(workflows.at(-1)?.body).replace('stack:', 'stak:').replace('outputs.status', 'outputs.state'),
+      String(workflows.find(({ body }) => body.includes('installation:'))?.body)
+        .replace('installation:', 'instalation:')
+        .replace('outputs.status', 'outputs.state'),
     );
-    expect(stdout).toMatch(/"stak" is not defined.*"state" is not defined/s);
+    expect(stdout).toMatch(/"instalation" is not defined.*"state" is not defined/s);
   });
 });
