@@ -27,7 +27,7 @@ it('follows a body’s charset only if the bytes are not UTF-8', () => {
 });
 
 it('states every limit in the manual, in order', () => {
-  const page = readFileSync(new URL('../../docs/reference/input-limits.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/limits.md', import.meta.url), 'utf8');
   const stated = [...page.matchAll(/^\| [^|]+ \| (\d+ [KM]iB) \|/gm)].map(([, size]) => size);
   expect(stated).toEqual(Object.values(maxBytes).map(formatSize));
 });

@@ -55,7 +55,7 @@ async function evaluate(
 
 const main = (rules: string): Record<string, string> => ({ 'policy/main.rego': `package main\n\n${rules}\n` });
 const unevaluated = (why: RegExp): object => ({ verdict: 'review', message: expect.stringMatching(why) });
-const guide = readFileSync(new URL('../../../docs/guides/conftest.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../docs/guides/rules.md', import.meta.url), 'utf8');
 const example = String(/```rego\n([^`]+)```/.exec(guide)?.[1]);
 
 describe.skipIf(!isInstalled('conftest'))('real Conftest', () => {

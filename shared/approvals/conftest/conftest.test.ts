@@ -181,8 +181,8 @@ test('policies get the fields that the guide documents', async () => {
   const { source } = conftest.jobs()[0] as JobWork;
   const { files } = readTar(decryptObject(String(harness.bucket.bodies(source.object).at(-1)), source));
   expect(files.map(({ path }) => path)).toEqual(['policy/main.rego', planInputPath]);
-  const guide = readFileSync(new URL('../../../docs/guides/conftest.md', import.meta.url), 'utf8');
-  const documented = JSON.parse(String(/```json\n([^`]+)```/.exec(guide)?.[1]));
+  const page = readFileSync(new URL('../../../docs/reference/approvals.md', import.meta.url), 'utf8');
+  const documented = JSON.parse(String(/```json\n([^`]+)```/.exec(page)?.[1]));
   const shapeOf = (json: unknown): unknown =>
     JSON.parse(JSON.stringify(json, (_key, value) => (typeof value === 'object' ? value : 0)));
   const input = JSON.parse(String(Buffer.from(files[1]?.body ?? [])));

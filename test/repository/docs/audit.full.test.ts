@@ -6,11 +6,11 @@ import { expect, test } from 'vitest';
 import { busEvents } from '../../../events/bus-events.ts';
 import { fencesOf } from './fences.ts';
 
-const guide = 'docs/guides/audit.md';
+const page = 'docs/reference/events.md';
 const types = Object.keys(busEvents);
 
 test('the webhook example synthesizes a rule that sends these events, and keeps those it cannot deliver', () => {
-  const example = fencesOf(guide).find(({ info }) => info === 'ts')?.body ?? '';
+  const example = fencesOf(page).find(({ info }) => info === 'ts')?.body ?? '';
   const script = example.replace(
     /^import (\{.*\}) from ('.*');$/gm,
     (_, names: string, from: string) => `const ${names.replaceAll(' as ', ': ')} = require(${from});`,

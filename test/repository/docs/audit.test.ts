@@ -10,12 +10,12 @@ import { gatedReleases } from '../../support/harness/gated-releases.ts';
 import { maintainer, repository } from '../../support/harness/harness.ts';
 import { textOf } from './fences.ts';
 
-const guide = 'docs/guides/audit.md';
+const page = 'docs/reference/events.md';
 const types = Object.keys(busEvents);
 const samples = JSON.parse(textOf('docs/events.samples.json')) as BusEvent[];
 
-test('the guide names every event and column', () => {
-  expect([...types, ...Object.keys(columns)].filter((name) => !textOf(guide).includes(`\`${name}\``))).toEqual([]);
+test('the reference names every event and column', () => {
+  expect([...types, ...Object.keys(columns)].filter((name) => !textOf(page).includes(`\`${name}\``))).toEqual([]);
 });
 
 test('each event has a sample that fits the schema, with the fields of a real one', async () => {
