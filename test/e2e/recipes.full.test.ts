@@ -1,4 +1,4 @@
-/** Runs the examples of docs/guides/recipes.md through the CLI. */
+/** Runs the recipe examples of docs/guides/http.md through the CLI. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -7,7 +7,7 @@ import { caller, generousTiming } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';
 
 const example = (language: string): string =>
-  fencesOf('docs/guides/recipes.md').find(({ info }) => info === language)?.body ?? '';
+  fencesOf('docs/guides/http.md').find(({ info }) => info === language)?.body ?? '';
 
 it('applies and destroys built-in and repository recipes under --sim', async () => {
   const me = caller((await packCli(generousTiming)).main);

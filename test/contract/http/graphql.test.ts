@@ -12,7 +12,7 @@ const schema = buildSchema(`
 `);
 
 type Hook = { id: string; name: string; url: string };
-const hook = guidePlans[2]?.changes[0] as object;
+const hook = guidePlans[1]?.changes[0] as object;
 const fail = (message: string) => (): never => {
   throw new Error(message);
 };

@@ -14,7 +14,7 @@ import { createRedactor } from '../../../shared/redact/redactor.ts';
 /** An API that runs in this process. No request reaches the network. */
 export type Api = (request: Request) => Response | Promise<Response>;
 
-const guide = readFileSync(new URL('../../../docs/guides/http.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../docs/reference/extensions.md', import.meta.url), 'utf8');
 export const guidePlans = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(
   ([, text = '']) => parse(text) as { changes: object[] },
 );

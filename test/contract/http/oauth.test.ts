@@ -135,7 +135,7 @@ test('the guide’s action is applied and undone', async ({ onTestFinished }) =>
   const scenario = {
     name: 'An action with OAuth2 is applied and undone',
     secrets: { CDN_CLIENT_ID: 'client-41b7e0', CDN_CLIENT_SECRET: 'secret-9d3c6f2a' },
-    plan: guidePlans[1],
+    plan: guidePlans[0],
     policy: { version: 1, environments: { preview: { http_hosts: ['api.cdn.example', 'login.cdn.example'] } } },
     steps: [
       { open: 'feat', expect: { status: 'complete', lines: { purge: 'applied' } } },

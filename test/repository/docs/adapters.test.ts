@@ -29,7 +29,7 @@ describe('the page about adapters', () => {
   it('names only known error codes', () => {
     const named = [...page.matchAll(/`([A-Z]+_[A-Z_]+)`/g)]
       .map(([, code = '']) => code)
-      .filter((code) => code !== 'NOTES_TOKEN');
+      .filter((code) => !['NOTES_TOKEN', 'LOCKKEEPER_PLUGINS'].includes(code));
     expect(named.filter((code) => !Object.hasOwn(codes, code))).toEqual([]);
   });
 

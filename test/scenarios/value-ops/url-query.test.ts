@@ -39,7 +39,9 @@ const updated = { lines: { it: 'applied' }, drift: [], writes: 1 };
 const hookUrls = ({ rest }: SimState): unknown[] =>
   rest.objects.flatMap(({ body }) => valueAt(body, '/config/url') ?? body['url'] ?? body['endpoint'] ?? []);
 
-const [documented] = parse(fencesOf('docs/guides/http.md').find(({ info }) => info === 'yaml line')?.body ?? '');
+const [documented] = parse(
+  fencesOf('docs/reference/extensions.md').find(({ info }) => info === 'yaml line')?.body ?? '',
+);
 const stripe = { ...documented, id: 'it' };
 const github = { id: 'it', recipe: 'github.repo_webhook', owner: 'shop', repo: 'web', url, query };
 const resend = { id: 'it', recipe: 'resend.webhook', endpoint: url, events: ['email.sent'], query };
