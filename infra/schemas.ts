@@ -12,14 +12,13 @@ import { eventsJsonSchema } from './reference/events-schema.ts';
 import { planFormatPage } from './reference/plan-format-page.ts';
 import { policyPage } from './reference/policy-page.ts';
 import { withLists } from './reference/provider-lists.ts';
-import { providersPage } from './reference/providers-page.ts';
+import { providersPageLists } from './reference/providers-page.ts';
 
 const root = new URL('../', import.meta.url);
 /** Generators by output path, relative to the repository root. */
 export const generatedFiles: Readonly<Record<string, () => string>> = {
   'infra/simulator/assumptions.md': assumptionsPage,
   'docs/README.md': () => withLists('docs/README.md'),
-  'docs/guides/restore.md': () => withLists('docs/guides/restore.md'),
   'docs/drift.v1.schema.json': () => `${JSON.stringify(driftJsonSchema(), null, 2)}\n`,
   'docs/events.schema.json': () => `${JSON.stringify(eventsJsonSchema(), null, 2)}\n`,
   'docs/reference/errors.md': errorsPage,
@@ -27,7 +26,8 @@ export const generatedFiles: Readonly<Record<string, () => string>> = {
   'docs/reference/plan-format.md': () => planFormatPage(registry),
   ...Object.fromEntries(dashboardPictures.map(({ name, draw }) => [`docs/pictures/dashboard/${name}`, draw])),
   'docs/reference/policy.md': policyPage,
-  'docs/reference/providers.md': () => providersPage(registry),
+  'docs/reference/providers.md': () => withLists('docs/reference/providers.md', providersPageLists(registry)),
+  'docs/reference/runs.md': () => withLists('docs/reference/runs.md'),
   'docs/release.plan.schema.json': () => `${JSON.stringify(planJsonSchema(registry), null, 2)}\n`,
 };
 

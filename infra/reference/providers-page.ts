@@ -1,3 +1,4 @@
+/** The generated parts of docs/reference/providers.md. */
 import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
 import { providerAdapters } from '../../shared/adapters/registry.ts';
 import type { Op, OpRegistry } from '../../shared/model/op/op.ts';
@@ -5,7 +6,7 @@ import { listRecipe, type RecipeListing } from '../../shared/plan/recipe-listing
 import { builtinRecipes } from '../../shared/plan/recipes/builtin/index.ts';
 import { describeParam } from '../../shared/plan/recipes/example.ts';
 import { unsupportedRecipes } from '../../shared/plan/unsupported.ts';
-import { code, codes, generatedFrom, page, table } from './markdown.ts';
+import { code, codes, page, table } from './markdown.ts';
 import {
   recipeChecks,
   sourceChecks,
@@ -14,6 +15,7 @@ import {
   testTargets,
   toolChecks,
 } from './provider-checks.ts';
+import type { Lists } from './provider-lists.ts';
 
 const verification = ({ validatedAgainst }: Adapter): string =>
   validatedAgainst
@@ -34,7 +36,7 @@ function connectionRow({ title, ops }: Adapter): string[] {
   ];
 }
 
-export function providersPage(registry: OpRegistry): string {
+function testedTable(registry: OpRegistry): string {
   const row = (adapter: string, title: string, verified: string): string[] => [
     title,
     'adapter',
@@ -66,23 +68,23 @@ export function providersPage(registry: OpRegistry): string {
     testTarget(scheme),
     verified,
   ]);
-  return page(
-    '# Providers',
-    generatedFrom('shared/adapters/registry.ts, shared/plan/recipes/builtin and infra/reference/provider-checks.ts'),
-    'Adapters are described in the [plan format](plan-format.md). The [recipes guide](../guides/recipes.md) shows how to use a recipe or write your own.',
-    'No hosted service has been run against a real account. Validation checks paths, parameters and successful bodies. It cannot show how a provider normalizes values or reports errors.',
-    table(['Tested against', 'Meaning'], Object.entries(testTargets)),
-    table(
-      ['Provider', 'Kind', 'Ops', 'Tested against', 'Verification'],
-      [...adapters, ...recipes, ...sources].sort(([a = ''], [b = '']) => a.localeCompare(b, 'en')),
-    ),
-    `These Sponson recipes are not supported: ${codes(unsupportedRecipes)}.`,
-    '## Adapter credentials and hosts',
-    table(['Provider', 'Credentials', 'Host'], providerAdapters.map(connectionRow)),
-    '## Recipe parameters',
-    ...[...builtinRecipes].flatMap(([provider, recipe]) => listRecipe(provider, recipe, registry).map(recipeSection)),
+  return table(
+    ['Provider', 'Kind', 'Ops', 'Tested against', 'Verification'],
+    [...adapters, ...recipes, ...sources].sort(([a = ''], [b = '']) => a.localeCompare(b, 'en')),
   );
 }
+
+/** Markdown needs a blank line between a marker and a table or heading. */
+const block = (...sections: readonly string[]): string => `\n\n${page(...sections)}\n`;
+
+export const providersPageLists = (registry: OpRegistry): Lists => ({
+  connections: block(table(['Provider', 'Credentials', 'Host'], providerAdapters.map(connectionRow))),
+  tested: block(table(['Tested against', 'Meaning'], Object.entries(testTargets)), testedTable(registry)),
+  unsupported: codes(unsupportedRecipes),
+  recipes: block(
+    ...[...builtinRecipes].flatMap(([provider, recipe]) => listRecipe(provider, recipe, registry).map(recipeSection)),
+  ),
+});
 
 function recipeSection({ name, summary, host, providers, credentials, outputs, params }: RecipeListing): string {
   const where = providers === undefined ? `Host: ${code(host)}` : `Needs ${code(`providers: ${providers}`)}`;

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/guides/aws.md through the CLI on MiniStack, and checks them with other clients. */
+/** Runs the AWS examples of docs/guides/providers.md through the CLI on MiniStack, and checks them with other clients. */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { S3 } from '@aws-sdk/client-s3';
@@ -11,9 +11,9 @@ import { type Caller, caller, generousTiming } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
 import { startMiniStack } from '../differential/services.ts';
 
-const [ops = '', policy = '', handWritten = ''] = fencesOf('docs/guides/aws.md').map(({ body }) =>
-  body.replaceAll('111122223333', '000000000000'),
-);
+const [ops = '', policy = '', handWritten = ''] = fencesOf('docs/guides/providers.md')
+  .filter(({ body }) => body.includes('111122223333'))
+  .map(({ body }) => body.replaceAll('111122223333', '000000000000'));
 const { url: endpoint, stop } = await startMiniStack();
 afterAll(stop);
 const credentials = { accessKeyId: 'AKIAOPERATOR', secretAccessKey: 'CANARY-operator' };
