@@ -6,6 +6,9 @@ export const root = join(import.meta.dirname, '../../..');
 export const pages: readonly string[] = globSync(['*.md', 'docs/**/*.md'], { cwd: root }).sort();
 export const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
 
+/** Counts as `wc -w` does. */
+export const wordCount = (page: string): number => textOf(page).match(/\S+/g)?.length ?? 0;
+
 export interface Fence {
   readonly page: string;
   /** One-based line number. */

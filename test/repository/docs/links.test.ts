@@ -1,7 +1,7 @@
 import { existsSync, globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { pages, proseOf, root, textOf } from './fences.ts';
+import { pages, proseOf, root, textOf, wordCount } from './fences.ts';
 
 /** The anchors that GitHub generates for a page's headings. */
 const anchorsOf = (page: string): string[] =>
@@ -31,9 +31,58 @@ test.each([...pages, ...globSync('{test,infra}/**/*.md', { cwd: root })])(
   },
 );
 
-test('the index links to every page', () => {
-  const listed = ['docs/README.md', ...linksOf('docs/README.md')];
-  expect(pages.filter((page) => page.startsWith('docs/') && !listed.includes(page))).toEqual([]);
+/** A heading and one link, kept because a released message prints the path. */
+const isPointer = (page: string): boolean => /^# .+\n\nSee \[.+\]\(\S+\)\.\n$/.test(textOf(page));
+
+const contributorsPages = pages.filter((page) => page.startsWith('docs/contributing/'));
+const usersPages = pages.filter(
+  (page) => page.startsWith('docs/') && !contributorsPages.includes(page) && !isPointer(page),
+);
+
+test.each([
+  { index: 'docs/README.md', expected: usersPages },
+  { index: 'docs/contributing/README.md', expected: contributorsPages },
+])('$index links to every page of its part', ({ index, expected }) => {
+  // The skill is written for agents. Their guide links to it.
+  const listed = [index, ...linksOf(index), 'docs/skills/lockkeeper/SKILL.md'];
+  expect(expected.filter((page) => !listed.includes(page))).toEqual([]);
+});
+
+test('every page and section that a released message names exists', () => {
+  const guides = 'adapters cdk deploy drift github-action http keys move-state plugins runbook upgrade'.split(' ');
+  const runbookSections = [
+    'broken-glass',
+    'dead-control-steps',
+    'dead-lines',
+    'failed-clicks',
+    'failed-runs',
+    'oldest-control-step',
+    'oldest-line',
+    'oldest-question',
+    'overdue-scans',
+    'runaway-control-steps',
+    'runaway-lines',
+    'stopped-schedule',
+    'unread-control-steps',
+    'unread-lines',
+  ];
+  const printed = [
+    ...['deploy', 'drift', 'runbook', 'reference/policy', 'reference/secrets'].map((name) => `docs/${name}.md`),
+    ...guides.map((name) => `docs/guides/${name}.md`),
+    ...runbookSections.map((section) => `docs/guides/runbook.md#${section}`),
+  ];
+  expect(printed.filter(isBroken)).toEqual([]);
+});
+
+test('the guides have at most 30,000 words', () => {
+  const counts = pages.filter((page) => page.startsWith('docs/guides/')).map(wordCount);
+  expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(30_000);
+});
+
+test("of the users' pages, only the upgrade guide names an earlier version", () => {
+  const earlierVersion = /(?<![\d.])0\.[12]\.[0x](?!\.?\d)/;
+  const naming = ['README.md', 'SECURITY.md', ...usersPages].filter((page) => earlierVersion.test(proseOf(page)));
+  expect(naming).toEqual(['docs/guides/upgrade.md']);
 });
 
 test('pages named in source code exist', () => {

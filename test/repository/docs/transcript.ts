@@ -15,7 +15,7 @@ export const commandsOf = (page: string): string[][] =>
     .map(({ body }) => [...body.matchAll(/^\$ (.*)/gm)].map(([, command = '']) => command));
 
 /** Replaces what varies between runs: times, ids, digests, line breaks, and whether a simulated build had started. */
-const normalize = (text: string): string =>
+export const normalize = (text: string): string =>
   text
     .replaceAll(/\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:[\d.]+Z)?/g, 'TIME')
     .replaceAll(/\b([0-9a-f]{7,64}|[A-Za-z0-9]{16})\b/g, 'ID')

@@ -6,18 +6,22 @@ import { recordOrFindDecision } from '../../../functions/cli/commands/decide.ts'
 import { createRoutes } from '../../../functions/cli/ui/routes.ts';
 import { startUiServer } from '../../../functions/cli/ui/server.ts';
 import { bundleUi } from '../../../infra/bundle-ui.ts';
+import type { Repository } from '../../../shared/ports/code-host.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { newRollback } from '../../../shared/store/receipts/new-rollback.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';
 import { localUser } from '../harness/approvals.ts';
-import { type Harness, repository } from '../harness/harness.ts';
+import { type Harness, repository as usual } from '../harness/harness.ts';
 import { type UiClient, uiClient } from './client.ts';
 
 /** A secret that only the console's process knows. */
 export const shellSecret = 'CANARY-from-the-shell';
 
 /** Serves the console for an in-memory harness until the test ends. */
-export async function serveUi(harness: Harness): Promise<UiClient & { readonly url: string }> {
+export async function serveUi(
+  harness: Pick<Harness, 'world' | 'quiet' | 'report'>,
+  repository: Repository = usual,
+): Promise<UiClient & { readonly url: string }> {
   const assets = mkdtempSync(join(tmpdir(), 'lockkeeper-ui-'));
   onTestFinished(() => rmSync(assets, { recursive: true }));
   await bundleUi(assets);
