@@ -29,3 +29,7 @@ export function createBuildToken({ key }: EncryptionKey, run: string, shared: re
 }
 
 export const isBuildToken = (token: string | undefined): token is string => /^[0-9A-Za-z]+-shared-/.test(token ?? '');
+
+/** The run of a job's or a shared build's token. Undefined for an invalid token. */
+export const runOfToken = (token: string): string | undefined =>
+  isBuildToken(token) ? token.split('-', 1)[0] : parseToolToken(token)?.run;

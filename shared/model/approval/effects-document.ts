@@ -9,7 +9,7 @@ import { putByDigest } from './put-by-digest.ts';
 /** Effects grouped by line. A dashboard checkbox approves these, and the run it starts is limited to them. */
 export type LineEffects = readonly { readonly id: string; readonly effects: readonly Effect[] }[];
 
-const effectsKey = (digest: string): string => `plans/effects/${digest}.json`;
+export const effectsKey = (digest: string): string => `plans/effects/${digest}.json`;
 
 /** Keeps only writes and sorts them, so the same changes always give the same digest. */
 export function normalizeWrites(lines: LineEffects): LineEffects {

@@ -74,6 +74,9 @@ export interface AcceptedDrift {
 
 export const planKey = (digest: string): string => `plans/${digest}.json`;
 
+/** The copy of a plan file that a local run read from disk. */
+export const planFileKey = (hash: string): string => `plans/${hash}.yaml`;
+
 /** SHA-256 (hex) of the document's canonical JSON. */
 export const planDigest = (document: PlanDocument): string => sha256(canonicalJson(document));
 

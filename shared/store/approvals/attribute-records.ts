@@ -10,7 +10,7 @@ interface BucketPorts {
 }
 
 /** Uses only what masking and sorting leave alone. */
-function keyOf(effects: readonly Effect[]): string {
+export function attributeDigestsKey(effects: readonly Effect[]): string {
   const each = effects
     .filter(isWrite)
     .map(({ action, before, after, saved }) => [action, before?.mac, after?.mac, saved?.sha256].join());
@@ -23,7 +23,7 @@ export async function storeAttributeDigests(
   effects: readonly Effect[],
   digests: AttributeDigests,
 ): Promise<void> {
-  await objects.put(keyOf(effects), JSON.stringify({ format: 1, ...digests }), { ifAbsent: true });
+  await objects.put(attributeDigestsKey(effects), JSON.stringify({ format: 1, ...digests }), { ifAbsent: true });
 }
 
 /** Undefined for a line that changes no stack, and for a plan of an older version. */
@@ -32,6 +32,6 @@ export async function readAttributeDigests(
   effects: readonly Effect[],
 ): Promise<AttributeDigests | undefined> {
   const isStack = effects.some(({ action }) => action === 'run') && effects.filter(isWrite).length > 1;
-  const stored = isStack ? await objects.get(keyOf(effects)) : undefined;
+  const stored = isStack ? await objects.get(attributeDigestsKey(effects)) : undefined;
   return stored && (JSON.parse(stored.body) as AttributeDigests);
 }

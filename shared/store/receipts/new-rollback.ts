@@ -3,6 +3,7 @@
 import { together } from '../../async/together.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { planFileKey } from '../../model/approval/plan-document.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
@@ -72,7 +73,7 @@ export async function newRollback(
   const from = isRepeat && newest.rollback ? newest.rollback.from : { commit: newest.commit, run: newest.run };
   if (newest.run === run) throw refusal(command, `${environment} already has commit ${commit.slice(0, 7)}.`);
   // A local release reads the plan file on disk, which may never have been committed.
-  const object = `plans/${plan.hash}.yaml`;
+  const object = planFileKey(plan.hash ?? '');
   const stored = options.localUser !== undefined && (await objects.get(object)) && { object };
   return {
     ...{ repository, environment, scope: mainScope, branch: repository.defaultBranch, commit, options },

@@ -3,8 +3,8 @@ import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Findings } from './findings.ts';
 
-const findingsCodec = codec<Findings>({ lines: codec({ stack: codec({ toolScan: 'look' }) }) });
-const findingsKey = (run: string): string => `runs/${run}/findings.json`;
+export const findingsCodec = codec<Findings>({ lines: codec({ stack: codec({ toolScan: 'look' }) }) });
+export const findingsKey = (run: string): string => `runs/${run}/findings.json`;
 
 /** Returns undefined until the scan is being finalized. */
 export async function readFindings(

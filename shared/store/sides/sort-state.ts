@@ -1,16 +1,21 @@
 /** Decides which side gets each item and object of a store without roles. What cannot be placed is production's. */
 
-import { isPlainMap } from '../../json/json-value.ts';
+import { orUndefined } from '../../errors/or-undefined.ts';
+import { planKey } from '../../model/approval/plan-document.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import type { Item } from '../../ports/table.ts';
-import { scopeAddress } from '../../table/keys.ts';
+import { runKey, scopePartition } from '../../table/keys.ts';
 import { type RoleSide, roleSides } from '../../table/side.ts';
-import { gateEventsRoot } from '../receipts/gate-event.ts';
+import { ownerOfItem } from './item-owners.ts';
+import { ownerOfObject } from './object-owners.ts';
+import type { Owner } from './owner.ts';
 import { isClaimKey, splitClaim } from './split-claim.ts';
+import { type ObjectContent, referencesOfItem } from './stored-references.ts';
 
 export interface StoredState {
   readonly items: readonly Item[];
-  /** Pass the bodies of the keys for which {@link mayNameObjects} holds. A key may appear once for each version. */
-  readonly objects: readonly { readonly key: string; readonly body?: string | undefined }[];
+  /** `content` is what `contentOfObject` finds in the newest version. */
+  readonly objects: readonly { readonly key: string; readonly content?: ObjectContent | undefined }[];
 }
 
 /** Whether the environment of the repository with this id is protected. */
@@ -22,81 +27,83 @@ export interface SortedState {
   object(key: string): readonly RoleSide[];
 }
 
-/** The other objects are encrypted, and can be large. */
-export const mayNameObjects = (key: string): boolean =>
-  !/^(sources|teardown|tools|unsaved-state|plans\/saved)\//.test(key);
+/** Undefined if the owner is unknown, or is no single side. */
+type SideOf = (owner: Owner | undefined) => RoleSide | undefined;
 
-/** These hold no state of an environment, and each side goes on with a copy. */
-const copiedItems: ReadonlySet<string> = new Set([
-  'KEYS',
-  'MIGRATION',
-  'MOVED',
-  'NAME',
-  'NAMES',
-  'PROVIDER',
-  'REPOSITORIES',
-  'STATE',
-  'SWEEP',
-]);
+export function sortState(state: StoredState, isProtected: IsProtected): SortedState {
+  const sideOf = sidesOfOwners(state, isProtected);
+  const referred = referencesBySide(state, sideOf);
 
-/** Run ids, digests and fresh ids. */
-const idsIn = (text: string): string[] => text.match(/[A-Za-z0-9]{16,}/g) ?? [];
-
-export function sortState({ items, objects }: StoredState, isProtected: IsProtected): SortedState {
-  const sideOf = (repository = '', environment = ''): RoleSide =>
-    isProtected(decodeURIComponent(repository), decodeURIComponent(environment)) ? 'production' : 'preview';
-  const runs = new Map<string, RoleSide>();
-  for (const { pk, sk, repository, environment } of items)
-    if (pk.startsWith('RUN#') && sk === 'META' && isPlainMap(repository) && typeof environment === 'string')
-      runs.set(pk.slice('RUN#'.length), isProtected(String(repository['id']), environment) ? 'production' : 'preview');
-
-  function sideOfItem({ pk, sk }: Item): RoleSide | undefined {
-    const [kind, ...at] = pk.split('#');
-    const [part, ...within] = sk.split('#');
-    if (kind === 'SCOPE' || kind === 'REVIEW') return sideOf(at[0], at[2]);
-    if (kind === 'ENV') return sideOf(at[0], at[1]);
-    if (kind === 'RUN' || kind === 'EXEC') return runs.get(at.join('#'));
-    if (kind === 'PLAN' && part !== 'DIFF') return runs.get(within[0] ?? '');
-    if ((kind === 'REPO' && part === 'PREVIEW') || (kind === 'DASH' && part === 'ROW')) return sideOf(at[0], within[1]);
-    return undefined;
+  function sidesOfObject(key: string): readonly RoleSide[] {
+    const owner = ownerOfObject(key);
+    const referring = roleSides.filter((side) => referred[side].has(key));
+    if (owner?.is === 'each-referrer' && referring.length > 0) return referring;
+    const own = sideOf(owner);
+    // Production gets a copy of a preview's object that it needs. A preview's reference never earns it one.
+    if (own === 'preview') return referring.includes('production') ? roleSides : ['preview'];
+    // A ledger keeps the files of a `destroy` command for longer than their run is known.
+    const isUnowned = own === undefined && (owner?.is === 'referrer' || owner?.is === 'run');
+    return isUnowned && referring.length === 1 ? referring : ['production'];
   }
 
-  function sideOfObject(key: string): RoleSide | undefined {
-    const [folder, ...path] = key.split('/');
-    if (key.startsWith(gateEventsRoot)) return sideOf(path[1], path[2]);
-    if (folder === 'receipts' || folder === 'drift') return sideOf(path[0], path[2]);
-    if (folder === 'runs' || folder === 'unsaved-state') return runs.get(path[0] ?? '');
-    return undefined;
+  function sidesOfItem(item: Item): readonly RoleSide[] {
+    const owner = ownerOfItem(item);
+    if (owner?.is === 'both') return roleSides;
+    return owner?.is === 'plan' ? sidesOfObject(planKey(owner.digest)) : [sideOf(owner) ?? 'production'];
   }
 
-  // A plan, an archive or a job's message is named by a digest or an id, and goes to each side that mentions it.
-  const mentioned = { preview: new Set<string>(), production: new Set<string>() };
-  const note = (side: RoleSide | undefined, text: string): void => {
-    if (side) for (const id of idsIn(text)) mentioned[side].add(id);
-  };
-  const sidesMentioning = (key: string): RoleSide[] =>
-    roleSides.filter((side) => idsIn(key).length > 0 && idsIn(key).every((id) => mentioned[side].has(id)));
-  for (const item of items) note(sideOfItem(item), JSON.stringify(item));
-  for (const { key, body = '' } of objects) note(sideOfObject(key), body);
-  for (const { key, body = '' } of objects.filter(({ key }) => !sideOfObject(key)))
-    for (const side of sidesMentioning(key)) note(side, body);
-
-  function sidesOf(own: RoleSide | undefined, key: string): readonly RoleSide[] {
-    const sides = own ? [own] : sidesMentioning(key);
-    return sides.length > 0 ? sides : ['production'];
-  }
+  const sideOfScope = (scope: string): RoleSide =>
+    sideOf(ownerOfItem({ pk: scopePartition(scope), sk: '' })) ?? 'production';
 
   return {
-    item(item) {
-      if (isClaimKey(item))
-        return splitClaim(item, (scope) =>
-          isProtected(scopeAddress(scope).repository, scopeAddress(scope).environment) ? 'production' : 'preview',
-        );
-      const kind = item.pk.split('#')[0] ?? '';
-      const isCopied = copiedItems.has(kind) || (kind === 'REPO' && !sideOfItem(item));
-      const sides = isCopied ? roleSides : sidesOf(sideOfItem(item), item.sk.startsWith('DIFF#') ? item.pk : '');
-      return Object.fromEntries(sides.map((side) => [side, item]));
-    },
-    object: (key) => sidesOf(sideOfObject(key), key),
+    item: (item) =>
+      (isClaimKey(item) ? orUndefined(() => splitClaim(item, sideOfScope)) : undefined) ??
+      Object.fromEntries(sidesOfItem(item).map((side) => [side, item])),
+    object: sidesOfObject,
   };
+}
+
+/** Traces runs and plans to their environments. */
+function sidesOfOwners({ items, objects }: StoredState, isProtected: IsProtected): SideOf {
+  const runs = new Map<string, RoleSide>();
+  const documents = new Map(objects.map(({ key, content }) => [key, content?.owner]));
+
+  function sideOf(owner: Owner | undefined): RoleSide | undefined {
+    if (owner?.is === 'environment') return isProtected(owner.repository, owner.environment) ? 'production' : 'preview';
+    if (owner?.is === 'run') return runs.get(owner.run);
+    if (owner?.is === 'plan') return sideOf(documents.get(planKey(owner.digest)));
+    return owner?.is === 'production' ? 'production' : undefined;
+  }
+
+  /** If the records of a run disagree, it is production's. */
+  function place(run: string, environment: Owner | undefined): void {
+    if (runs.get(run) !== 'production') runs.set(run, sideOf(environment) ?? 'production');
+  }
+
+  for (const item of items) {
+    const owner = ownerOfItem(item);
+    if (owner?.is === 'run' && item.pk === runKey(owner.run).pk && item.sk === runKey(owner.run).sk)
+      place(owner.run, environmentOfRun(item));
+  }
+  for (const { key, content } of objects) if (content?.run !== undefined) place(content.run, ownerOfObject(key));
+  return sideOf;
+}
+
+function environmentOfRun(item: Item): Owner | undefined {
+  const run = orUndefined(() => decodeRun(item));
+  const [repository, environment] = [run?.repository?.id, run?.environment];
+  return typeof repository === 'string' && typeof environment === 'string'
+    ? { is: 'environment', repository, environment }
+    : undefined;
+}
+
+/** The keys of the objects that each side's records refer to. */
+function referencesBySide({ items, objects }: StoredState, sideOf: SideOf): Record<RoleSide, ReadonlySet<string>> {
+  const referred = { preview: new Set<string>(), production: new Set<string>() };
+  function add(owner: Owner | undefined, keys: readonly string[]): void {
+    for (const key of keys) referred[sideOf(owner) ?? 'production'].add(key);
+  }
+  for (const item of items) add(ownerOfItem(item), referencesOfItem(item));
+  for (const { key, content } of objects) add(ownerOfObject(key), content?.references ?? []);
+  return referred;
 }

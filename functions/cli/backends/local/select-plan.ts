@@ -12,6 +12,7 @@ import {
   storedPlans,
 } from '../../../../shared/intake/requests/stored-plans.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
+import { planFileKey } from '../../../../shared/model/approval/plan-document.ts';
 import { putByDigest } from '../../../../shared/model/approval/put-by-digest.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
@@ -200,7 +201,7 @@ async function withFile(store: Store, { cwd }: KnownPlans, plan: PlanSource): Pr
 }
 
 export async function storePlanFile({ objects }: Store, bytes: Buffer): Promise<string> {
-  const object = `plans/${sha256(bytes)}.yaml`;
+  const object = planFileKey(sha256(bytes));
   await putByDigest(objects, object, bytes.toString('utf8'));
   return object;
 }

@@ -2,7 +2,8 @@
 import pg from 'pg';
 import { codedError } from '../../../errors/error.ts';
 import type { Item } from '../../../ports/table.ts';
-import { type IsProtected, mayNameObjects, sortState } from '../../../store/sides/sort-state.ts';
+import { type IsProtected, type StoredState, sortState } from '../../../store/sides/sort-state.ts';
+import { contentOfObject, hasReadableContent, type ObjectContent } from '../../../store/sides/stored-references.ts';
 import { decodeItem, encodeItem } from '../../../table/item-json.ts';
 import { sqlState } from '../failures.ts';
 import { fromKeyText } from '../key-text.ts';
@@ -20,7 +21,7 @@ interface ItemRow {
 export interface Undivided {
   readonly digest: string;
   readonly items: readonly { readonly row: ItemRow; readonly item: Item }[];
-  readonly objects: readonly { readonly key: string; readonly body?: string | undefined }[];
+  readonly objects: StoredState['objects'];
 }
 
 const digestOfRows = `(SELECT coalesce(sum(hashtextextended(text, 0)), 0)::text FROM (
@@ -31,23 +32,34 @@ export async function readUndivided({ query }: Statements): Promise<Undivided> {
   const [before] = await query<{ digest: string }>(`SELECT ${digestOfRows} AS digest`);
   const rows = await query<ItemRow>("SELECT pk, sk, json FROM lockkeeper.items WHERE side = 'single'");
   const keys = await query<{ key: string }>("SELECT DISTINCT key FROM lockkeeper.objects WHERE side = 'single'");
-  // The bodies matter only for the ids in them, so the server sends just those.
-  const objects = await query<{ key: string; body: string }>(
-    `SELECT wanted.key, (SELECT string_agg(DISTINCT id[1], ' ')
-       FROM lockkeeper.objects, regexp_matches(encode(body, 'escape'), '[A-Za-z0-9]{16,}', 'g') AS id
-       WHERE (side, key) = ('single', wanted.key)) AS body
-     FROM unnest($1::text[]) AS wanted (key)`,
-    [keys.map(({ key }) => key).filter(mayNameObjects)],
-  );
-  const bodies = new Map(objects.map(({ key, body }) => [key, body ?? undefined]));
+  const contents = await readContents({ query }, keys.map(({ key }) => key).filter(hasReadableContent));
   return {
     digest: before?.digest ?? '',
     items: rows.map((row) => ({
       row,
       item: decodeItem({ pk: fromKeyText(row.pk), sk: fromKeyText(row.sk) }, row.json),
     })),
-    objects: keys.map(({ key }) => ({ key, body: bodies.get(key) })),
+    objects: keys.map(({ key }) => ({ key, content: contents.get(key) })),
   };
+}
+
+/** Receipts never expire, so only a few bodies are held at a time. */
+const bodiesPerQuery = 100;
+
+async function readContents(
+  { query }: Pick<Statements, 'query'>,
+  keys: readonly string[],
+): Promise<Map<string, ObjectContent | undefined>> {
+  const contents = new Map<string, ObjectContent | undefined>();
+  for (let at = 0; at < keys.length; at += bodiesPerQuery) {
+    const rows = await query<{ key: string; body: Buffer }>(
+      `SELECT DISTINCT ON (key) key, body FROM lockkeeper.objects
+       WHERE side = 'single' AND key = ANY ($1::text[]) ORDER BY key, serial DESC`,
+      [keys.slice(at, at + bodiesPerQuery)],
+    );
+    for (const { key, body } of rows) contents.set(key, contentOfObject(key, body.toString()));
+  }
+  return contents;
 }
 
 const values = (rows: readonly (readonly (string | null)[])[]): string =>
