@@ -24,7 +24,7 @@ const layers = {
   'shared/approvals': 'rules conftest gate',
   'shared/drift': 'format readers',
   'shared/engine': 'values inspect apply remove stacks migrations commands redeploy restore rollback kinds jobs',
-  'shared/iac': 'values diff checkout definition * . usage',
+  'shared/iac': 'values diff hcl checkout definition * . usage',
   'shared/iac/kubernetes': '. rollout manifests',
   'shared/intake': 'requests schedule',
   'shared/lifecycle': 'promotion control finish prepare transfer rules',

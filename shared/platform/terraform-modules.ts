@@ -5,8 +5,9 @@ import { parseEmbeddedJson } from '../drift/format/sensitive-key.ts';
 import type { AttributeUses } from '../drift/readers/refresh/refreshed.ts';
 import { blockOf } from '../drift/readers/terraform-graph.ts';
 import { orUndefined } from '../errors/or-undefined.ts';
+import { parseHcl } from '../iac/hcl/parse.ts';
+import { type Body, blocksOf, mergeBodies } from '../iac/hcl/syntax.ts';
 import { attributeUse } from '../iac/terraform/attribute-use.ts';
-import { type Body, blocksOf, mergeBodies, parseBody } from '../iac/terraform/hcl-body.ts';
 import { optionalText, readModuleFiles } from './terraform-files.ts';
 
 const manifest = z.object({ Modules: z.array(z.object({ Key: z.string().optional(), Dir: z.string() })) });
@@ -26,7 +27,7 @@ export function readAttributeUses(root: string, data: string, tool: string): Att
   const bodies = new Map<string, Body>();
   function bodyOf(folder: string): Body {
     const files = orUndefined(() => readModuleFiles(folder, tool)) ?? {};
-    const body = mergeBodies(Object.entries(files).map(([name, text]) => parseBody(name, text)));
+    const body = mergeBodies(Object.entries(files).map(([name, text]) => parseHcl(name, text)));
     bodies.set(folder, body);
     return body;
   }

@@ -1,7 +1,9 @@
 import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { withoutComments } from '../../../shared/iac/checkout/references.ts';
+import { referencesInExpressions } from '../../../shared/iac/checkout/references.ts';
 import { resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { parseHcl } from '../../../shared/iac/hcl/parse.ts';
+import { callsTo, type Expression, expressionsIn, namesOf, nodesIn } from '../../../shared/iac/hcl/syntax.ts';
 import { analyzeUsage, type Stack } from '../../../shared/iac/usage/usage.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
@@ -28,9 +30,10 @@ export function dropWorkspaceChoice(tree: SourceTree, source: string, { root, en
 /** After `init`: a downloaded module may read the root's files through `path.root`. @throws ToolFailed `source-unusable` */
 export function checkFetchedModules(tree: SourceTree, root: string, stack: Stack): void {
   if (tree.gaps.size === 0) return;
-  const texts = globSync('.terraform/modules/**/*.{tf,tofu}', { cwd: root }).map((file) =>
-    withoutComments(optionalText(join(root, file))),
-  );
-  const reads = texts.flatMap((text) => text.match(/\b\w*file\w*\(\s*(?:"\$\{)?path\.(?:root|cwd)\b.*/g) ?? []);
-  if (reads.length > 0) rejectGaps(analyzeUsage(tree, stack, reads.join('\n')).gaps);
+  const reads = globSync('.terraform/modules/**/*.{tf,tofu}', { cwd: root })
+    .flatMap((file) => callsTo(/file/, expressionsIn(parseHcl(file, optionalText(join(root, file))))))
+    .filter(({ args }) => nodesIn(args.slice(0, 1)).some(isRootFolder));
+  if (reads.length > 0) rejectGaps(analyzeUsage(tree, stack, referencesInExpressions(reads)).gaps);
 }
+
+const isRootFolder = (node: Expression): boolean => ['path.root', 'path.cwd'].includes(namesOf(node).join('.'));

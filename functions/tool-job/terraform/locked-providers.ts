@@ -1,5 +1,7 @@
 /** The providers in a root's lock file, and how a command that runs none of them is kept from hashing them. */
 import { join } from 'node:path';
+import { parseHcl } from '../../../shared/iac/hcl/parse.ts';
+import { blocksOf, constantOf } from '../../../shared/iac/hcl/syntax.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { StackContext } from '../stack/driver.ts';
 
@@ -14,15 +16,29 @@ export interface LockedProvider {
 
 export const lockFileOf = ({ root }: Pick<StackContext, 'root'>): string => join(root, '.terraform.lock.hcl');
 
-const providerBlock = /^provider "(\w[\w.:-]*\/\w[\w-]*\/\w[\w-]*)" \{\s*version\s*=\s*"(\d[\w.+-]*)"[^}]*\}/gm;
+/** An address and a version become folder names. */
+const validAddress = /^\w[\w.:-]*\/\w[\w-]*\/\w[\w-]*$/;
+const validVersion = /^\d[\w.+-]*$/;
+const validHash = /^\w+:[\w+/=]+$/;
 
-export const lockedProviders = (job: Pick<StackContext, 'root'>): LockedProvider[] =>
-  [...optionalText(lockFileOf(job)).matchAll(providerBlock)].map(([block, address = '', version = '']) => ({
-    block,
-    address,
-    version,
-    hashes: (block.match(/"\w+:[\w+/=]+"/g) ?? []).sort().join(','),
-  }));
+const providersIn = (text: string) => blocksOf(parseHcl('.terraform.lock.hcl', text), 'provider');
+
+export function lockedProviders(job: Pick<StackContext, 'root'>): LockedProvider[] {
+  const text = optionalText(lockFileOf(job));
+  return providersIn(text).flatMap(({ header: [, address = ''], attributes, start, end }) => {
+    const [version = '', list] = [constantOf(attributes.get('version')), attributes.get('hashes')];
+    if (!validAddress.test(address) || !validVersion.test(version)) return [];
+    const listed = (list?.kind === 'list' ? list.items : []).map((item) => constantOf(item) ?? '');
+    const hashes = listed.filter((hash) => validHash.test(hash)).map((hash) => `"${hash}"`);
+    return [{ block: text.slice(start, end), address, version, hashes: hashes.sort().join(',') }];
+  });
+}
+
+/** A provider's block with other checksums. */
+export function withHashes(block: string, hashes: string): string {
+  const list = providersIn(block)[0]?.attributes.get('hashes');
+  return list ? `${block.slice(0, list.start)}[${hashes}]${block.slice(list.end)}` : block;
+}
 
 /** Terragrunt's hooks inherit the tool's variables, and may need the providers. */
 export const canGoWithoutProviders = ({ runsScripts, work }: StackContext): boolean =>

@@ -10,7 +10,13 @@ import type { UnpackedCache } from '../cache/unpacked.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { jobFolder } from '../stack/stack-folder.ts';
 import type { Calls } from './calls.ts';
-import { canGoWithoutProviders, type LockedProvider, lockedProviders, lockFileOf } from './locked-providers.ts';
+import {
+  canGoWithoutProviders,
+  type LockedProvider,
+  lockedProviders,
+  lockFileOf,
+  withHashes,
+} from './locked-providers.ts';
 import { runInit } from './prepare.ts';
 
 type CachedProvider = LockedProvider & CacheEntry;
@@ -83,7 +89,7 @@ export async function withCachedProviders<T>(job: StackContext, calls: Calls, in
 /** A lock file from another platform can verify only the zip. Adds the checksum that `init` derived from that zip. */
 function acceptHashes(job: StackContext, { block, id }: CachedProvider, hashes: string): void {
   if (hashes === id) return;
-  const accepting = block.replace(/hashes\s*=\s*\[[^\]]*\]/, `hashes = [${hashes}]`);
+  const accepting = withHashes(block, hashes);
   writeFileSync(lockFileOf(job), optionalText(lockFileOf(job)).replace(block, accepting));
 }
 

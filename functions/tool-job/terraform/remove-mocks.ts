@@ -1,5 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { parseHcl } from '../../../shared/iac/hcl/parse.ts';
+import { attributesIn, callsTo, expressionsIn, nodesIn } from '../../../shared/iac/hcl/syntax.ts';
 import { withoutMockOutputs } from '../../../shared/iac/terraform/mock-outputs.ts';
 
 /** Removes the mock outputs from the job's checkout, which covers includes and `read_terragrunt_config`. Returns whether there were any. */
@@ -19,7 +21,7 @@ export function configurationFiles(source: string): string[] {
   const files = filesIn(source);
   const configurations = new Set(files.filter((file) => /\.hcl(?:\.json)?$/.test(file)));
   for (const file of configurations)
-    for (const name of includedNames(readFileSync(file, 'utf8')))
+    for (const name of includedNames(file, readFileSync(file, 'utf8')))
       for (const other of files) if (basename(other) === name) configurations.add(other);
   return [...configurations];
 }
@@ -31,7 +33,13 @@ const filesIn = (folder: string): string[] =>
   );
 
 /** Included files whose names do not end in `.hcl`. */
-const includedNames = (text: string): string[] =>
-  [...text.matchAll(/(?:\bpath\s*=|read_terragrunt_config\().*?["/]([\w.-]+)"/g)]
-    .map(([, name = '']) => name)
+function includedNames(file: string, text: string): string[] {
+  const body = parseHcl(file, text);
+  const paths = [
+    ...attributesIn(body).flatMap(([name, value]) => (name === 'path' ? [value] : [])),
+    ...callsTo(/^read_terragrunt_config$/, expressionsIn(body)).flatMap(({ args }) => args.slice(0, 1)),
+  ];
+  return nodesIn(paths)
+    .flatMap((node) => (node.kind === 'text' ? [basename(node.text)] : []))
     .filter((name) => !name.endsWith('.hcl'));
+}

@@ -1,130 +1,217 @@
 /**
- * Finds the paths that configuration, programs and scripts mention, without evaluating them. A computed part becomes a wildcard, so the result
- * errs towards too many paths. It decides whether a gap blocks a stack, and which files `when_changed` watches.
+ * Finds the paths that HCL mentions. It works out the texts that each expression can have, with a wildcard for each computed part, so the
+ * result errs towards too many paths. It decides whether a gap blocks a stack, and which files `when_changed` watches.
  */
+import {
+  type Body,
+  blocksOf,
+  type Call,
+  childrenOf,
+  constantOf,
+  type Expression,
+  maxDepth,
+  namesOf,
+} from '../hcl/syntax.ts';
+import { aboutFiles, maxPathLength, mentionOf, patternOf, type Reference, wordsOf } from './mentions.ts';
+import { computed, type Evaluator, ownFolder, pathFunction, type Texts } from './path-functions.ts';
+import { referencesInText, withoutComments } from './text-references.ts';
 
-export interface Reference {
-  /** Relative, with `*` and `**`. */
-  readonly pattern: string;
-  /**
-   * `module`: a module source. `files`: a `fileset`, which takes no folder. `word`: probably not a path, such as a name or a tag. `guess`: has a
-   * computed start and ends like a path, but could be a URL.
-   */
-  readonly kind: 'path' | 'module' | 'files' | 'word' | 'guess';
+/** What the nearest attribute, key or function does with a text. */
+type Use = 'module' | 'path' | 'any';
+
+const useOf = (name: string): Use =>
+  name === 'source' || name === 'config_path' ? 'module' : aboutFiles.test(name) ? 'path' : 'any';
+
+/** Text for people, which often quotes paths. */
+export const isProse = (name: string, value: Expression): boolean =>
+  (name === 'description' || name === 'error_message') &&
+  value.kind === 'template' &&
+  value.parts.every(({ kind }) => kind === 'text');
+
+/** Conditions multiply the texts of an expression. Beyond this many, a part counts as computed, and its texts count by themselves. */
+const maxTexts = 16;
+
+/** Locals that repeat each other grow exponentially. A longer one counts as computed. */
+const maxLocalLength = 1024;
+
+export interface FoundReferences {
+  readonly references: readonly Reference[];
+  /** False if locals are nested too deeply to follow. */
+  readonly isComplete: boolean;
 }
 
-const ownFolder = String.raw`(?:\bpath\.(?:module|root|cwd)\b|\b__dirname\b|\bpulumi\.cwd\b|\bget_(?:\w*terragrunt_dir|repo_root|path_to_repo_root)\(\)|dirname\(find_in_parent_folders\([^()]*\)\))`;
-const aboutFiles = /(?<![a-z])(?:(?:template)?file|dir|path|folder|source|src|context|chart|command|program)/i;
-
-export function withoutComments(text: string): string {
-  return text
-    .replace(/^[ \t]*\/\*[\s\S]*?\*\//gm, '')
-    .replace(/("(?:[^"\\\n]|\\.)*")|(?<!\S)(?:#|\/\/).*/g, '$1')
-    .replace(/^[ \t]*(?:description|error_message)\s*=\s*"[^$\n]*"\s*$/gm, '');
+/** @param bodies the files of one module, which share their locals. */
+export function referencesIn(bodies: readonly Body[]): FoundReferences {
+  const search = new Search(bodies);
+  for (const body of bodies) search.body(body, 'any');
+  search.locals();
+  return search.result();
 }
 
-/** Rewrites the usual ways to build a path as one string. */
-function simplified(text: string): string {
-  return text
-    .replace(new RegExp(ownFolder, 'g'), '"./"')
-    .replace(/"\$\(dirname [^()]*\)"|\$\(dirname [^()]*\)/g, '.')
-    .replace(/\$\{\s*"\.\/"\s*\}/g, './')
-    .replace(/\babspath\(\s*("[^"\n]*")\s*\)/g, '$1')
-    .replace(/\bdirname\(\s*"([^"\n]*)"\s*\)/g, '"$1/.."')
-    .replace(/\bbasename\(\s*"[^"\n]*"\s*\)|\b(?:split|join)\(\s*"\."/g, '')
-    .replace(/\$\{\s*"([^"\n]*)"\s*\}/g, '$1')
-    .replace(/\b(?:join|resolve)\((?:["'][^"'\n]*["'],\s*)+["']/gi, (call) =>
-      call.replace(/["'],\s*["']/g, '/').replaceAll('"', call.slice(-1)),
-    )
-    .replace(/\bjoin\(\s*"\/"\s*,\s*\[([^[\]()]*)\]\s*,?\s*\)/g, (_, items: string) => joined(items))
-    .replace(/\bformat\(\s*"([^"\n%]*)%s([^"\n]*)",\s*"([^"\n]*)"/g, 'format("$1$3$2"');
+/** For expressions outside a module, such as those of a template. */
+export function referencesInExpressions(expressions: readonly Expression[]): readonly Reference[] {
+  const search = new Search([]);
+  for (const expression of expressions) search.visit(expression, 'any');
+  return search.result().references;
 }
 
-function joined(items: string): string {
-  const steps = items.match(/"[^"\n]*"|[^\s,][^,\n]*/g) ?? [];
-  return `"${steps.map((step) => (step.startsWith('"') ? step.slice(1, -1) : `\${${step}}`)).join('/')}"`;
-}
+/** Evaluates each expression once. A text is either built into a longer one or reported, never dropped. */
+class Search {
+  readonly #found = new Map<string, Reference>();
+  readonly #reported = new Set<string>();
+  readonly #definitions = new Map<string, Expression[]>();
+  readonly #values = new Map<string, Texts>();
+  /** The locals whose texts became part of other expressions. */
+  readonly #inlined = new Set<string>();
+  #depth = 0;
+  #isComplete = true;
 
-const blockStart =
-  /^[ \t]*(locals|module|resource|data|variable|output|provider|terraform|inputs\s*=)(?:\s+"[^"\n]*")*\s*\{/gm;
-const isInLocals = (before: string): boolean => [...before.matchAll(blockStart)].at(-1)?.[1] === 'locals';
-
-/** A local that only starts other paths, as `repo = "../.."` does, is not a use of its whole folder. */
-function withLocalsInlined(original: string): string {
-  let text = original;
-  for (const { 0: definition, 1: name, 2: value = '', index } of original.matchAll(
-    /(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]{0,1024})"(?=[ \t]*[\r\n}])/g,
-  )) {
-    const inlined = text.replaceAll(`\${local.${name}}`, value).replaceAll(`dirname(local.${name})`, `"${value}/.."`);
-    if (inlined === text || inlined.length > original.length + maxGrowth || !isInLocals(original.slice(0, index)))
-      continue;
-    text = new RegExp(String.raw`\blocal\.${name}\b`).test(inlined) ? inlined : inlined.replace(definition, '');
+  constructor(bodies: readonly Body[]) {
+    for (const { attributes } of bodies.flatMap((body) => blocksOf(body, 'locals')))
+      for (const [name, value] of attributes) {
+        const definitions = this.#definitions.get(name) ?? [];
+        this.#definitions.set(name, definitions);
+        definitions.push(value);
+      }
   }
-  return text;
-}
 
-/** Locals that repeat each other grow exponentially when inlined. */
-const maxGrowth = 256 * 1024;
+  result(): FoundReferences {
+    return { references: [...this.#found.values()], isComplete: this.#isComplete };
+  }
 
-/** Each pass resolves one level of nested calls and locals. */
-function folded(text: string, passes = 8): string {
-  const next = withLocalsInlined(simplified(text));
-  return next === text || passes === 1 ? next : folded(next, passes - 1);
-}
-
-/** @param text without comments; of a Terraform module, all of its files together. */
-export function referencesIn(text: string): Reference[] {
-  const found: Reference[] = [];
-  const take = (kind: Reference['kind'], path: string): string => {
-    found.push({ kind, pattern: patternOf(path) });
-    return '';
-  };
-  const lines = folded(text)
-    .replace(/\bfileset\(\s*"([^"\n]*)"\s*,\s*"([^"\n]*)"\s*,?\s*\)/g, (_, folder, glob) =>
-      take('files', `${folder}/${glob}`),
-    )
-    .replace(/\b(?:source|config_path)"?\s*[=:]\s*"(\.[^"\n]*)"/g, (_, source) => take('module', source))
-    .split('\n');
-  for (const line of lines) {
-    // What is inside an interpolation is read as a line of its own.
-    for (const [, inner = ''] of line.matchAll(interpolation)) lines.push(inner);
-    const flat = line.replace(interpolation, '**');
-    const strings = [...flat.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`/g)].map(([, ...kinds]) =>
-      kinds.join(''),
-    );
-    const isAboutFiles = aboutFiles.test(flat);
-    for (const token of new Set([
-      ...strings,
-      ...flat
-        .split(/[\s"'`=,;:()<>|&[\]\\]+/)
-        .filter((word) => !strings.some((one) => word.endsWith('/') && one.startsWith(word))),
-    ])) {
-      const kind = kindOf(token, isAboutFiles && strings.some((one) => one.includes(token)));
-      if (kind !== undefined) take(kind, token);
+  body({ attributes, blocks }: Body, outer: Use, isFile = true): void {
+    for (const [name, value] of attributes) this.#named(name, value, outer);
+    for (const block of blocks) {
+      const [type = '', label = ''] = block.header;
+      const isPathVariable = type === 'variable' && aboutFiles.test(label);
+      if (!isFile || type !== 'locals' || block.blocks.length > 0)
+        this.body(block, isPathVariable ? 'path' : 'any', false);
     }
   }
-  return found;
+
+  /** A local that only starts other paths, as `repo = "../.."` does, is not a use of its whole folder. */
+  locals(): void {
+    const values = [...this.#definitions.keys()].map((name) => [name, this.#local(name)] as const);
+    for (const [name, texts] of values) {
+      const isStart = (text: string): boolean => this.#inlined.has(name) && /^\.[^*]*$/.test(text);
+      this.#report(
+        texts.filter((text) => !isStart(text)),
+        useOf(name),
+      );
+    }
+  }
+
+  visit(node: Expression, use: Use): void {
+    this.#report(this.#textsOf(node, use), use);
+  }
+
+  #named(name: string, value: Expression, outer: Use = 'any'): void {
+    if (!isProse(name, value)) this.visit(value, useOf(name) === 'any' ? outer : useOf(name));
+  }
+
+  #textsOf(node: Expression, use: Use): Texts {
+    this.#depth += 1;
+    const texts = this.#evaluate(node, use);
+    this.#depth -= 1;
+    if (texts.length <= maxTexts) return texts;
+    this.#report(texts, use);
+    return computed;
+  }
+
+  #evaluate(node: Expression, use: Use): Texts {
+    if (node.kind === 'text') return [node.text];
+    if (node.kind === 'template')
+      return this.#concat(
+        node.parts.map((part) => this.#textsOf(part, use)),
+        use,
+      );
+    if (node.kind === 'call') return this.#call(node, use);
+    if (node.kind === 'conditional') {
+      this.visit(node.condition, 'any');
+      return [...new Set(node.branches.flatMap((branch) => this.#textsOf(branch, use)))];
+    }
+    if (node.kind === 'object') {
+      for (const { key, value } of node.entries) {
+        this.visit(key, key.kind === 'text' ? 'any' : use);
+        this.#named(constantOf(key) ?? '', value);
+      }
+      return computed;
+    }
+    const [root, name = ''] = node.kind === 'traversal' && node.steps.length === 1 ? namesOf(node) : [];
+    if (root === 'path' && /^(?:module|root|cwd)$/.test(name)) return ownFolder;
+    if (root === 'local' && this.#definitions.has(name)) return this.#inline(name);
+    for (const child of childrenOf(node)) this.visit(child, use === 'any' ? 'any' : 'path');
+    return computed;
+  }
+
+  #call({ name, args }: Call, outer: Use): Texts {
+    const use = outer !== 'any' || aboutFiles.test(name) ? 'path' : 'any';
+    const evaluator: Evaluator = {
+      textsOf: (node) => (node ? this.#textsOf(node, use) : computed),
+      concat: (parts) => this.#concat(parts, use),
+      report: (texts) => this.#report(texts, use),
+      reportFiles: (texts) => this.#add(texts.map((text) => ({ kind: 'files', pattern: patternOf(text) }))),
+    };
+    const texts = pathFunction(name)?.(args, evaluator);
+    if (texts) return texts;
+    for (const arg of args) this.visit(arg, use);
+    return computed;
+  }
+
+  #concat(parts: readonly Texts[], use: Use): Texts {
+    let texts: Texts = [''];
+    for (const part of parts) {
+      const fits = texts.length * part.length <= maxTexts;
+      if (!fits) this.#report(part, use);
+      texts = texts.flatMap((start) => (fits ? part : computed).map((rest) => start + rest));
+    }
+    return texts;
+  }
+
+  #inline(name: string): Texts {
+    if (this.#depth > 2 * maxDepth) {
+      this.#isComplete = false;
+      return computed;
+    }
+    const texts = this.#local(name);
+    if (texts.length > maxTexts || texts.some((text) => text.length > maxLocalLength)) return computed;
+    this.#inlined.add(name);
+    return texts;
+  }
+
+  /** A local that refers to itself is computed. */
+  #local(name: string): Texts {
+    const known = this.#values.get(name);
+    if (known) return known;
+    this.#values.set(name, computed);
+    const texts = (this.#definitions.get(name) ?? []).flatMap((value) => this.#textsOf(value, useOf(name)));
+    this.#values.set(name, texts);
+    return texts;
+  }
+
+  #report(texts: Texts, use: Use): void {
+    for (const text of texts) {
+      const key = `${use} ${text}`;
+      if (this.#reported.has(key)) continue;
+      if (text.length <= maxPathLength) this.#reported.add(key);
+      this.#add(mentionsIn(text, use));
+    }
+  }
+
+  #add(references: readonly Reference[]): void {
+    for (const reference of references) this.#found.set(`${reference.kind} ${reference.pattern}`, reference);
+  }
 }
 
-const interpolation = /\$\{((?:[^{}]|\{[^{}]*\})*)\}/g;
-
-/** The expressions of a template or heredoc that read files. They are evaluated even on lines that look like comments. */
-export const fileExpressionsIn = (template: string): string[] =>
-  (template.match(/(?<=[$%]\{)(?:[^{}]|\{[^{}]{0,4096}\}){0,4096}/g) ?? []).filter((expression) =>
-    /\b(?:template)?file\w*\(/.test(expression),
-  );
-
-function kindOf(token: string, isAboutFiles: boolean): Reference['kind'] | undefined {
-  if (/^(?:\.\/|\.\.(?:\/|$))/.test(token)) return 'path';
-  const pattern = patternOf(token);
-  if (token.startsWith('/') || token.length > 4096 || !/[\p{L}\d]|^\.$/u.test(pattern)) return undefined;
-  if (isAboutFiles) return 'path';
-  if (pattern.startsWith('*')) return /\/\.\.\/|\/.*\.\w+$/.test(pattern) ? 'guess' : undefined;
-  return /\/|\.\w/.test(token) ? 'path' : 'word';
+/** A text can be one path, a command line, or a whole script or document. */
+function mentionsIn(text: string, use: Use): Reference[] {
+  if (text.includes('\n')) return referencesInText(withoutComments(text));
+  if (use === 'module' && text.startsWith('.') && text.length <= maxPathLength)
+    return [{ kind: 'module', pattern: patternOf(text) }];
+  // In `../(old)/a`, the first word does not stand for the whole folder above.
+  const words = wordsOf(text).filter((word) => !(word.endsWith('/') && text.startsWith(word)));
+  return [
+    ...[text, ...words].flatMap((token) => mentionOf(token, use !== 'any')),
+    ...(/[({]/.test(text) ? referencesInText(text) : []),
+  ];
 }
-
-const patternOf = (path: string): string =>
-  path
-    .replace(interpolation, '**')
-    .replace(/\{[^{}]*\}|\$\w+|%[sdv]/g, '**')
-    .replace(/\[[^\]]*\]|\?/g, '*');

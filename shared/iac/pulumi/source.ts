@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { expand, packageFiles } from '../checkout/file-sets.ts';
-import { referencesIn, withoutComments } from '../checkout/references.ts';
+import { referencesInText, withoutComments } from '../checkout/text-references.ts';
 import { foldersUp, matchPaths, type SourceTree } from '../checkout/tree.ts';
 import { follow, namesIn, read, usePath, type Walk } from '../checkout/walk.ts';
 
@@ -12,7 +12,7 @@ export function useProgram(walk: Walk): void {
   if (walk.root !== '.') usePath(walk, walk.root);
   for (const path of walk.exhaustive ? matchPaths(walk.tree, walk.root, '**') : [])
     if (programFile.test(path) && !path.includes('node_modules/'))
-      follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
+      follow(walk, [read(walk, '.', path)], [posix.dirname(path), walk.root]);
   for (const name of namesIn(walk, walk.root, programFile)) read(walk, walk.root, name);
 }
 
@@ -29,7 +29,7 @@ export function addProgramFiles(tree: SourceTree, root: string, paths: Set<strin
 /** An import may omit the file's extension, or name `.js` for `.ts`. */
 function importsOf(tree: SourceTree, path: string): string[] {
   if (!programFile.test(path) && !/(?:^|\/)tsconfig[^/]*\.json$/.test(path)) return [];
-  return referencesIn(withoutComments(new TextDecoder().decode(tree.files.get(path)?.body)))
+  return referencesInText(withoutComments(new TextDecoder().decode(tree.files.get(path)?.body)))
     .flatMap(({ pattern }) => (/^\.\.?\//.test(pattern) ? [pattern, `${pattern.replace(/\.[cm]?js$/, '')}.*`] : []))
     .flatMap((pattern) => matchPaths(tree, posix.dirname(path), pattern))
     .flatMap((found) => expand(tree, found));

@@ -1,20 +1,19 @@
 import type { AttributeUse } from '../../drift/readers/refresh/refreshed.ts';
-import { type Block, blocksOf, type Expression, mergeBodies } from './hcl-body.ts';
+import { type Block, blocksOf, constantOf, type Expression, mergeBodies, namesOf } from '../hcl/syntax.ts';
 
-/** @param blocks a resource's block and its overrides. In JSON syntax, nested blocks are attributes. */
+/** @param blocks a resource's block and its overrides. In JSON syntax, a provider's nested blocks are attributes. */
 export function attributeUse(blocks: readonly Block[], name: string): AttributeUse {
   if (blocks.length === 0) return 'unknown';
   const body = mergeBodies(blocks);
-  const ignored = [
-    ...blocksOf(body, 'lifecycle').flatMap(({ attributes }) => wordsOf(attributes.get('ignore_changes'))),
-    ...wordsOf(body.attributes.get('lifecycle')),
-  ];
+  const ignored = blocksOf(body, 'lifecycle').flatMap(({ attributes }) => ignoredBy(attributes.get('ignore_changes')));
   if (ignored.includes(name) || ignored.includes('all')) return 'ignores';
+  const value = body.attributes.get(name);
   const isSet =
-    (body.attributes.get(name)?.join() ?? 'null') !== 'null' ||
-    blocksOf(body, name).length + blocksOf(body, 'dynamic', name).length > 0 ||
-    wordsOf(body.attributes.get('dynamic')).includes(name);
+    (value !== undefined && !(value.kind === 'literal' && value.text === 'null')) ||
+    blocksOf(body, name).length + blocksOf(body, 'dynamic', name).length > 0;
   return isSet ? 'sets' : 'omits';
 }
 
-const wordsOf = (tokens: Expression = []): string[] => tokens.join(' ').split(/\W+/);
+/** The attribute that each entry starts with. The JSON syntax and Terraform 0.11 quote the entries. */
+const ignoredBy = (value: Expression | undefined): (string | undefined)[] =>
+  (value?.kind === 'list' ? value.items : [value]).map((one) => namesOf(one)[0] ?? constantOf(one)?.split(/\W/, 1)[0]);

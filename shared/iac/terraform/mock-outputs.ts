@@ -1,13 +1,14 @@
 import { parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
 import { parseExact } from '../../json/exact-json.ts';
-import { tokensIn } from './declarations.ts';
+import { parseHcl } from '../hcl/parse.ts';
+import { blocksOf } from '../hcl/syntax.ts';
 
 /**
  * Empties `mock_outputs` in every `dependency` block of a Terragrunt file. Terragrunt does not report when it merges mocks into real outputs or
  * uses those of a disabled dependency, so removing them is the only way to be sure. Line numbers stay the same in HCL.
  */
 export const withoutMockOutputs = (name: string, text: string): string =>
-  name.endsWith('.json') ? inJson(text) : inHcl(text);
+  name.endsWith('.json') ? inJson(text) : inHcl(name, text);
 
 function inJson(text: string): string {
   const unit = parseEmbeddedJson(text);
@@ -16,29 +17,16 @@ function inJson(text: string): string {
   return JSON.stringify({ ...(parseExact(text) as object), dependency: JSON.parse(dependency) });
 }
 
-function inHcl(text: string): string {
-  const emptied = (expression: string): string => ` {${expression.replace(/[^\n]/g, '')}}`;
-  return mockExpressions(text).reduceRight(
-    (all, [start, end]) => all.slice(0, start) + emptied(all.slice(start, end)) + all.slice(end),
-    text,
-  );
-}
-
-/** The start and end offsets of each value of `mock_outputs`. */
-function mockExpressions(text: string): [number, number][] {
-  const found: [number, number][] = [];
-  let [depth, block, previous] = [0, '', '\n'];
-  let start: number | undefined;
-  let end = 0;
-  for (const { token, at } of tokensIn(text)) {
-    if (start !== undefined && depth === 1 && (token === '\n' || token === '}')) {
-      found.push([start, end]);
-      start = undefined;
-    }
-    if (depth === 0 && previous === '\n') block = token;
-    if (depth === 1 && block === 'dependency' && previous === 'mock_outputs' && token === '=') start ??= at + 1;
-    depth += Number(/^[{[(]$/.test(token)) - Number(/^[}\])]$/.test(token));
-    [previous, end] = [token, at + token.length];
+function inHcl(name: string, text: string): string {
+  const file = parseHcl(name, text);
+  const mocks = blocksOf(file, 'dependency').flatMap(({ attributes }) => attributes.get('mock_outputs') ?? []);
+  let [emptied, at] = ['', 0];
+  for (const { start, end } of mocks) {
+    emptied += `${text.slice(at, start)}{${text.slice(start, end).replace(/[^\n]/g, '')}}`;
+    at = end;
   }
-  return found;
+  emptied += text.slice(at);
+  // If Terragrunt can parse more than Lockkeeper, it must refuse an unknown argument instead of using the mocks.
+  const mayHideMocks = file.errorLine !== undefined && name.endsWith('.hcl');
+  return mayHideMocks ? text.replace(/\bmock_outputs(?![\w-])/g, 'mock_outputs_in_unparsed_file') : emptied;
 }

@@ -1,8 +1,11 @@
 import { posix } from 'node:path';
 import type { StackRoot } from '../../model/iac/tool-work.ts';
-import { fileExpressionsIn } from '../checkout/references.ts';
+import { referencesInExpressions } from '../checkout/references.ts';
 import { foldersUp, matchPaths, type SourceTree } from '../checkout/tree.ts';
-import { follow, namesIn, read, useModule, usePath, type Walk } from '../checkout/walk.ts';
+import { follow, followReferences, namesIn, read, useModule, usePath, type Walk } from '../checkout/walk.ts';
+import { parseInterpolations } from '../hcl/parse.ts';
+import { callsTo, type Expression, nodesIn } from '../hcl/syntax.ts';
+import { isConfigurationFile } from './declarations.ts';
 import { stackFile } from './terragrunt.ts';
 
 const rootFile = /(?:^terraform|\.auto)\.tfvars(?:\.json)?$|^\.terraform(?:\.lock\.hcl)?$|^terraform\.d$/;
@@ -10,13 +13,14 @@ const rootFile = /(?:^terraform|\.auto)\.tfvars(?:\.json)?$|^\.terraform(?:\.loc
 export function useRoot(walk: Walk, { varFiles }: StackRoot): void {
   const { root } = walk;
   useModule(walk, root);
-  for (const name of [...namesIn(walk, root, rootFile), ...varFiles]) follow(walk, read(walk, root, name), [root]);
+  for (const name of [...namesIn(walk, root, rootFile), ...varFiles]) follow(walk, [read(walk, root, name)], [root]);
   const stacks = stackFoldersAbove(walk.tree, root);
   if (stacks.length === 0 && namesIn(walk, root, /^terragrunt\.hcl$/).length === 0) return;
   // Terragrunt copies the unit's folder, and looks for included files in the folders above it.
   usePath(walk, root);
   for (const folder of foldersUp(root))
-    for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/)) follow(walk, read(walk, folder, name), foldersUp(root));
+    for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/))
+      follow(walk, [read(walk, folder, name)], foldersUp(root));
   if (stacks.length > 0) useUnitSources(walk);
 }
 
@@ -32,7 +36,7 @@ function useUnitSources(walk: Walk, seen = new Set<string>()): void {
   for (const folder of folders) {
     seen.add(folder);
     for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/))
-      follow(walk, read(walk, folder, name), [folder, ...foldersUp(walk.root)]);
+      follow(walk, [read(walk, folder, name)], [folder, ...foldersUp(walk.root)]);
   }
   if (folders.length > 0) useUnitSources(walk, seen);
 }
@@ -45,8 +49,15 @@ export function followTemplates(walk: Walk, seen = new Set<string>()): void {
   );
   for (const path of paths) {
     seen.add(path);
-    const expressions = fileExpressionsIn(new TextDecoder().decode(tree.files.get(path)?.body));
-    if (expressions.length > 0) follow(walk, expressions.join('\n'), [posix.dirname(path), root]);
+    if (walk.texts.has(path) && isConfigurationFile(posix.basename(path))) continue;
+    const reads = fileReadsIn(new TextDecoder().decode(tree.files.get(path)?.body));
+    followReferences(walk, referencesInExpressions(reads), [posix.dirname(path), root]);
   }
   if (paths.size > 0) followTemplates(walk, seen);
 }
+
+/** A template's expressions are evaluated even on lines that look like comments. */
+const fileReadsIn = (template: string): Expression[] =>
+  template.includes('file')
+    ? parseInterpolations(template).filter((one) => callsTo(/^(?:template)?file/, nodesIn([one])).length > 0)
+    : [];

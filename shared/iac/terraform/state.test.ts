@@ -60,6 +60,7 @@ test.each([
   ],
   ['a.hcl', 'dependency "a" { mock_outputs = local.a[0] }', 'dependency "a" { mock_outputs = {} }'],
   ['a.hcl', 'locals {\n mock_outputs = { a = 1 }\n}', 'locals {\n mock_outputs = { a = 1 }\n}'],
+  ['a.hcl', 'dependency "a" { ? mock_outputs = {} }', 'dependency "a" { ? mock_outputs_in_unparsed_file = {} }'],
   ['a.hcl.json', '{"dependency":{"a":{"mock_outputs":{"a":1}}}}', '{"dependency":{"a":{"mock_outputs":{}}}}'],
 ])('mocks are emptied only in dependency blocks: %s %j', (name, text, expected) =>
   expect(withoutMockOutputs(name, text)).toBe(expected),

@@ -63,7 +63,7 @@ test.each<[string, Files, Partial<Stack>?, string[]?]>([
   ['packages/net/index.ts', { 'package.json': '{}' }, { tool: 'pulumi' }],
 ])('adding or editing %s changes the digest, and editing another stack does not', (path, more, stack, patterns) => {
   const files = { ...main(''), 'live/b/Pulumi.yaml': '', ...more };
-  const results = [{}, { [path]: '1' }, { [path]: '2' }, { [path]: '2', 'live/b/main.tf': '3' }].map((edit) =>
+  const results = [{}, { [path]: '# 1' }, { [path]: '# 2' }, { [path]: '# 2', 'live/b/main.tf': '3' }].map((edit) =>
     JSON.stringify(watch({ ...files, ...edit }, stack, patterns)),
   );
   expect(new Set(results.slice(0, 3)).size).toBe(3);
@@ -111,6 +111,23 @@ test.each<[string, Files]>([
       ...main('module "m" {\n source = "../../m"\n f = "../data/eu/x.json"\n}'),
       'm/main.tf': 'locals { x = file("${path.module}/${var.f}") }',
     },
+  ],
+  ['a local on a line with others', reads('"${local.a}/x.json"', 'locals {\n a = try(var.a, "../../data/eu")\n}')],
+  ['a condition', reads('"${path.module}/${var.a ? "../.." : "."}/${var.b ? "data" : "other"}/${var.c}"')],
+  ['a directive', reads('"../../%{ if var.a }data%{ else }other%{ endif }/${var.c}"')],
+  ['numbered verbs', reads('format("%[2]s/%[1]s/%[3]s", "data", "../..", var.c)')],
+  ['format with a local', reads('format(local.f, var.c)', 'locals { f = "${path.module}/../../data/%s" }')],
+  ['a replaced placeholder', reads('replace("../../data/REGION/x.json", "REGION", var.region)')],
+  ['the folder of a file', reads('"${dirname("../../data/index.json")}/${var.c}"')],
+  ['an escape', reads('"\\u002e./../data/eu/x.json"')],
+  ['a string that contains a comment sign', main('a = "${f(" #")}${file("../../data/eu/x.json")}"')],
+  [
+    'code between two heredocs that look like a comment',
+    main('a = <<E\n/*\nE\nb = file("../../data/eu/x.json")\nc = <<E\n*/\nE\n'),
+  ],
+  [
+    'an included file that cannot be parsed',
+    { ...main('a = file("job.hcl")'), 'live/a/job.hcl': '[[ if ]] a = "../../data/eu/x.json"' },
   ],
   [
     'JSON syntax',
@@ -160,6 +177,24 @@ test('neither a state key beside an unrelated gap nor a huge unclosed interpolat
     'live/a/blob': '${'.padEnd(2e7, 'a'),
   };
   expect(watch(files, { tool: 'terragrunt' })).toHaveProperty('digest');
+});
+
+test.each<[string, Files]>([
+  ['live/a/main.tf cannot be parsed at line 2', main('a = 1\nb = file("../')],
+  ['modules/m/a.tf.json cannot be parsed', { ...usesModule, 'modules/m/a.tf.json': '{' }],
+  [
+    'the locals in live/a are nested too deeply',
+    main(`locals {\n${Array.from({ length: 5000 }, (_, at) => `a${at} = "\${local.a${at + 1}}"`).join('\n')}\n}`),
+  ],
+])('there is no digest if %s', (reason, files) => {
+  expect(watch(files)).toEqual({ reason });
+});
+
+test('locals that double each other, refer to themselves or branch many times do not stop the search', () => {
+  const doubling = Array.from({ length: 60 }, (_, at) => `a${at + 1} = "\${local.a${at}}\${local.a${at}}"`);
+  const branching = '${var.a ? "../../data" : "b"}'.repeat(60);
+  const files = main(`locals {\n a0 = "./a"\n${doubling.join('\n')}\n b = local.b\n c = "${branching}"\n}`);
+  expect(watchedOf({ ...files, 'data/x': '', 'other/x': '' }, {})).toEqual(['live/a/main.tf', 'data/x']);
 });
 
 test('a link that only a wildcard matches is watched', () => {

@@ -41,7 +41,9 @@ export function findWatched(
   );
   if (unmatched !== undefined)
     return { reason: `\`${unmatched}\` matches no file. Patterns are relative to ${stack.root.path}` };
-  const { used, texts, gaps } = analyzeAllUsage(tree, stack);
+  const { used, texts, gaps, doubts } = analyzeAllUsage(tree, stack);
+  const [doubt] = doubts;
+  if (doubt !== undefined) return { reason: doubt };
   const listed = [
     ...patterns.flatMap((pattern) => matchAcrossFolders(tree, root, pattern)),
     ...findUp(tree, root, (name) => versionFiles.includes(name)),

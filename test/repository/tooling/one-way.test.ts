@@ -36,6 +36,21 @@ const rules = [
     except: ['shared/platform/git/git-process.ts'],
   },
   {
+    rule: 'HCL is parsed in shared/iac/hcl',
+    // A pattern for a heredoc, a block's header or a reference, or a library that parses HCL.
+    pattern:
+      /<<-\?|(\/|\\b|\^|\(\?:|\|)(backend|dependency|include|locals|module|provider|resource|terraform|variable)(\\s[*+]| )("[(\\?[]|\\\{)|\b(local|var)\\\.|from '[^.'][^']*hcl/,
+    refuses: [
+      String.raw`/<<-?(\w+)\n/`,
+      String.raw`/\bbackend\s+"?\w+"?\s*\{/`,
+      String.raw`/^provider "(\w+)" \{/gm`,
+      String.raw`/locals\s*\{/`,
+      String.raw`/jsondecode\(var\.(\w+)\)/`,
+      "import { parse } from '@cdktf/hcl2json';",
+    ],
+    except: ['shared/iac/hcl/expressions.ts', 'shared/iac/hcl/scanner.ts'],
+  },
+  {
     rule: 'the details of a problem are read in shared/errors/details.ts',
     pattern: /\bdetails(\?\.)?\[|\bdetails as |= [\w.?()]+\.details \?\? \{\}|\.details \?\? \{\}\) as /,
     refuses: ["problem.details?.['at']", 'details as Edit', 'const { line } = problem.details ?? {};'],

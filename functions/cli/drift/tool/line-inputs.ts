@@ -1,8 +1,9 @@
 /** A line's variables and backend settings, for a read in the user's working tree. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
+import { type Body, constantOf, type Expression } from '../../../../shared/iac/hcl/syntax.ts';
 import { locatesState, recordedBackend } from '../../../../shared/iac/terraform/backend.ts';
-import { attributesIn } from '../../../../shared/iac/terraform/declarations.ts';
 import { variableValues } from '../../../../shared/iac/terraform/variables.ts';
 import { optionalText, readDeclarations } from '../../../../shared/platform/terraform-files.ts';
 import type { ToolRead } from './tool-read.ts';
@@ -27,18 +28,34 @@ export function otherBackendSettings({ line, folder, unitFolder = folder, enviro
     optionalText(resolve(folder, environment['TF_DATA_DIR'] || '.terraform', 'terraform.tfstate')),
   );
   if (line.backend === undefined || recorded === undefined) return [];
-  const ofValues = (values: unknown) => attributesIn('.json', JSON.stringify(values));
-  const given = line.backend.config.flatMap((part) =>
-    typeof part === 'string' ? attributesIn(part, optionalText(resolve(unitFolder, part))) : ofValues(part),
-  );
+  const ofValues = (values: unknown) => settingsIn(parseHcl('.tfvars.json', JSON.stringify(values)));
+  const ofFile = (name: string) =>
+    settingsIn(parseHcl(name.replace(/\.json$/, '.tfvars.json'), optionalText(resolve(unitFolder, name))));
+  const given = line.backend.config.flatMap((part) => (typeof part === 'string' ? ofFile(part) : ofValues(part)));
   const wanted = new Map(
     given.filter(({ path: [name = ''] }) => locatesState(name)).map(({ path, value }) => [path.join('.'), value]),
   );
   // Secrets that are not available here are null, and expressions are not evaluated.
-  const isLiteral = (value: string | undefined): boolean =>
-    value !== undefined && !/^(?:null|var|local)$|\$\{|\\/.test(value);
+  const isLiteral = (value: string | undefined): boolean => value !== undefined && !/^null$|\$\{/.test(value);
   return ofValues(recorded.config)
     .map(({ path, value }) => ({ name: path.join('.'), value }))
     .filter(({ name, value }) => isLiteral(wanted.get(name)) && wanted.get(name) !== value)
     .map(({ name }) => name);
+}
+
+interface Setting {
+  readonly path: readonly string[];
+  /** Undefined if it is computed. */
+  readonly value: string | undefined;
+}
+
+const settingsIn = ({ attributes, blocks }: Body, path: readonly string[] = []): Setting[] => [
+  ...[...attributes].flatMap(([name, value]) => settingsOf(value, [...path, name])),
+  ...blocks.flatMap((block) => settingsIn(block, [...path, ...block.header])),
+];
+
+function settingsOf(node: Expression, path: readonly string[]): Setting[] {
+  if (node.kind === 'list') return node.items.flatMap((item) => settingsOf(item, path));
+  if (node.kind !== 'object') return [{ path, value: constantOf(node) }];
+  return node.entries.flatMap(({ key, value }) => settingsOf(value, [...path, constantOf(key) ?? '']));
 }

@@ -1,4 +1,17 @@
 import { posix } from 'node:path';
+import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
+import {
+  attributesIn,
+  type Block,
+  type Body,
+  blocksOf,
+  constantOf,
+  expressionsIn,
+  mergeBodies,
+  namesOf,
+  nodesIn,
+  outlineOf,
+} from '../../../../shared/iac/hcl/syntax.ts';
 import { isConfigurationFile } from '../../../../shared/iac/terraform/declarations.ts';
 import type { RepositoryFiles } from '../repository/repository-files.ts';
 import { cdktfStacks, outputOf } from './cdktf.ts';
@@ -9,32 +22,32 @@ import { terragruntUnits } from './terragrunt-units.ts';
 import { readTerramate } from './terramate.ts';
 
 export const samples = /(?:^|\/)(?:examples?|fixtures?|testdata|tests)(?:\/|$)/;
-const backend = /\bbackend\s+"?\w+"?\s*\{|\bcloud\s*\{|"(?:backend|cloud)"\s*:\s*[[{]/;
 
 export const noBackendNote = 'It declares no backend. Add one, so that its state outlives the job.';
 
 /** Every stack below the folder that `init` runs in, in the order of their paths, and notes on those without a line. */
 export function findRoots(files: RepositoryFiles): { readonly stacks: FoundStack[]; readonly notes: string[] } {
-  const texts = new Map([...files.folders.keys()].map((folder) => [folder, configurationOf(files, folder)]));
+  const bodies = new Map([...files.folders.keys()].map((folder) => [folder, configurationOf(files, folder)]));
+  const bodyOf = (path: string): Body => bodies.get(path) ?? mergeBodies([]);
   const isReleased = (path: string): boolean =>
-    !samples.test(posix.relative(files.start, path)) || backend.test(texts.get(path) ?? '');
+    !samples.test(posix.relative(files.start, path)) || backendsOf(bodyOf(path)).length > 0;
   const having = (isKind: (names: readonly string[]) => boolean): string[] =>
     [...files.folders].flatMap(([path, names]) => (isKind(names) && isReleased(path) ? [path] : []));
   const apps = having((names) => names.includes('cdktf.json'));
   const synthesized = apps.map((path) => outputOf(files, path));
   const units = terragruntUnits(files);
   const terramate = readTerramate(files);
-  const called = new Set([...texts].flatMap(([folder, text]) => pathsIn(folder, text, 'source')));
+  const called = new Set([...bodies].flatMap(([folder, body]) => localSourcesOf(folder, body)));
   const wrapped = wrappedNames(files, units.stacks);
   // A folder without a backend is a root unless it looks like a module, or only holds files that roots link to.
   function isRoot(path: string): boolean {
     if (synthesized.some((output) => isBelow(path, output))) return false;
     if (terramate.lacksCode(path)) return true;
     if (!files.folders.get(path)?.some(isConfigurationFile)) return false;
-    const text = texts.get(path) ?? '';
+    const backends = backendsOf(bodyOf(path));
     // Modules for Terragrunt have an empty backend block.
-    if (backend.test(text) && !(units.stacks.length > 0 && partialBackend.test(text))) return true;
-    const types = rootBody(files, path).blocks.map(({ header }) => header[0] ?? '');
+    if (backends.length > 0 && !(units.stacks.length > 0 && backends.some(isPartial))) return true;
+    const types = bodyOf(path).blocks.map(({ header }) => header[0] ?? '');
     const onlyDeclares =
       types.length > 0 && types.every((type) => /^(?:provider|variable|locals|terraform)$/.test(type));
     return !(
@@ -46,7 +59,7 @@ export function findRoots(files: RepositoryFiles): { readonly stacks: FoundStack
   }
   const roots = having((names) => !isPulumiProject(names) && !names.includes('terragrunt.hcl')).filter(isRoot);
   const stacks = [
-    ...roots.map((path) => terraformRoot(files, path, texts.get(path) ?? '')),
+    ...roots.map((path) => terraformRoot(files, path, bodyOf(path))),
     ...units.stacks.filter(({ params }) => isReleased(params.path)),
     ...pulumiStacks(files, having(isPulumiProject)),
     ...apps.flatMap((path) => cdktfStacks(files, path)),
@@ -63,23 +76,37 @@ function wrappedNames({ folders, read }: RepositoryFiles, units: readonly FoundS
   const sources = [...(units.length > 0 ? folders : [])].flatMap(([folder, names]) =>
     names
       .filter((name) => /^[^.].*\.hcl$/.test(name))
-      .flatMap((name) => read(folder, name)?.match(/source\w*\s*=.*/g) ?? []),
+      .flatMap((name) => attributesIn(parseHcl(name, read(folder, name) ?? '')))
+      .flatMap(([name, value]) => (name.includes('source') ? [value] : [])),
   );
-  const endings = sources.flatMap((row) => row.match(/(?<=\/)[\w-]+(?=[/.]*["?])/g) ?? []);
+  const endings = nodesIn(sources).flatMap(
+    (node) => outlineOf(node, () => '*')?.match(/(?<=\/)[\w-]+(?=[/.]*(?:\?|$))/g) ?? [],
+  );
   return new Set([...endings, ...units.map(({ params }) => posix.basename(params.path))]);
 }
 
-const partialBackend = /\bbackend\s+"?\w+"?\s*\{\s*\}|\bbackend\s+"s3"\s*\{(?![^}]*\bkey\s*=)/;
+const backendsOf = (body: Body): Block[] =>
+  blocksOf(body, 'terraform').flatMap((settings) => [...blocksOf(settings, 'backend'), ...blocksOf(settings, 'cloud')]);
 
-function configurationOf({ folders, read }: RepositoryFiles, folder: string): string {
-  const names = (folders.get(folder) ?? []).filter((name) => isConfigurationFile(name) || name === 'terragrunt.hcl');
-  return names.map((name) => read(folder, name)?.replace(/^[ \t]*(?:\/\*[\s\S]*?\*\/|(?:#|\/\/).*)/gm, '')).join('\n');
+/** A block in the JSON syntax, which has no span, is generated for a root and does not count. */
+const isPartial = ({ header: [type, name], attributes, blocks, end }: Block): boolean =>
+  type === 'backend' && end > 0 && (name === 's3' ? !attributes.has('key') : attributes.size + blocks.length === 0);
+
+/** A folder's configuration, with its Terragrunt unit and the code that the unit generates. */
+function configurationOf(files: RepositoryFiles, folder: string): Body {
+  const isUnit = files.folders.get(folder)?.includes('terragrunt.hcl');
+  const unit = parseHcl('terragrunt.hcl', (isUnit && files.read(folder, 'terragrunt.hcl')) || '');
+  const generated = blocksOf(unit, 'generate').map(({ attributes }) =>
+    parseHcl('generated.tf', outlineOf(attributes.get('contents'), () => 'computed') ?? ''),
+  );
+  return mergeBodies([rootBody(files, folder), unit, ...generated]);
 }
 
-const pathsIn = (folder: string, text: string, attribute: string): string[] =>
-  [...text.matchAll(new RegExp(`\\b${attribute}"?\\s*[=:]\\s*"(\\.[^"]*)"`, 'g'))].map(([, path = '']) =>
-    posix.join(folder, path, '.'),
-  );
+const localSourcesOf = (folder: string, body: Body): string[] =>
+  attributesIn(body).flatMap(([name, value]) => {
+    const source = name === 'source' ? constantOf(value) : undefined;
+    return source?.startsWith('.') ? [posix.join(folder, source, '.')] : [];
+  });
 
 /** The tool that a folder's files, or the nearest version file, point to. */
 export function toolOf({ folders, read }: RepositoryFiles, path: string): 'terraform' | 'tofu' | 'terragrunt' {
@@ -97,19 +124,20 @@ export function toolOf({ folders, read }: RepositoryFiles, path: string): 'terra
   }
 }
 
-function terraformRoot(files: RepositoryFiles, path: string, text: string): FoundStack {
+function terraformRoot(files: RepositoryFiles, path: string, body: Body): FoundStack {
+  const backends = backendsOf(body);
   const tool = toolOf(files, path);
   const varFiles = [...files.folders]
     .filter(([folder, names]) => folder === path || (isBelow(folder, path) && !names.some(isConfigurationFile)))
     .flatMap(([folder, names]) => names.map((name) => posix.join(posix.relative(path, folder), name)))
     .filter((name) => /\.tfvars(?:\.json)?$/.test(name) && !/^(?:terraform|[^/]*\.auto)\.tfvars/.test(name));
   const notes = [
-    ...(backend.test(text) ? [] : [noBackendNote]),
-    ...(partialBackend.test(text)
+    ...(backends.length > 0 ? [] : [noBackendNote]),
+    ...(backends.some(isPartial)
       ? ['Its backend block is incomplete. Set `backend_config`.']
       : bucketNotes(files, { path })),
     ...(varFiles.length > 0 ? [`Set \`var_files\` if it needs any of ${varFiles.join(', ')}.`] : []),
-    ...(/\bterraform\.workspace\b/.test(text)
+    ...(expressionsIn(body).some((node) => namesOf(node).join('.') === 'terraform.workspace')
       ? ['It uses workspaces. Set `workspace`; `${ctx.slug}` gives one per pull request.']
       : []),
   ];

@@ -1,6 +1,6 @@
 /** Evaluates the simple expressions that name other stacks. Anything else is `undefined`; nothing is run. */
 import { posix } from 'node:path';
-import { type Body, blocksOf, type Expression, nesting, tokensOf } from '../../../../shared/iac/terraform/hcl-body.ts';
+import { type Body, blocksOf, constantOf, type Entry, type Expression } from '../../../../shared/iac/hcl/syntax.ts';
 
 /** Maps are functions, so that only the entries in use are evaluated. Numbers and booleans are text. */
 export type Value = string | readonly Value[] | Lookup | undefined;
@@ -40,70 +40,56 @@ export function withLocals(body: Body, outer: Scope): Scope {
   return scope;
 }
 
-/** Longer expressions and texts are data, not the name of a stack. The limits also bound the recursion. */
-const maxTokens = 20_000;
+/** A longer text is data, not the name of a stack. */
 const maxText = 4096;
 
-function evaluate(expression: Expression, scope: Scope): Value {
-  if (expression.length > maxTokens) return undefined;
-  const [first = [], ...rest] = groups(expression).filter(([token]) => token !== '\n');
-  const [word = '', ...inner] = first;
-  let value: Value;
-  if (word.startsWith('"')) value = template(word.slice(1, -1), scope);
-  else if (word === '(') value = evaluate(inner.slice(0, -1), scope);
-  else if (word === '[') value = list(first, scope);
-  else if (word === '{') value = object(first, scope);
-  else if (rest[0]?.[0] === '(') value = call(word, list(rest.shift() ?? [], scope), scope);
-  else value = /^(?:\d+|true|false)$/.test(word) ? word : scope.names(word);
-  for (let step = rest.shift(); step !== undefined; step = rest.shift()) {
-    const index = step[0] === '[' ? textOf(evaluate(step.slice(1, -1), scope)) : undefined;
-    const name = step[0] === '.' ? rest.shift()?.[0] : index;
+function evaluate(node: Expression, scope: Scope): Value {
+  const each = (nodes: readonly Expression[]): Value[] => nodes.map((one) => evaluate(one, scope));
+  switch (node.kind) {
+    case 'literal':
+      return node.text === 'null' ? undefined : node.text;
+    case 'text':
+      return node.text;
+    case 'template':
+      return node.isHeredoc ? undefined : template(each(node.parts));
+    case 'name':
+      return scope.names(node.name);
+    case 'traversal':
+      return node.steps.reduce<Value>(
+        (value, step) => {
+          const name = typeof step === 'string' ? step : textOf(evaluate(step, scope));
+          return name === undefined ? undefined : member(value, name);
+        },
+        evaluate(node.of, scope),
+      );
+    case 'call':
+      return call(node.name, each(node.args), scope);
+    case 'list':
+      return each(node.items);
+    case 'object':
+      return object(node.entries, scope);
+    default:
+      return undefined;
+  }
+}
+
+/** A computed key could be any key. */
+function object(entries: readonly Entry[], scope: Scope): Value {
+  const attributes = new Map<string, Expression>();
+  for (const { key, value } of entries) {
+    const name = constantOf(key) ?? textOf(evaluate(key, scope));
     if (name === undefined) return undefined;
-    value = member(value, name);
+    attributes.set(name, value);
   }
-  return value;
-}
-
-/** Single tokens, and brackets with their content. */
-function groups(tokens: Expression): Expression[] {
-  const found: Expression[] = [];
-  let [depth, start] = [0, 0];
-  for (const [at, token] of tokens.entries()) {
-    depth += nesting(token);
-    if (depth > 100) return [];
-    if (depth > 0) continue;
-    found.push(tokens.slice(start, at + 1));
-    start = at + 1;
-  }
-  return found;
-}
-
-/** The parts between a group's brackets. */
-function split(group: Expression, separators: readonly string[]): Expression[] {
-  const parts: Expression[][] = [[]];
-  for (const one of groups(group.slice(1, -1))) {
-    if (separators.includes(one[0] ?? '')) parts.push([]);
-    else if (one[0] !== '\n') parts.at(-1)?.push(one);
-  }
-  return parts.filter((part) => part.length > 0).map((part) => part.flat());
-}
-
-const list = (group: Expression, scope: Scope): Value[] => split(group, [',']).map((item) => evaluate(item, scope));
-
-function object(group: Expression, scope: Scope): Value {
-  const entries = split(group, [',', '\n']);
-  if (entries.some(([, sign]) => sign !== '=' && sign !== ':')) return undefined;
-  const attributes = new Map(entries.map(([key = '', , ...value]) => [key.replace(/^"|"$/g, ''), value]));
   return attributesOf({ attributes }, scope);
 }
 
-function template(text: string, scope: Scope): Value {
-  const parts = text.split(/\$\{((?:[^{}"]|"(?:[^"$]|\$\{[^{}]*\})*")*)\}/);
-  if (parts.some((part, at) => at % 2 === 0 && /\\|[$%]\{/.test(part))) return undefined;
-  const values = parts.map((part, at) => (at % 2 === 0 ? part : evaluate(tokensOf(part), scope)));
-  if (parts.length === 3 && parts[0] === '' && parts[2] === '') return values[1];
-  const joined = values.every((value) => typeof value === 'string') ? values.join('') : undefined;
-  return joined !== undefined && joined.length <= maxText ? joined : undefined;
+/** A template that is one interpolation has that value, whatever its type. */
+function template(values: readonly Value[]): Value {
+  const isText = values.every((value) => typeof value === 'string');
+  if (!isText) return values.length === 1 ? values[0] : undefined;
+  const joined = values.join('');
+  return joined.length <= maxText ? joined : undefined;
 }
 
 function call(name: string, args: readonly Value[], scope: Scope): Value {

@@ -1,7 +1,8 @@
 /** Matches `terraform_remote_state` blocks with the backends of other roots. */
 import { posix } from 'node:path';
+import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
+import { type Body, blocksOf, mergeBodies } from '../../../../shared/iac/hcl/syntax.ts';
 import { isConfigurationFile } from '../../../../shared/iac/terraform/declarations.ts';
-import { type Body, blocksOf, mergeBodies, parseBody } from '../../../../shared/iac/terraform/hcl-body.ts';
 import { isPlainMap } from '../../../../shared/json/json-value.ts';
 import type { RepositoryFiles } from '../repository/repository-files.ts';
 import type { Dependency, FoundStack } from './found-stack.ts';
@@ -34,7 +35,7 @@ type Params = FoundStack['params'];
 
 export const rootBody = ({ folders, read }: RepositoryFiles, path: string): Body =>
   mergeBodies(
-    (folders.get(path) ?? []).filter(isConfigurationFile).map((name) => parseBody(name, read(path, name) ?? '')),
+    (folders.get(path) ?? []).filter(isConfigurationFile).map((name) => parseHcl(name, read(path, name) ?? '')),
   );
 
 /** The key of a root's own state, and the states that it reads, given its line's workspace, backend and variables. */
@@ -139,5 +140,5 @@ function settingsOf(files: RepositoryFiles, folder: string, source: unknown): Lo
   if (isPlainMap(source)) return (name) => (Object.hasOwn(source, name) ? String(source[name]) : undefined);
   const path = posix.join(folder, String(source));
   const text = path.startsWith('../') ? undefined : files.read(path);
-  return attributesOf(parseBody(path.replace(/\.json$/, '.tfvars.json'), text ?? ''), literals);
+  return attributesOf(parseHcl(path.replace(/\.json$/, '.tfvars.json'), text ?? ''), literals);
 }

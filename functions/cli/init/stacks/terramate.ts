@@ -1,8 +1,9 @@
 /** What a Terramate project adds to its roots: their order, watched files and generated code. */
 import { posix } from 'node:path';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
+import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
+import { type Body, blocksOf, mergeBodies } from '../../../../shared/iac/hcl/syntax.ts';
 import { isConfigurationFile } from '../../../../shared/iac/terraform/declarations.ts';
-import { type Body, blocksOf, mergeBodies, parseBody } from '../../../../shared/iac/terraform/hcl-body.ts';
 import type { RepositoryFiles } from '../repository/repository-files.ts';
 import { anyStack, type Dependency, type FoundStack, isBelow } from './found-stack.ts';
 import { attributesOf, itemsOf, textOf } from './hcl-values.ts';
@@ -26,7 +27,7 @@ export function readTerramate(files: RepositoryFiles): Terramate {
     mergeBodies(
       (files.folders.get(folder) ?? [])
         .filter(isTerramateFile)
-        .map((name) => parseBody(name, files.read(folder, name) ?? '')),
+        .map((name) => parseHcl(name, files.read(folder, name) ?? '')),
     );
   const bodies = new Map([...files.folders.keys()].map((folder) => [folder, bodyOf(folder)]));
   const declared = [...bodies].flatMap(([path, body]) =>

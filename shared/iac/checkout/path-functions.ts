@@ -1,0 +1,130 @@
+/** The functions of Terraform and Terragrunt with which paths are built. The result of any other counts as computed. */
+import { constantOf, type Expression } from '../hcl/syntax.ts';
+
+/** The texts that an expression can have, with `**` for each computed part. */
+export type Texts = readonly string[];
+
+export const computed: Texts = ['**'];
+
+/** The walk tries each folder that this can stand for: the module's, the root's, or one above a Terragrunt unit. */
+export const ownFolder: Texts = ['./'];
+
+export interface Evaluator {
+  /** Call it once for each argument that is not constant, because it also finds the references inside. */
+  textsOf(node: Expression | undefined): Texts;
+  concat(parts: readonly Texts[]): Texts;
+  /** For texts that do not become part of the result. */
+  report(texts: Texts): void;
+  reportFiles(globs: Texts): void;
+}
+
+/** Returns undefined, before it evaluates anything, if it cannot tell the result. */
+type PathFunction = (args: readonly Expression[], evaluator: Evaluator) => Texts | undefined;
+
+const anyArgument: PathFunction = (args, { textsOf }) =>
+  args.length > 0 ? [...new Set(args.flatMap(textsOf))] : undefined;
+
+const dirname: PathFunction = ([path], { textsOf }) => {
+  const texts = textsOf(path);
+  return path?.kind === 'call' && path.name === 'find_in_parent_folders' ? ownFolder : texts.map(parentOf);
+};
+
+function parentOf(path: string): string {
+  const slash = path.lastIndexOf('/');
+  const name = path.slice(slash + 1);
+  if (name.includes('*')) return slash < 0 ? '**' : `${path.slice(0, slash)}/**`;
+  // `..` cannot follow a file's name.
+  return /^\.{0,2}$/.test(name) ? `${path}/..` : slash < 0 ? './' : path.slice(0, slash);
+}
+
+const basename: PathFunction = ([path], { textsOf }) => {
+  textsOf(path);
+  return computed;
+};
+
+const join: PathFunction = ([separator, ...lists], { textsOf, concat, report }) => {
+  const between = constantOf(separator);
+  if (between === undefined) return undefined;
+  const items = lists.flatMap((list) => (list.kind === 'list' ? list.items : [list])).map(textsOf);
+  // Other separators list several paths, or build a name.
+  if (between !== '/' && between !== '') items.forEach(report);
+  return concat(items.flatMap((item, at) => (at === 0 ? [item] : [[between], item])));
+};
+
+const split: PathFunction = ([separator, text], { textsOf, report }) => {
+  if (constantOf(separator) === undefined) return undefined;
+  report(textsOf(text));
+  return computed;
+};
+
+const verb = /(%%|%[-+# 0]{0,5}\d{0,9}(?:\.\d{1,9})?(?:\[\d+\])?[a-zA-Z])/;
+
+const format: PathFunction = ([pattern, ...args], { textsOf, concat, report }) => {
+  const [patterns, values] = [textsOf(pattern), args.map(textsOf)];
+  const unused = new Set(values);
+  const texts = patterns.flatMap((one) => {
+    let next = 0;
+    const parts = one.split(verb).map((part, at): Texts => {
+      if (at % 2 === 0 || part === '%%') return [at % 2 === 0 ? part : '%'];
+      next = Number(/\[(\d+)\]/.exec(part)?.[1] ?? next + 1);
+      const value = values[next - 1];
+      // A long value is used once, so that a short pattern cannot make a huge text.
+      if (!value || !/^%(?:\[\d+\])?[sv]$/.test(part) || (!unused.has(value) && value.some(isLong))) return computed;
+      unused.delete(value);
+      return value;
+    });
+    return concat(parts);
+  });
+  unused.forEach(report);
+  return texts;
+};
+
+const isLong = (text: string): boolean => text.length > 256;
+
+/** The replaced text can be anywhere in a path, so the folder before it counts whole. */
+const replace: PathFunction = ([text, search, replacement], { textsOf, report }) => {
+  const [texts, sought] = [textsOf(text), constantOf(search)];
+  if (sought === undefined) report(textsOf(search));
+  report(texts);
+  if (constantOf(replacement) !== '.') report(textsOf(replacement));
+  const isPattern = sought === undefined || /^\/.+\/$/s.test(sought);
+  const changed = texts.flatMap((one) => {
+    const start = /^(?:\.\.?\/+)+/.exec(one)?.[0];
+    const at = isPattern ? (start?.length ?? -1) : one.indexOf(sought);
+    return start === undefined || at < 0 ? [] : [`${one.slice(0, one.lastIndexOf('/', Math.max(at - 1, 0)) + 1)}**`];
+  });
+  report(changed);
+  return computed;
+};
+
+const fileset: PathFunction = ([folder, glob], { textsOf, concat, report, reportFiles }) => {
+  const [folders, globs] = [textsOf(folder), textsOf(glob)];
+  const known = folders.filter((one) => one !== computed[0]);
+  if (known.length < folders.length) report(globs);
+  if (known.length > 0) reportFiles(concat([known, ['/'], globs]));
+  return computed;
+};
+
+const functions = new Map(
+  Object.entries<PathFunction>({
+    abspath: anyArgument,
+    basename,
+    coalesce: anyArgument,
+    dirname,
+    fileset,
+    format,
+    formatlist: format,
+    join,
+    pathexpand: anyArgument,
+    replace,
+    split,
+    tostring: anyArgument,
+    trimspace: anyArgument,
+    try: anyArgument,
+  }),
+);
+
+const givesOwnFolder = /^get_(?:\w*terragrunt_dir|repo_root|path_to_repo_root)$/;
+
+export const pathFunction = (name: string): PathFunction | undefined =>
+  givesOwnFolder.test(name) ? () => ownFolder : functions.get(name);
