@@ -64,7 +64,7 @@ const rules = [
     except: [
       // These classify the text of a library, tool or service that offers no code.
       'functions/cli/backends/remote/aws-problem.ts',
-      'functions/cli/command-line.ts',
+      'functions/cli/parser-error.ts',
       'shared/iac/pulumi/diagnostics.ts',
       'shared/platform/aws/codebuild-runner.ts',
       'shared/platform/github/failed-call.ts',
