@@ -209,7 +209,9 @@ function mentionsIn(text: string, use: Use): Reference[] {
   if (use === 'module' && text.startsWith('.') && text.length <= maxPathLength)
     return [{ kind: 'module', pattern: patternOf(text) }];
   // In `../(old)/a`, the first word does not stand for the whole folder above.
-  const words = wordsOf(text).filter((word) => !(word.endsWith('/') && text.startsWith(word)));
+  const words = wordsOf(text.replaceAll('file://', ' ')).filter(
+    (word) => !(word.endsWith('/') && text.startsWith(word)),
+  );
   return [
     ...[text, ...words].flatMap((token) => mentionOf(token, use !== 'any')),
     ...(/[({]/.test(text) ? referencesInText(text) : []),

@@ -1,4 +1,4 @@
-/** The syntax tree of HCL, and ways to search it. Chains of operators and of steps are flat, so a tree is never deeper than {@link maxDepth}. */
+/** The syntax tree of HCL, and ways to search it. Chains of operators and of steps are flat, so {@link maxDepth} bounds the depth of a tree. */
 
 /** Deeper nesting is a syntax error, so that code may walk a tree recursively. */
 export const maxDepth = 200;
