@@ -8,8 +8,9 @@ import { textOf } from '../../../../infra/simulator/slack/block-kit.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { createFixture, hintFlagsOf } from '../../../scenarios/fixture.ts';
 import { githubOutput } from '../../../scenarios/observed.ts';
+import type { Step } from '../../../scenarios/options.ts';
 import { playStep } from '../../../scenarios/play.ts';
-import { type Step, scenarioSchema } from '../../../scenarios/scenario.ts';
+import { scenarioSchema } from '../../../scenarios/scenario.ts';
 import { openCloud } from '../../../support/harness/cloud.ts';
 import { exampleOf, normalize } from '../transcript.ts';
 
