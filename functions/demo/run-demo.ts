@@ -1,5 +1,5 @@
 import { mark, writesSince } from './actions/pull-requests.ts';
-import type { Chapter, Page } from './context/chapter.ts';
+import { type Chapter, type Page, takeCheckCount } from './context/chapter.ts';
 import { type DemoContext, untilIdle } from './context/context.ts';
 import { checkFinalState } from './final-checks.ts';
 import { prices } from './output/prices.ts';
@@ -12,8 +12,9 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
   const started = performance.now();
   const results: ChapterResult[] = [];
   const skipped: DemoResult['untold'][number][] = [];
+  let checks = 0;
   for (const [at, chapter] of chapters.entries()) {
-    printer.chapter(at + 1, chapters.length, chapter.title);
+    printer.chapter(at + 1, chapters.length, chapter.title, chapter.section);
     const why = await chapter.needs?.();
     if (why !== undefined) {
       skipped.push({ name: chapter.name, title: chapter.title, why });
@@ -22,6 +23,7 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
     }
     const result = await runChapter(context, chapter, printer);
     results.push(result);
+    checks += takeCheckCount();
     if (!result.ok) break;
   }
   const failed = results.find((result) => !result.ok);
@@ -36,6 +38,7 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
     chapters: results,
     untold: skipped,
     total: {
+      checks: checks + takeCheckCount(),
       providerWrites: results.reduce((count, result) => count + result.providerWrites, 0),
       aws,
       seconds: secondsSince(started),
@@ -55,6 +58,7 @@ async function runChapter(context: DemoContext, chapter: Chapter, printer: Print
       steps.push({ outside, lockkeeper });
       printer.step(outside, lockkeeper);
     },
+    summary: printer.summary,
     show: printer.show,
     run({ id, kind = 'apply', outcome, phase }, note) {
       runs.set(id, { id, kind, status: outcome ?? phase, ...(note === undefined ? {} : { note }) });

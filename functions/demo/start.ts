@@ -3,12 +3,24 @@ import { selectChapters } from './chapters.ts';
 import { type DemoContext, openDemo } from './context/context.ts';
 import { keepOpen, playground } from './keep.ts';
 import { type DemoOptions, readOptions, usage } from './options.ts';
+import { briefPrinter } from './output/brief-printer.ts';
 import { type Printer, silent, textPrinter } from './output/printer.ts';
 import type { DemoResult } from './output/result.ts';
+import { wrap } from './output/wrap.ts';
 import { play } from './run-demo.ts';
 
 /** The conventional exit code after SIGINT. */
 const interrupted = 130;
+
+const introduction =
+  'Lockkeeper’s real code releases a web shop on this machine, with a local AWS emulator and simulated GitHub, Slack, Neon (database), Vercel (hosting) and Clerk (sign-in).';
+
+const nextSteps = [
+  'Next:',
+  '  npm start -- --keep      Approve a plan yourself in the web console',
+  '  npm start -- --verbose   See every step, and what it would cost on AWS',
+  '  docs/tutorial.md         Write and release your first plan',
+];
 
 const options = readOptions(process.argv.slice(2));
 if ('wrong' in options) {
@@ -63,13 +75,18 @@ async function finish(
 type Narrator = Printer & { greet(afterMs: number, context: DemoContext): void; print(text: string): void };
 
 /** Binds stdout before the functions' logs are redirected. */
-function createPrinter({ json }: DemoOptions): Narrator {
+function createPrinter({ json, verbose, keep }: DemoOptions): Narrator {
   if (json) return { ...silent, greet() {}, print() {} };
   const write = process.stdout.write.bind(process.stdout);
   const print = (text: string): void => void write(text);
   const live = process.stdout.isTTY === true && process.env['TERM'] !== 'dumb';
+  const screen = { print, live, colour: live && !process.env['NO_COLOR'], columns: process.stdout.columns || 100 };
+  if (!verbose) {
+    const greet = () => print(`${wrap(introduction, Math.min(screen.columns, 100)).join('\n')}\n`);
+    return { ...briefPrinter(screen, keep ? [] : nextSteps), print, greet };
+  }
   return {
-    ...textPrinter({ print, live, colour: live && !process.env['NO_COLOR'], columns: process.stdout.columns || 100 }),
+    ...textPrinter(screen),
     print,
     greet(afterMs, { harness }) {
       print(

@@ -394,8 +394,8 @@ describe('--keep', () => {
 describe('npm start', () => {
   const start = (...flags: string[]) => spawnSync(process.execPath, [program, ...flags], { encoding: 'utf8' });
 
-  it('prints plain text if stdout is not a terminal', () => {
-    const { status, stdout, stderr } = start('--chapter', 'again', ...bundles);
+  it('prints every step with --verbose, as plain text if stdout is not a terminal', () => {
+    const { status, stdout, stderr } = start('--verbose', '--chapter', 'again', ...bundles);
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     expect(stdout).toMatch(/1\/2 {2}A pull request opens\n {4}• .+\n {4}→ .+/);
     expect(stdout).toMatch(/total .+\n/);

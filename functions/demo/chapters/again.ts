@@ -1,3 +1,4 @@
+import { count } from '../../../shared/render/text/labels.ts';
 import { mark, pullOf } from '../actions/pull-requests.ts';
 import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
@@ -22,6 +23,9 @@ export const again: Chapter = {
     page.step(
       `GitHub redelivers pull_request.opened for #${pull.number} with the same delivery id`,
       'Lockkeeper ignores the duplicate: no new run and no provider requests',
+    );
+    page.summary(
+      `GitHub sends that event twice. Lockkeeper ignores the copy, so there is still ${count(now.length, 'run')}.`,
     );
   },
 };

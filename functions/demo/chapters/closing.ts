@@ -1,4 +1,5 @@
 import { demo } from '../../../infra/simulator/seed.ts';
+import { count } from '../../../shared/render/text/labels.ts';
 import {
   branchNames,
   commentOf,
@@ -17,13 +18,18 @@ export const closing: Chapter = {
   title: 'The pull requests close',
   after: ['opening'],
   async run(context, page) {
-    for (const pull of [...context.pulls.values()].reverse()) await close(context, page, pull);
+    let destroyed = 0;
+    for (const pull of [...context.pulls.values()].reverse()) destroyed += await close(context, page, pull);
     checkEqual(branchNames(context), ['main'], 'only the main Neon branch remains');
     checkEqual(redirects(context), [demo.clerkRedirect], 'only the pre-existing Clerk redirect remains (I5)');
+    page.summary(
+      `The pull requests close. Lockkeeper deletes the ${count(destroyed, 'resource')} it created, and nothing else.`,
+    );
   },
 };
 
-async function close(context: DemoContext, page: Page, pull: Pull): Promise<void> {
+/** Returns the number of destroyed resources. */
+async function close(context: DemoContext, page: Page, pull: Pull): Promise<number> {
   const managed = (await ledgerOf(context, pull)).flatMap((line) => line.entries);
   context.harness.sim.control.edit('github.close', { number: pull.number, merged: true });
   await sendWebhook(context, 'pull_request.closed', { number: pull.number });
@@ -47,4 +53,5 @@ async function close(context: DemoContext, page: Page, pull: Pull): Promise<void
       `${label} existed before the pull request`,
       'Lockkeeper adopted it instead of creating it, so it is kept',
     );
+  return managed.length - adopted.length;
 }

@@ -34,5 +34,7 @@ export const consoleEdit: Chapter = {
       `A user sets CHECKOUT_MODE to “debug” in Vercel, then kim pushes ${short(pull.sha)}`,
       'Lockkeeper does not overwrite the value: the line fails with DRIFT_CHANGED, shown in the comment',
     );
+    const edited = variablesOf(context, 'checkout')['CHECKOUT_MODE'];
+    page.summary(`Someone sets a variable to “${edited}” in Vercel. Lockkeeper reports the drift and leaves it.`);
   },
 };

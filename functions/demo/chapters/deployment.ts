@@ -1,5 +1,6 @@
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { count } from '../../../shared/render/text/labels.ts';
 import { checkoutPlan } from '../actions/plans.ts';
 import {
   checkNoWrites,
@@ -63,6 +64,9 @@ export const deployment: Chapter = {
     page.step(
       'Clerk responds slowly, and SQS delivers the same job again',
       'The second worker sees that the job is claimed, so only one redirect is created',
+    );
+    page.summary(
+      `kim puts that value in the plan. After the build, Lockkeeper adds ${count(listed.length, 'sign-in URL')} to Clerk.`,
     );
   },
 };

@@ -48,5 +48,8 @@ export const drift: Chapter = {
       'robin selects the “Repair” checkbox',
       'Lockkeeper restores the variable and redeploys the site; the receipt records robin’s approval',
     );
+    page.summary(
+      `A scan finds a manual edit in production. robin selects “Repair” in issue #${drifted.number}, which undoes it.`,
+    );
   },
 };

@@ -67,5 +67,8 @@ export const moved: Chapter = {
       'robin reviews and approves the new plan',
       'Lockkeeper applies it; the receipt records both digests and why the first plan was stale',
     );
+    page.summary(
+      `Production changes while a plan awaits approval. Lockkeeper plans again and asks ${report.decisions?.at(-1)?.person} again.`,
+    );
   },
 };

@@ -42,5 +42,8 @@ export const neighbour: Chapter = {
       'The run had already created a Neon branch',
       'Lockkeeper rolls back the failed run and deletes the branch',
     );
+    page.summary(
+      `lou’s #${pull.number} tries to set a variable that #${first.number} owns. Lockkeeper refuses, and undoes the run.`,
+    );
   },
 };

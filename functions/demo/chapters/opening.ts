@@ -1,4 +1,5 @@
 import { demo } from '../../../infra/simulator/seed.ts';
+import { count } from '../../../shared/render/text/labels.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
 import { checkoutPlan } from '../actions/plans.ts';
@@ -22,6 +23,7 @@ import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 export const opening: Chapter = {
   name: 'opening',
   title: 'A pull request opens',
+  section: 'Previews for pull requests',
   after: [],
   async run(context, page) {
     const before = mark(context);
@@ -62,6 +64,10 @@ export const opening: Chapter = {
     page.step(
       `#${pull.number} has one comment and one check run: “${shown.title}”`,
       'Lockkeeper stores a receipt of the run in S3',
+    );
+    const created = Object.keys(variablesOf(context, 'checkout')).length;
+    page.summary(
+      `kim opens pull request #${pull.number}. Its preview gets a database of its own and ${count(created, 'Vercel variable')}.`,
     );
   },
 };

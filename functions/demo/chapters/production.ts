@@ -22,11 +22,12 @@ import {
 import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 import { newestCard } from '../harness/slack.ts';
-import { cardLines, commentLines } from '../output/excerpts.ts';
+import { cardExcerpt, cardLines, commentLines } from '../output/excerpts.ts';
 
 export const production: Chapter = {
   name: 'production',
   title: 'A production release requires approval',
+  section: 'Releases to production',
   after: [],
   async run(context, page) {
     ensurePolicy(context);
@@ -49,7 +50,11 @@ export const production: Chapter = {
     check(requests.length === 1, 'the approval request is posted on the merged pull request', requests.length);
     page.step('The run waits for approval without a lease', `Lockkeeper asks on #${pull.number} and in Slack`);
     page.show(`GitHub, comment on #${pull.number}`, commentLines(requests[0]?.body ?? ''));
-    page.show('Slack, #releases', cardLines(await newestCard(context.harness, 1)));
+    const card = await newestCard(context.harness, 1);
+    page.show('Slack, #releases', cardLines(card));
+    const excerpt = cardExcerpt(card);
+    check(excerpt.join().includes('CHECKOUT_MODE'), 'the Slack card shows the planned change', cardLines(card));
+    page.summary(`kim merges #${pull.number}. Lockkeeper changes nothing yet, and shows the plan in Slack:`, excerpt);
 
     await approveInSlack(context, 'kim');
     await untilIdle(context);
@@ -74,6 +79,9 @@ export const production: Chapter = {
     page.step(
       'robin presses Approve in Slack',
       'Lockkeeper verifies that the plan is still current and applies it; the receipt records robin’s approval',
+    );
+    page.summary(
+      `kim wrote it, so kim’s approval is refused. ${report.decisions?.[0]?.person} approves, and Lockkeeper applies the plan.`,
     );
   },
 };

@@ -47,5 +47,9 @@ export const promotion: Chapter = {
       `kim shortens it in ${short(fixed)}`,
       'Staging passes the test, soaks for 10 minutes and passes it again. The failure still holds production, so robin approves the fix',
     );
+    const soaked = Math.floor((Date.parse(soakedAt) - Date.parse(since)) / 60_000);
+    page.summary(
+      `A smoke test fails in staging, so production keeps “${released}”. The fix passes, stays in staging for ${soaked} simulated minutes, and is approved for production.`,
+    );
   },
 };

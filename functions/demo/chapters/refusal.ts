@@ -41,5 +41,6 @@ export const refusal: Chapter = {
       'Vercel returns HTTP 400 and quotes the Stripe key, in plain text and in base64',
       `Lockkeeper rolls back the run; the comment, log and receipt show “value "${redacted}" of STRIPE_KEY …”`,
     );
+    page.summary(`Vercel quotes a secret key in an error. The comment and the receipt show ${redacted} instead.`);
   },
 };

@@ -40,5 +40,8 @@ export const review: Chapter = {
       `kim merges #${pull.number} as ${short(sha)}`,
       'Lockkeeper plans again, finds the same effects and applies them without asking again',
     );
+    page.summary(
+      `${decisions[0]?.person} approves the plan on #${pull.number} before the merge. It still matches, so nobody is asked twice.`,
+    );
   },
 };

@@ -22,9 +22,10 @@ export const rollback: Chapter = {
       'db/001_coupons.sql': 'create table coupons (code text);\n',
     });
     page.run(await approved(context, await runIn(context, 'production', faulty)), 'approved');
+    const wrong = productionVariables(context)['BANNER'];
     page.step(
       `kim adds a database, a migration and a banner in ${short(faulty)}, and robin approves`,
-      'Production now says “Everything is free”',
+      `Production now says “${wrong}”`,
     );
 
     const asking = await requestRollback(context);
@@ -53,6 +54,9 @@ export const rollback: Chapter = {
     page.run(await approved(context, await runIn(context, 'production', fix)), 'approved');
     checkEqual(productionVariables(context)['BANNER'], 'Coupons are here', 'production has the fix');
     page.step(`kim fixes it in ${short(fix)}, and robin approves`, 'The release lifts the hold');
+    page.summary(
+      `A release announces “${wrong}”. alex rolls it back: “${good}” returns, the new database stays, and later releases need an approval until the fix is out.`,
+    );
   },
 };
 

@@ -26,5 +26,8 @@ export const rule: Chapter = {
       `The rule “banners” allows updates of the line banner, and kim pushes a new text as ${short(sha)}`,
       'The rule covers every effect, so Lockkeeper applies the plan without a person; the receipt names the rule',
     );
+    page.summary(
+      `kim changes a banner’s text. The policy’s rule “${report.approvalRequest?.allowedBy?.join()}” releases it without an approval.`,
+    );
   },
 };

@@ -40,5 +40,8 @@ export const sharing: Chapter = {
     check(isKept, 'production still has its database (I13)', branchNames(context));
     check(kept.join().includes('owned by main (production)'), 'the report says why it was kept', kept);
     page.step(`alex approves, and #${pull.number} is abandoned and closed`, `Lockkeeper keeps ${kept.join()}`);
+    page.summary(
+      `Production takes over a database that #${pull.number} created. Closing #${pull.number} does not delete it.`,
+    );
   },
 };

@@ -62,5 +62,8 @@ export const stack: Chapter = {
       'robin selects the stack’s checkbox',
       'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them',
     );
+    page.summary(
+      `${tool === 'tofu' ? 'OpenTofu' : 'Terraform'} changes need the same approval. The output “${queue}” becomes a Vercel variable.`,
+    );
   },
 };

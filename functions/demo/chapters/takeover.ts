@@ -1,6 +1,7 @@
 import { PurgeQueueCommand } from '@aws-sdk/client-sqs';
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { count } from '../../../shared/render/text/labels.ts';
 import type { Lease } from '../../../shared/store/lease/lease.ts';
 import { callbackPlan, searchCallback } from '../actions/plans.ts';
 import {
@@ -45,6 +46,9 @@ export const takeover: Chapter = {
       'The new run finds and records both instead of creating duplicates',
     );
     await redeliver(context, page, dead, pull, bodies);
+    page.summary(
+      `${count(bodies.length, 'worker')} are killed mid-write. The next run takes over and creates nothing twice.`,
+    );
   },
 };
 

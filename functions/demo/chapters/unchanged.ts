@@ -1,3 +1,4 @@
+import { count } from '../../../shared/render/text/labels.ts';
 import {
   checkNoWrites,
   checksOf,
@@ -36,5 +37,7 @@ export const unchanged: Chapter = {
       `kim pushes a stylesheet change as ${short(pull.sha)}, and Vercel starts a build`,
       'Lockkeeper checks every resource and writes nothing; the redirect now waits for this build',
     );
+    const kept = Object.values(lines).filter((status) => status === 'unchanged').length;
+    page.summary(`kim pushes a stylesheet. Lockkeeper finds ${count(kept, 'plan line')} unchanged and writes nothing.`);
   },
 };

@@ -29,3 +29,9 @@ export const commentLines = (body: string): string[] =>
       .replace(/<!--.*?-->|<\/?(?:details|summary|sub|code|b)(?: open)?>/gs, '')
       .replace(/\[([^\]]+)\]\(http[^)]+\)/g, '$1'),
   );
+
+/** A Slack card's heading, changes and buttons, without markup. */
+export const cardExcerpt = (card: Message): string[] =>
+  cardLines(card)
+    .filter((line, at) => at === 0 || /^(➕|\s|\[ )/.test(line))
+    .map((line) => line.replace(/[*`]|_(?=\()|(?<=\))_/g, ''));

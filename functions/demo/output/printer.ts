@@ -3,11 +3,13 @@ import { progressBar } from './progress-bar.ts';
 import type { DemoResult } from './result.ts';
 import type { Screen } from './screen.ts';
 import { summaryTable } from './summary-table.ts';
+import { wrap } from './wrap.ts';
 
 /** Prints the demo's progress. */
 export interface Printer {
-  chapter(number: number, of: number, title: string): void;
+  chapter(number: number, of: number, title: string, section?: string): void;
   skipped(why: string): void;
+  summary(text: string, excerpt?: readonly string[]): void;
   step(outside: string, lockkeeper: string): void;
   show(title: string, lines: readonly string[]): void;
   wait<T>(what: string, expectedMs: number, coming: Promise<T>): Promise<T>;
@@ -18,12 +20,14 @@ export interface Printer {
 export const silent: Printer = {
   chapter() {},
   skipped() {},
+  summary() {},
   step() {},
   show() {},
   wait: (_what, _expectedMs, coming) => coming,
   end() {},
 };
 
+/** Prints every step, and a table of runs and AWS requests. Used for `--verbose`. */
 export function textPrinter(screen: Screen): Printer {
   const paint = pc.createColors(screen.colour);
   const line = (text = '') => screen.print(`${text}\n`);
@@ -40,6 +44,7 @@ export function textPrinter(screen: Screen): Printer {
     skipped(why) {
       wrapped(`    ${paint.yellow('–')}`, `skipped: ${why}`, paint.yellow);
     },
+    summary() {},
     step(outside, lockkeeper) {
       wrapped(`    ${paint.dim('•')}`, outside, paint.dim);
       wrapped(`    ${paint.cyan('→')}`, lockkeeper, (text) => text);
@@ -56,15 +61,4 @@ export function textPrinter(screen: Screen): Printer {
       for (const row of summaryTable(result, paint)) line(row);
     },
   };
-}
-
-/** Breaks text between words. */
-function wrap(text: string, width: number): string[] {
-  const rows: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = rows.at(-1);
-    if (last === undefined || last.length + 1 + word.length > width) rows.push(word);
-    else rows[rows.length - 1] = `${last} ${word}`;
-  }
-  return rows;
 }

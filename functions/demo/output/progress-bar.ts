@@ -1,10 +1,9 @@
 import pc from 'picocolors';
 import { secondsUntil } from '../../../shared/time/timestamps.ts';
-import type { Screen } from './screen.ts';
+import { clearLine, type Screen } from './screen.ts';
 
 const width = 30;
 const redrawMs = 100;
-const clearLine = '\r\x1b[2K';
 
 /** Shows a progress bar while waiting, or one plain line if stdout is not a terminal. */
 export async function progressBar<T>(

@@ -40,7 +40,13 @@ export interface DemoResult {
   readonly untold: readonly { readonly name: string; readonly title: string; readonly why: string }[];
   /** The final checks that passed. */
   readonly proven: readonly string[];
-  readonly total: { readonly providerWrites: number; readonly aws: Requests; readonly seconds: number };
+  readonly total: {
+    /** The checks that passed, in the chapters and after them. */
+    readonly checks: number;
+    readonly providerWrites: number;
+    readonly aws: Requests;
+    readonly seconds: number;
+  };
   readonly cost: {
     readonly dollars: number;
     readonly prices: { readonly asOf: string; readonly region: string } & Readonly<Record<Kind, number>>;

@@ -5,3 +5,6 @@ export interface Screen {
   readonly colour: boolean;
   readonly columns: number;
 }
+
+/** Erases the cursor's line on a live screen. */
+export const clearLine = '\r\x1b[2K';
