@@ -8,8 +8,10 @@ inputs:
   command:
     description: validate, plan, apply, destroy, approve, rollback, drift, clean-up or dispatch.
     default: validate
+  installation:
+    description: Name of the installation in AWS. Without it, every command but validate needs LOCKKEEPER_STATE in env.
   stack:
-    description: CloudFormation stack of the installation. Without it, every command but validate needs LOCKKEEPER_STATE in env.
+    description: Alias of installation.
   role-to-assume:
     description: ARN of the IAM role to assume with the job's OIDC token. Without it, the job's AWS credentials are used.
   role-duration-seconds:
@@ -50,7 +52,7 @@ inputs:
     description: Whether apply, rollback and approve wait for deployments and other events.
     default: "false"
   if-approval-required:
-    description: What the step does if the run needs approval. One of fail, continue or, with stack, wait.
+    description: What the step does if the run needs approval. One of fail, continue or, with an installation, wait.
     default: fail
   wait-timeout:
     description: Seconds to wait for events, and separately for approval.
@@ -58,7 +60,7 @@ inputs:
   digest:
     description: For approve, the digest output of the job that planned.
   run:
-    description: For dispatch, the command that a user typed, such as "recreate migrate --pr 7".
+    description: For dispatch, the command that a user typed, such as "resource recreate migrate --pr 7".
   reviewed:
     description: For dispatch, whether this job runs in the GitHub environment that has the required reviewers.
     default: "false"
@@ -66,10 +68,10 @@ inputs:
     description: For apply on a schedule, whether to skip a commit that has had a run.
     default: "false"
   comment:
-    description: Without stack, whether to report in one comment on the pull request.
+    description: Without an installation, whether to report in one comment on the pull request.
     default: "true"
   github-token:
-    description: Without stack, the token for the comment, for fetching commits and for reading who reviewed the job.
+    description: Without an installation, the token for the comment, for fetching commits and for reading who reviewed the job.
     default: ${{ github.token }}
 
 outputs:

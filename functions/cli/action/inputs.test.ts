@@ -42,6 +42,14 @@ it('never reads a value as a flag', () => {
   });
 });
 
+it('reads `stack` as `installation`, and refuses two different names', () => {
+  const step = read({ command: 'plan', installation: 'Releases' });
+  expect(step).toMatchObject({ inputs: { installation: 'Releases' }, invocation: { installation: 'Releases' } });
+  expect(read({ command: 'plan', stack: 'Releases' })).toEqual(step);
+  expect(read({ command: 'plan', installation: 'Releases', stack: 'Releases' })).toEqual(step);
+  expect(() => read({ installation: 'Releases', stack: 'Old' })).toThrow(/`installation`.*Releases.*`stack`.*Old/);
+});
+
 it.each([
   ['command', 'reject', 'Input `command`'],
   ['command', 'approve', 'Input `digest`: it is empty'],

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { ciFacts, isForkEvent } from '../checkout/ci-variables.ts';
 import { planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';
@@ -21,6 +22,7 @@ export const inputSchema = z.object({
   command: z
     .enum(['validate', 'plan', 'apply', 'destroy', 'approve', 'rollback', 'drift', 'clean-up', 'dispatch'])
     .default('validate'),
+  installation: text,
   stack: text,
   'role-to-assume': z.string().startsWith('arn:', 'expected the ARN of an IAM role').optional(),
   'role-duration-seconds': seconds.min(900, 'the minimum is 900').max(43_200, 'the maximum is 43200').default(3600),
@@ -49,7 +51,8 @@ export const inputSchema = z.object({
   'github-token': text,
 });
 
-export type Inputs = z.infer<typeof inputSchema>;
+/** `stack` is read as `installation`. */
+export type Inputs = Omit<z.infer<typeof inputSchema>, 'stack'>;
 
 export interface Step {
   readonly inputs: Inputs;
@@ -67,9 +70,9 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   const folder = resolve(cwd, inputs['working-directory']);
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
     throw inputError('working-directory', `${folder} is not a folder`);
-  const { command, stack, environment: env, plan, pr, branch, sha } = inputs;
+  const { command, installation, environment: env, plan, pr, branch, sha } = inputs;
   // With `=`, no value can be read as another flag.
-  const given = { stack, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
+  const given = { stack: installation, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
   const flags = Object.entries(definedFields(given)).map(([name, value]) => `--${name}=${value}`);
   const invocation = parseInvocation(
     [command, ...flags, ...selectionFlags(inputs), ...rollbackFlags(inputs), ...ownArguments(inputs)],
@@ -98,14 +101,15 @@ const emptyDigest = (): LockkeeperError =>
 
 /** The arguments that only one command takes. */
 function ownArguments(inputs: Inputs): string[] {
-  const { command, digest, stack, plan, run = '', reviewed } = inputs;
+  const { command, digest, installation, plan, run = '', reviewed } = inputs;
   for (const name of Object.keys(commandOfInput) as (keyof typeof commandOfInput)[])
     if (inputs[name] && command !== commandOfInput[name])
       throw inputError(name, `it needs the command ${commandOfInput[name]}`);
   if (inputs['if-unplanned']) return ['--if-unplanned'];
   if (command === 'dispatch') return [...(reviewed ? ['--reviewed'] : []), '--', run];
   if (command === 'approve') {
-    if (stack !== undefined) throw inputError('command', 'an installation takes approvals from people, not from a job');
+    if (installation !== undefined)
+      throw inputError('command', 'an installation takes approvals from people, not from a job');
     if (digest !== undefined) return ['--', digest];
     throw emptyDigest();
   }
@@ -144,7 +148,16 @@ function readInputs(environment: Context['environment']): Inputs {
     environment[`INPUT_${name.toUpperCase()}`]?.trim() || undefined,
   ]);
   const { data, error } = inputSchema.safeParse(Object.fromEntries(given));
-  if (data) return data;
+  if (data) return resolveAlias(data);
   const [issue] = error.issues;
   throw inputError(issue?.path[0] as keyof Inputs, String(issue?.message));
+}
+
+function resolveAlias({ stack, installation = stack, ...others }: z.infer<typeof inputSchema>): Inputs {
+  if (stack !== undefined && stack !== installation)
+    throw inputError(
+      'installation',
+      `it is ${quoted(String(installation))}, but its alias \`stack\` is ${quoted(stack)}. Remove \`stack\``,
+    );
+  return { ...others, installation };
 }

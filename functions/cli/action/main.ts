@@ -74,14 +74,14 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
   try {
     step = readStep(workspace);
     const context = { ...workspace, cwd: step.root };
-    const { command, stack } = step.inputs;
+    const { command, installation } = step.inputs;
     const skipped = skipReason(step, context.environment);
     if (command === 'validate' || skipped)
       return { step, skipped, result: await execute('validate', step.invocation, context) };
-    if (stack !== undefined) {
+    if (installation !== undefined) {
       const print = ({ text }: CommandResult): void => console.result(text(console.screen));
       const { runInInstallation } = await import('./run-in-installation.ts');
-      return { step, result: await runInInstallation(step, stack, context, print) };
+      return { step, result: await runInInstallation(step, installation, context, print) };
     }
     if (stateUrlOf({}, context.environment) === undefined) throw noStateError(command);
     return { step, result: await (await import('./run-on-runner.ts')).runOnRunner(step, context) };
@@ -105,10 +105,13 @@ async function checkDriftRead(outcome: StepOutcome): Promise<StepOutcome> {
 }
 
 /** GitHub gives a fork's job no secrets or OIDC token, and gives Dependabot's jobs only Dependabot's own secrets. */
-function skipReason({ inputs: { command, stack } }: Step, environment: Context['environment']): StepOutcome['skipped'] {
+function skipReason(
+  { inputs: { command, installation } }: Step,
+  environment: Context['environment'],
+): StepOutcome['skipped'] {
   if (command === 'validate' || command === 'approve' || command === 'rollback') return undefined;
   if (isForkEvent(environment)) return 'fork';
-  const hasState = stack !== undefined || stateUrlOf({}, environment) !== undefined;
+  const hasState = installation !== undefined || stateUrlOf({}, environment) !== undefined;
   const isDependabots = environment['GITHUB_ACTOR'] === 'dependabot[bot]' && ciFacts(environment).pullRequest;
   return !hasState && isDependabots ? 'dependabot' : undefined;
 }
@@ -116,7 +119,7 @@ function skipReason({ inputs: { command, stack } }: Step, environment: Context['
 const noStateError = (command: string): LockkeeperError =>
   usageError(
     `${command} needs an installation or LOCKKEEPER_STATE, because local state would be lost with the runner.`,
-    'Set the input `stack`, or pass the secret LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY) in `env`. A secret that this job cannot read is empty.',
+    'Set the input `installation`, or pass the secret LOCKKEEPER_STATE (or LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY) in `env`. A secret that this job cannot read is empty.',
   );
 
 /** An installation keeps its own comment, and a cancelled job has no time for one. */
@@ -125,7 +128,7 @@ async function commentOn(
   context: Context,
   clock: Runner['clock'],
 ): Promise<CommentOutcome> {
-  if (!step?.inputs.comment || step.inputs.stack !== undefined || skipped || context.signal.aborted) return {};
+  if (!step?.inputs.comment || step.inputs.installation !== undefined || skipped || context.signal.aborted) return {};
   if (!['plan', 'apply', 'destroy'].includes(step.inputs.command) && !result.report && !result.removals) return {};
   const { commentResult } = await import('../ci/comment-result.ts');
   return commentResult(result, step.invocation, { ...context, cwd: step.root }, clock);
@@ -134,7 +137,7 @@ async function commentOn(
 const cancellationProblem = ({ run }: Interrupted, step: Step | undefined): Problem => ({
   code: 'INTERRUPTED',
   message:
-    step?.inputs.stack === undefined
+    step?.inputs.installation === undefined
       ? 'The job was cancelled. The next job for this scope and environment finishes a run that has started.'
       : 'The job was cancelled. A run that has started continues in the installation.',
   hint:

@@ -9,7 +9,10 @@ import { inputError, type Step } from './inputs.ts';
 /** Runs the command in this job, with the state in PostgreSQL. @throws LockkeeperError, Interrupted */
 export async function runOnRunner({ inputs, invocation }: Step, context: Context): Promise<CommandResult> {
   if (inputs['if-approval-required'] === 'wait')
-    throw inputError('if-approval-required', '`wait` needs `stack`. Use `continue`, and approve in a second job');
+    throw inputError(
+      'if-approval-required',
+      '`wait` needs `installation`. Use `continue`, and approve in a second job',
+    );
   redirectConsole(context);
   followProxyVariables(context.environment, context.reporter.note);
   if (inputs['role-to-assume'] ?? inputs['aws-region'])

@@ -41,7 +41,7 @@ const skipNotices = {
 
 export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepReport {
   const { step, result, skipped, comment } = outcome;
-  const { stack: installation, command = 'validate' } = step?.inputs ?? {};
+  const { installation, command = 'validate' } = step?.inputs ?? {};
   // Masked before rendering, because escaping or shortening a secret would hide it from the redactor.
   const { findings, report, title, commentWarnings } = redactor.maskJson({
     commentWarnings: comment?.warning ? [comment.warning] : [],
