@@ -88,9 +88,10 @@ async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): 
   return describe(root, metafile);
 }
 
-/** The CLI, plus the tool job that it starts and the kit that its plugins import, in the same directory. */
+/** The CLI and the Action, plus the tool job that they start and the kit that their plugins import, in the same directory. */
 const cliSources = [
   { in: 'functions/cli/start.ts', out: 'cli/main' },
+  { in: 'functions/cli/action/prebuilt.ts', out: 'cli/action' },
   { in: 'functions/cli/backends/local/workers/tool-job.ts', out: 'cli/tool-job' },
   { in: 'functions/cli/plugins/kit.ts', out: 'cli/kit' },
 ];

@@ -1,4 +1,4 @@
-/** The GitHub Action, from a fresh download, in shallow checkouts, against an emulated installation. */
+/** The GitHub Action, prebuilt and from its sources, in shallow checkouts, against an emulated installation. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,12 +14,12 @@ import { approvalRequestOf } from '../../support/harness/stored-run.ts';
 import { db, planOf } from '../harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../harness/harness.ts';
 import { identityCanaries, startIdentityServices, subject } from './identity-services.ts';
+import { prebuiltAction } from './prebuilt.ts';
 import { checkOut, downloadAction, type Job, manifest, runAction, type StepResult } from './runner.ts';
 
 type Texts = Record<string, string>;
 
 const temp = mkdtempSync(join(tmpdir(), 'lockkeeper-action-'));
-const action = downloadAction(temp);
 const clone = cloned({ 'README.md': 'The storefront\n' });
 /** npm finds the packages in the cache that `npm ci` filled. */
 const machine = Object.fromEntries(
@@ -30,11 +30,12 @@ const machine = Object.fromEntries(
 const repository = { id: 2, default_branch: 'main' };
 const planFile = 'apps/web/release.plan.yaml';
 const jobSecret = 'canary-job-secret-6f8a0c';
+let action: string;
 let harness: EmulatorHarness;
 let services: Listening;
 
 beforeAll(async () => {
-  harness = await openEmulatorHarness();
+  [action, harness] = await Promise.all([prebuiltAction(), openEmulatorHarness()]);
   services = await startIdentityServices(harness.emulator.outputs);
   const environments = {
     preview: { protected: false, approvers: [{ github: 'acme-ci', aws: roleOf('ci-apply') }] },
@@ -101,7 +102,7 @@ function pullRequestJob(branch: string, files: Texts, repo: object | null = repo
 /** Every step is searched for secrets, and may not affect later steps. */
 async function run(job: Job, inputs: Texts): Promise<StepResult> {
   const installation = {
-    stack: 'Lockkeeper',
+    installation: 'Lockkeeper',
     'role-to-assume': roleOf('ci-apply'),
     'aws-region': harness.emulator.environment['AWS_REGION'],
   };
@@ -115,12 +116,12 @@ async function run(job: Job, inputs: Texts): Promise<StepResult> {
 const variable = (mode: string): string =>
   `  - { id: env, adapter: vercel, op: env, values: { MODE: ${mode}, STRIPE_KEY: { secret: env://STRIPE_KEY } } }\n`;
 
-it('installs itself, and annotates errors in the plan and the policy by their repository paths', async () => {
+it('installs itself from a source ref, and annotates errors in the plan and the policy by their repository paths', async () => {
   const job = pullRequestJob('typo', {
     'apps/web/a,b%.yaml': planOf(db('x').replace('name', 'nmae')),
     'lockkeeper.yaml': 'version: 1\nstak: A\n',
   });
-  const step = await run(job, { plan: 'a,b%.yaml' });
+  const step = await run({ ...job, action: downloadAction(temp) }, { plan: 'a,b%.yaml' });
   expect(step.commands).toMatchObject([
     { name: 'error', file: 'apps/web/a,b%.yaml', line: '6', col: '42', data: expect.stringContaining('nmae') },
     { name: 'error', file: 'lockkeeper.yaml', line: '2', col: '1' },

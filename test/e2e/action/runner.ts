@@ -56,6 +56,9 @@ export function downloadAction(temp: string): string {
   return folder;
 }
 
+export const entryPointOf = (action: string): string =>
+  join(action, parse(readFileSync(join(action, 'action.yml'), 'utf8')).runs.main);
+
 /** Like actions/checkout: one commit, and no origin/HEAD. */
 export function checkOut(origin: string, ref: string, folder: string): void {
   execFileSync('git', ['init', '--quiet', '--initial-branch=master', folder]);
@@ -86,7 +89,7 @@ export async function runAction(
     ...variables,
     ...Object.fromEntries([...files, ...given]),
   };
-  const child = spawn(process.execPath, [join(action, manifest.runs.main)], { cwd: workspace, env });
+  const child = spawn(process.execPath, [entryPointOf(action)], { cwd: workspace, env });
   let log = '';
   let acted: Promise<unknown> | undefined;
   for (const stream of [child.stdout, child.stderr]) {

@@ -5,6 +5,7 @@ import { onTestFinished } from 'vitest';
 import { startJobApi } from '../../support/ci/github-job-api.ts';
 import type { GithubSettings } from '../../support/github-settings.ts';
 import { git } from '../../support/tools/git/repository.ts';
+import { prebuiltAction } from '../action/prebuilt.ts';
 import { openAct, type WorkflowRun } from './act.ts';
 import type { Project, PullRequest } from './project.ts';
 
@@ -21,7 +22,7 @@ export interface ActHost {
 export async function actHost(project: Pick<Project, 'origin' | 'machine'>, github: GithubSettings): Promise<ActHost> {
   const api = await startJobApi();
   onTestFinished(api.close);
-  const act = openAct(project.machine);
+  const act = openAct(project.machine, await prebuiltAction());
   let { origin } = project;
   const repository = () => ({ id: 2, full_name: api.repository, default_branch: 'main', private: true });
   const eventOf = (name: string, environment: string, payload: object, ref: string) => ({

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { jobToken } from '../../support/ci/github-job-api.ts';
 import { git, scratchFolder, writeFiles } from '../../support/tools/git/repository.ts';
-import { manifest } from '../action/runner.ts';
+import { entryPointOf, manifest } from '../action/runner.ts';
 import { type Ended, runProgram, type Variables } from './project.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
@@ -55,18 +55,19 @@ runs:
 const flags = (flag: string, values: Variables): string[] =>
   Object.entries(values).flatMap(([name, value]) => [flag, `${name}=${value}`]);
 
-export function openAct(machine: Variables): Act {
+/** @param action the folder of the Action that `acme/lockkeeper` stands for. */
+export function openAct(machine: Variables, action: string): Act {
   const top = scratchFolder();
   const stepPid = join(top, 'step.pid');
   writeFiles(top, {
     '.actrc': '-P ubuntu-latest=-self-hosted\n',
     'actions/checkout/action.yml': checkoutAction,
-    // `act` copies an action for each job. This copy starts the checkout's sources, whose packages are installed.
+    // `act` copies an action for each job. This small one notes its process id, and starts the real one.
     'acme/lockkeeper/action.yml': readFileSync(join(root, 'action.yml')),
     'acme/lockkeeper/package.json': '{"type":"module"}',
     [`acme/lockkeeper/${manifest.runs.main}`]: `import { writeFileSync } from 'node:fs';
       writeFileSync(${JSON.stringify(stepPid)}, String(process.pid));
-      await import(${JSON.stringify(join(root, manifest.runs.main))});`,
+      await import(${JSON.stringify(entryPointOf(action))});`,
   });
   let runs = 0;
 
