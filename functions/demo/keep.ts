@@ -45,6 +45,7 @@ export async function playground(context: DemoContext, consoleUrl: string): Prom
       ...emulator.environment,
       TABLE_NAME: String(names['TABLE_NAME']),
       BUCKET_NAME: String(names['BUCKET_NAME']),
+      CONTROL_QUEUE_URL: String(names['CONTROL_QUEUE_URL']),
       LINES_QUEUE_URL: context.linesQueue.url,
     },
     functionsLog: context.log.file,
