@@ -52,7 +52,9 @@ if (import.meta.main) {
   const [tag = 'missing'] = process.argv.slice(2);
   if (tag === `v${version}`) console.log(`\ndist.release/SHA256SUMS:\n${buildRelease(join(root, 'dist.release'))}`);
   else {
-    console.error(`The tag is ${tag}, but package.json has the version ${version}. Pass v${version}, or run \`npm version\`.`);
+    console.error(
+      `The tag is ${tag}, but package.json has the version ${version}. Pass v${version}, or run \`npm version\`.`,
+    );
     process.exitCode = 1;
   }
 }

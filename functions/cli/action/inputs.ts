@@ -72,7 +72,7 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
     throw inputError('working-directory', `${folder} is not a folder`);
   const { command, installation, environment: env, plan, pr, branch, sha } = inputs;
   // With `=`, no value can be read as another flag.
-  const given = { stack: installation, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
+  const given = { installation, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
   const flags = Object.entries(definedFields(given)).map(([name, value]) => `--${name}=${value}`);
   const invocation = parseInvocation(
     [command, ...flags, ...selectionFlags(inputs), ...rollbackFlags(inputs), ...ownArguments(inputs)],

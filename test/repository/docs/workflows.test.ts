@@ -26,11 +26,14 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
     expect(lint(body)).toEqual({ status: 0, stdout: '' });
   });
 
-  it.each(['ci.yml', 'long.yml', 'release.yml'])('accepts the project’s own %s, which pins each action to a commit', (name) => {
-    const workflow = textOf(`.github/workflows/${name}`);
-    expect(lint(workflow)).toEqual({ status: 0, stdout: '' });
-    expect(workflow).not.toMatch(/uses: (?!\S+@[0-9a-f]{40} )/);
-  });
+  it.each(['ci.yml', 'long.yml', 'release.yml'])(
+    'accepts the project’s own %s, which pins each action to a commit',
+    (name) => {
+      const workflow = textOf(`.github/workflows/${name}`);
+      expect(lint(workflow)).toEqual({ status: 0, stdout: '' });
+      expect(workflow).not.toMatch(/uses: (?!\S+@[0-9a-f]{40} )/);
+    },
+  );
 
   it('needs no exception from shellcheck for the script that the release workflow runs', () => {
     const { status, stdout } = spawnSync('shellcheck', ['infra/release/publish.sh'], { cwd: root, encoding: 'utf8' });
