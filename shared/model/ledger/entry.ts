@@ -152,7 +152,7 @@ export interface PreviousValue {
 }
 
 /** The value last written to a write-only resource, encrypted. Valid while the live state has the fingerprint `of`. */
-export interface WrittenCopy {
+interface WrittenCopy {
   readonly of: Fingerprint;
   readonly sealed: string;
 }
