@@ -45,7 +45,7 @@ const layers = {
   'infra/simulator': 'kit rest * registry wire published',
   functions: 'runtime recording * cli console demo',
   'functions/cli':
-    'model runs output checkout ci github-settings backends plugins secrets init doctor drift queries * commands command-specs . action',
+    'model runs output checkout selectors ci github-settings backends plugins secrets init doctor drift queries * commands command-specs . action',
   'functions/cli/init': 'repository stacks',
   'functions/cli/init/migrations': 'source',
   'functions/cli/backends': '.',

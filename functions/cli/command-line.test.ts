@@ -130,7 +130,7 @@ describe('a command line', () => {
     [['log'], "Missing required argument 'run'."],
     [['validate', 'extra'], "Too many arguments for 'validate'. Expected 0 arguments but got 1: extra."],
     [['--sim'], 'No command given.'],
-    [['env'], 'No subcommand given. Choose one of hold, unhold, freeze, unfreeze, clean-up.'],
+    [['env'], 'No subcommand given. Choose one of clean-up, freeze, hold, unfreeze, unhold.'],
     [['run', 'lst'], "Unknown command 'lst' (did you mean `run list`?)."],
     [['retyr', 'abc'], "Unknown command 'retyr' (did you mean `run retry`?)."],
     [['run', 'adopt', 'db'], "Unknown command 'adopt' (did you mean `resource adopt`?)."],
@@ -203,7 +203,7 @@ describe('help', () => {
 
   it('of a group lists its commands', () => {
     const { text } = parse('resource', '--help') as { text: string };
-    expect(text.match(/(?<=^ {2})[a-z]+/gm)).toEqual(['adopt', 'recreate', 'prune', 'forget', 'move']);
+    expect(text.match(/(?<=^ {2})[a-z]+/gm)).toEqual(['adopt', 'forget', 'move', 'prune', 'recreate']);
   });
 
   it.each(Object.keys(commandTable) as CommandName[])('of %s shows examples that parse', (name) => {

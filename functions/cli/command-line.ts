@@ -6,6 +6,7 @@ import { buildProgram, isBesideScan } from './command-tree.ts';
 import { findCommandWords } from './command-words.ts';
 import type { Invocation } from './model/input.ts';
 import { parserError } from './parser-error.ts';
+import { refuseSelectors } from './selectors/check.ts';
 
 /** Either a command to run, or help or version text to print. */
 export type CommandLine = { readonly invocation: Invocation } | { readonly text: string };
@@ -27,6 +28,7 @@ export function parseCommandLine(given: readonly string[], version: string, help
       );
     // The subcommands of `state` have handlers of their own. Others are told apart by their arguments.
     invocation = buildInvocation(alias ?? name.replace(/(?<!^state) .*/, ''), spec, command);
+    refuseSelectors(spec.selectors, invocation);
   });
   for (const each of withSubcommands(program))
     each.configureOutput({ writeOut: (part) => void printed.push(part), writeErr: () => undefined });
@@ -38,6 +40,12 @@ export function parseCommandLine(given: readonly string[], version: string, help
   }
   if (invocation) return { invocation };
   return { text: printed.join('') };
+}
+
+/** The parser and the words for completing the last word, with an alias before it spelled out. */
+export function toComplete(words: readonly string[]): [program: Command, words: string[]] {
+  const { path, argv } = findCommandWords(words.slice(0, -1));
+  return [buildProgram('', path), [...argv, words.at(-1) ?? '']];
 }
 
 const withSubcommands = (command: Command): Command[] => [command, ...command.commands.flatMap(withSubcommands)];
@@ -67,6 +75,8 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
     throw usageError('--full needs the digest of a plan.', 'Find it with `lockkeeper run list`.');
   if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env)
     throw conflictingEnvironments(spelled(name), flags.env, positional.env);
+  if (spec.arguments?.[0]?.field === 'env' && (positional.env ?? flags.env) === undefined)
+    throw usageError("Missing required argument 'environment'.", `Run \`lockkeeper ${spelled(name)} --help\`.`);
   const given =
     flags.plan === 'release.plan.yaml' && command.getOptionValueSourceWithGlobals('plan') === 'cli'
       ? { planGiven: true as const }

@@ -3,9 +3,9 @@ import { Argument, Command, type Option } from 'commander';
 import { spelled } from '../../events/command-spelling.ts';
 import { globalOptions } from './command-specs/global-options.ts';
 import { groups } from './command-specs/groups.ts';
-import { isUnusedSelector } from './command-specs/selectors.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import { commandTable } from './command-table.ts';
+import { isUnusedSelector } from './selectors/declarations.ts';
 
 export type OnCommand = (name: string, spec: CommandSpec, command: Command) => void;
 
@@ -34,11 +34,14 @@ export function buildProgram(version: string, typed = '', onCommand?: OnCommand)
     describe(command, path, spec);
     showFlags(
       command,
-      [...program.options].filter((option) => option.long !== '--version' && !isUnusedSelector(spec, option.long)),
+      [...program.options].filter(
+        (option) => option.long !== '--version' && !isUnusedSelector(spec.selectors, option.long),
+      ),
     );
     if (path !== 'drift' || !isBesideScan(typed)) for (const option of spec.options ?? []) command.addOption(option);
     command.action(() => onCommand?.(name, spec, command));
   }
+  for (const { commands } of program.commands) (commands as Command[]).sort((a, b) => a.name().localeCompare(b.name()));
   program.helpInformation = () => overview(program);
   return program;
 }

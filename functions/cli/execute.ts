@@ -14,8 +14,10 @@ import type { Context, FrontEndContext } from './model/context.ts';
 import type { Input, Invocation, Target } from './model/input.ts';
 import { isReadingCommand } from './model/read-only.ts';
 import { type CommandResult, reportsOf } from './model/result.ts';
-import { markSimulated } from './output/simulated.ts';
+import { markSimulated, simulatedNothing } from './output/simulated.ts';
 import { withWaitingRuns } from './output/waiting-runs.ts';
+import { selectorsFor, unusedSelectorNote } from './selectors/check.ts';
+import { resolveSelectors } from './selectors/resolve.ts';
 
 export type InputOf<Name extends CommandName> = Target &
   Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
@@ -27,14 +29,16 @@ export type InputOf<Name extends CommandName> = Target &
  */
 export async function execute<Name extends CommandName>(
   name: Name,
-  input: InputOf<Name>,
+  typed: InputOf<Name>,
   given: Context,
 ): Promise<CommandResult> {
-  const onlyReads = isReadingCommand(name, input as Partial<Invocation>);
+  const onlyReads = isReadingCommand(name, typed as Partial<Invocation>);
   const context = onlyReads ? { ...given, readOnly: true } : given;
-  const { access = 'write', load }: CommandSpec = commandTable[name];
+  const { access = 'write', selectors, load }: CommandSpec = commandTable[name];
   registerStateSecrets(context);
   currentCommand.set(context.environment, context);
+  const flags = typed as Partial<Invocation>;
+  const input = (await resolveSelectors(selectorsFor(selectors, flags), flags, context)) as InputOf<Name>;
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   await checkPullRequestUrl(name, input as Partial<Invocation>, context);
   const handler = (await load()) as CommandHandler<InputOf<Name>, FrontEndContext>;
@@ -53,14 +57,18 @@ export async function execute<Name extends CommandName>(
       ...context,
       backend,
       execute: execute as FrontEndContext['execute'],
-      parse: (argv) => parseInvocation(argv, context.version),
+      parse: (argv) => parseTyped(argv, context),
     });
     const explained = reportsOf(done).some(({ lines }) => lines.some(({ adapter }) => adapter === 'command'))
       ? await (await import('./queries/failed-commands.ts')).withFailedCommands(done, backend, context.environment)
       : done;
     const waiting = onlyReads && usesState ? await waitingRunsOf(backend, context) : [];
     const result = withWaitingRuns(explained, waiting, input, context.reporter);
-    return input.sim && usesState ? markSimulated(result) : result;
+    if (!input.sim || !usesState) return result;
+    const { report } = result;
+    if (!report || (name !== 'plan' && name !== 'apply') || !simulatedNothing(report)) return markSimulated(result);
+    const { withAdviceInsteadOfSim } = await import('./queries/instead-of-sim.ts');
+    return withAdviceInsteadOfSim(markSimulated(result), report, context.cwd);
   } catch (error) {
     if (isSharedJob(input, context.environment)) {
       const { notifyOfFailedJob } = await import('./backends/failed-job.ts');
@@ -68,6 +76,15 @@ export async function execute<Name extends CommandName>(
     }
     throw await withOtherStateHint(error, input, selectBackend(name, { ...input, sim: !input.sim }, context));
   }
+}
+
+/** For a command that a user typed at the CI host, whose job checks `--env` itself. */
+function parseTyped(argv: readonly string[], { version, reporter }: Context): Invocation {
+  const invocation = parseInvocation(argv, version);
+  const { env: _env, ...others } = invocation;
+  const note = unusedSelectorNote(others.command, commandTable[others.command as CommandName].selectors, others);
+  if (note) reporter.note(note);
+  return invocation;
 }
 
 /** The command has its result, which a failure here must not replace. */

@@ -17,10 +17,22 @@ describe('--sim', () => {
     expect(text).toContain('no line applies to this environment');
     expect(text).toContain('add a line with `environments: [production]`');
     expect(text).toContain('Simulated: no real provider was called.');
-    expect(document).toMatchObject({ simulated: true });
+    expect(document).toMatchObject({ simulated: true, tryInstead: 'lockkeeper plan --sim' });
     expect((await lockkeeper('runs', '--sim')).text).toContain('Simulated');
     expect((await lockkeeper('runs')).document).not.toHaveProperty('simulated');
     expect((await lockkeeper('validate', '--sim')).text).not.toContain('Simulated');
+  });
+
+  it('says what to try in a repository that has only Terraform roots', async () => {
+    const { lockkeeper, write, commit } = newRepository();
+    write({ 'network/main.tf': 'terraform {\n  backend "s3" {}\n}\nresource "terraform_data" "a" {}\n' });
+    await lockkeeper('init');
+    commit();
+    for (const line of ['plan --sim', 'apply --sim --env production']) {
+      const { text, document } = await lockkeeper(...line.split(' '));
+      expect(text).toMatch(/--sim cannot run Terraform.*\n {2}lockkeeper plan --env production\n$/s);
+      expect(document).toMatchObject({ tryInstead: 'lockkeeper plan --env production' });
+    }
   });
 
   it('is suggested for a plan or run that only the simulated state has', async () => {

@@ -6,8 +6,8 @@ import { createRedactor } from '../../shared/redact/redactor.ts';
 import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
 import { stateUrlOf, unwrapStateVariables } from './checkout/state-variables.ts';
 import { isSharedJob } from './ci/shared-job.ts';
-import { parseCommandLine } from './command-line.ts';
-import type { CommandName } from './command-table.ts';
+import { parseCommandLine, toComplete } from './command-line.ts';
+import { type CommandName, commandTable } from './command-table.ts';
 import { findCommandName } from './command-words.ts';
 import type { Context } from './model/context.ts';
 import type { Invocation } from './model/input.ts';
@@ -19,6 +19,7 @@ import { problemWithFlags, withFlags } from './output/next-command.ts';
 import { printResult } from './output/print-result.ts';
 import { errorText } from './output/problem-text.ts';
 import { guardStream, needsOutput } from './output/standard-streams.ts';
+import { unusedSelectorNote } from './selectors/check.ts';
 import { onInterrupt } from './signals.ts';
 
 const stdout = guardStream(process.stdout, 'stdout');
@@ -68,7 +69,7 @@ function withHintFlags(problem: Problem, argv: readonly string[]): Problem {
 async function run(argv: readonly string[], console: Console, context: Context): Promise<number> {
   if (argv[0] === '__complete') {
     const { completeWords } = await import('./completion/candidates.ts');
-    stdout.write(completeWords(argv.slice(1)));
+    stdout.write(completeWords(...toComplete(argv.slice(1))));
     return 0;
   }
   const parsed = parseCommandLine(argv, context.version);
@@ -83,6 +84,8 @@ async function run(argv: readonly string[], console: Console, context: Context):
   const start = resolveStartFolder(context.cwd, parsed.invocation);
   const { invocation, cwd } = resolveProjectFolder(start, parsed.invocation);
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
+  const unused = unusedSelectorNote(name, commandTable[name].selectors, parsed.invocation);
+  if (unused) console.note(unused);
   const reporter = { ...console, note: (text: string) => console.note(withFlags(text, invocation)) };
   // Other front ends, such as `mcp` and `ui`, start here too, and must not be able to pass it on.
   const launcher = name === 'exec' && (await import('./run-program.ts'));

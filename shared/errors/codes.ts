@@ -509,7 +509,7 @@ export const codes = {
   ),
   STACK_NOT_SIMULATED: line(
     'stacks cannot be planned or applied with `--sim`',
-    'Run without `--sim` in a test environment. The tool changes real infrastructure and would receive simulated secrets.',
+    'Plan without `--sim`. That uses your credentials, and changes nothing.',
   ),
   SOURCE_UNUSABLE: line(
     'the stack’s source files are missing from the commit or unusable',

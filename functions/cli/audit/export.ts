@@ -1,7 +1,4 @@
-import { posix } from 'node:path';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
-import { scopeName } from '../../../shared/plan/scope.ts';
 import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
@@ -13,6 +10,7 @@ import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { maskedJson } from '../output/console.ts';
 import { inertWriter } from '../output/inert-text.ts';
+import { type Filter, filterOf, filterText, isCommitOf, isPlanOf } from '../selectors/filter.ts';
 import { columns } from './columns.ts';
 import { csvRow } from './csv.ts';
 import { gateRecord } from './gate-record.ts';
@@ -37,7 +35,8 @@ export async function exportTrail(
   if (!stdout)
     throw usageError('--export works only on the command line.', 'Run `lockkeeper run receipt --export csv`.');
   const period = parsePeriod(input, store.clock.now());
-  const query = queryOf(input, repository, period);
+  const filter = filterOf(input, repository.defaultBranch);
+  const query = queryOf(filter, repository.id, period);
   const runs = await findTrail(store, query);
   const gates = await findGateTrail(store, query, [...runs.environments, input.env ?? alwaysProtected]);
   const faults = [...runs.faults, ...gates.faults];
@@ -55,6 +54,7 @@ export async function exportTrail(
   const notes = [
     ...faults.map(plain),
     ...unknownEnvironment(input.env, new Set([...runs.environments, ...gates.environments])),
+    ...(runs.entries.length === 0 ? unmatchedNotes(filter) : []),
     `Exported ${count(total, 'record')}${periodText(period)}.`,
   ];
   return {
@@ -91,39 +91,30 @@ function unknownEnvironment(name: string | undefined, environments: ReadonlySet<
   return [plain(`No record names the environment ${name}. The trail has: ${[...environments].sort().join(', ')}.`)];
 }
 
+const unmatchedNotes = (filter: Filter): string[] =>
+  (filter.plan ?? filter.scope ?? filter.commit) === undefined ? [] : [plain(`No run matches ${filterText(filter)}.`)];
+
 const csvRecord = (record: AuditRecord): string => csvRow(Object.values(columns).map((cellOf) => cellOf(record)));
 
-/**
- * Only flags filter. The checkout and CI variables, which select the scope of other commands, would silently narrow
- * the trail.
- */
-function queryOf(
-  input: ExportInput,
-  { id, defaultBranch }: State['repository'],
-  period: Period,
-): TrailQuery & GateQuery {
-  const { env, pr, branch, sha } = input;
-  const plan = input.planGiven || input.plan !== defaultPlanPath ? posix.normalize(input.plan) : undefined;
-  const scope =
-    (pr ?? branch) === undefined ? undefined : scopeName({ pullRequest: pr, branch: branch ?? '', defaultBranch });
-  const hasCommit = (commit = ''): boolean => commit.startsWith(sha?.toLowerCase() ?? '');
-  // A hold knows only its plan's name, so the receipts, which are read first, tell which names a path has had.
+/** Notes the plan names that match, because a hold knows only its plan's name. The receipts are read first. */
+function queryOf(filter: Filter, repository: string, period: Period): TrailQuery & GateQuery {
+  const { plan, environment, scope, branch } = filter;
   const planNames = new Set([plan]);
   return {
-    repository: id,
+    repository,
     period,
-    environment: env,
+    environment,
     hasScope: (address) =>
-      address.environment === (env ?? address.environment) && address.scope === (scope ?? address.scope),
+      address.environment === (environment ?? address.environment) && address.scope === (scope ?? address.scope),
     hasReport(report) {
-      const isPlan = plan === undefined || report.plan.name === plan || posix.normalize(report.plan.path) === plan;
+      const isPlan = isPlanOf(filter, report.plan);
       if (isPlan) planNames.add(report.plan.name);
-      return isPlan && hasCommit(report.commit);
+      return isPlan && isCommitOf(filter, report.commit);
     },
     hasEvent(event) {
       const hold = 'hold' in event ? event : undefined;
-      const isInScope = hold ? hold.scope === (scope ?? hold.scope) : pr === undefined;
-      return isInScope && hasCommit(hold?.commit) && (!hold || plan === undefined || planNames.has(hold.plan));
+      const isInScope = hold ? hold.scope === (scope ?? hold.scope) : scope === undefined || branch !== undefined;
+      return isInScope && isCommitOf(filter, hold?.commit) && (!hold || plan === undefined || planNames.has(hold.plan));
     },
   };
 }

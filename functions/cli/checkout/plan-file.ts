@@ -43,7 +43,7 @@ function similarFile(path: string): { hint?: string } {
     ? readdirSync(folder).find((name) => name !== wanted && stem(name) === stem(wanted))
     : undefined;
   if (found !== undefined && extname(wanted) === '')
-    return { hint: `Found ${found}. For this command, --plan takes a file, not a plan's name.` };
+    return { hint: `Found ${found}. Pass that to --plan, or give it this name under \`plans\` in lockkeeper.yaml.` };
   return found === undefined ? {} : { hint: `Found ${found}: rename it to ${wanted}, or name it with --plan.` };
 }
 

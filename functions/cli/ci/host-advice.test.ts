@@ -15,17 +15,17 @@ it('names the form only for a command and an environment that the default branch
     return (await withHostAdvice(result, { ...input, env }, { cwd, environment })).hostAdvice;
   }
 
-  expect(await adviceFor('qa.eu', 'prune db')).toMatch(/Run workflow.*environment qa\.eu/);
+  expect(await adviceFor('qa.eu', 'resource prune db')).toMatch(/Run workflow.*environment qa\.eu/);
   for (const refused of [
-    'absorb db',
-    'tool-output abc db',
+    'drift absorb db',
+    'run output abc db',
     'exec -- env',
     'show abc --full',
     'state init',
-    'keys reset',
+    'state keys reset',
   ])
     expect(await adviceFor('qa.eu', refused), refused).toMatch(/^(?!.*Run workflow).*in a clone/);
-  expect(await adviceFor('qa.eu', 'reconcile db` or `lockkeeper drift absorb db')).toMatch(
+  expect(await adviceFor('qa.eu', 'drift reconcile db` or `lockkeeper drift absorb db')).toMatch(
     /Run workflow.*edit the plan file/,
   );
   expect(await adviceFor('preview', 'prune db')).toBeUndefined();

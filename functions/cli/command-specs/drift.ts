@@ -1,5 +1,6 @@
 import { reads } from '../../../shared/drift/format/record.ts';
 import { readEngines } from '../../../shared/drift/readers/engines.ts';
+import { noSelectors, ofRelease } from '../selectors/declarations.ts';
 import { flag, line, repeatable, required } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -19,7 +20,7 @@ export const driftCommands = {
   drift: {
     summary: 'Detect changes made outside Lockkeeper, and resolve them',
     details:
-      'Prints one record per resource and changes nothing. Without --sim, requires --env if the plan has several environments.',
+      'Prints one record per resource and changes nothing. Without --pr or --sim, requires --env if the plan has several environments.',
     options: [
       flag('--all-plans', 'read every plan that was applied in --env, and exit with 1 if any read fails'),
       flag('--member <name>', 'plan name from lockkeeper.yaml, or the id of a stack line'),
@@ -31,6 +32,7 @@ export const driftCommands = {
       flag('--components', 'not supported; reserved for other engines'),
       ...driftOutput,
     ],
+    selectors: ofRelease,
     examples: [
       '--env production --fail-on-drift',
       '--env production --all-plans --fail-on-drift',
@@ -41,6 +43,7 @@ export const driftCommands = {
   reconcile: {
     summary: 'Apply, overwriting the drift of one line',
     arguments: [line],
+    selectors: ofRelease,
     examples: ['web'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('reconcile'),
   },
@@ -48,6 +51,7 @@ export const driftCommands = {
     summary: 'Copy the live values of one line into the plan file',
     details: 'With --installation, pushes the change to a branch for a pull request instead of editing your file.',
     arguments: [line],
+    selectors: ofRelease,
     examples: ['web'],
     load: async () => (await import('../commands/absorb.ts')).absorbCommand,
   },
@@ -58,6 +62,7 @@ export const driftCommands = {
       required('--until <when>', 'date (2027-01-31), timestamp or duration (7d)'),
       required('--reason <text>', 'why the drift is accepted'),
     ],
+    selectors: ofRelease,
     examples: ['web --until 7d --reason "Hotfix"'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('accept'),
   },
@@ -65,6 +70,7 @@ export const driftCommands = {
     summary: 'Let one line take over existing resources, then apply',
     details: 'The previous values are stored encrypted.',
     arguments: [line],
+    selectors: ofRelease,
     examples: ['web'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('adopt'),
   },
@@ -75,6 +81,7 @@ export const driftCommands = {
       { field: 'edit', usage: '[edit]', help: 'what a user does at the provider' },
       { field: 'fields', usage: '[fields]', help: 'its fields, as a YAML or JSON map' },
     ],
+    selectors: noSelectors,
     examples: ['', 'vercel.set "{ project: storefront, key: BANNER, value: Sale }"'],
     access: 'read',
     load: async () => (await import('../commands/simulate.ts')).simulateCommand,
@@ -90,6 +97,7 @@ export const driftCommands = {
       flag('--beside <file>', 'listing or plan that accompanies a choudoufu live plan'),
       ...driftOutput,
     ],
+    selectors: { uses: ['env'], because: 'it reads only the file that you name' },
     examples: ['plan.json --member network'],
     access: 'files',
     load: async () => (await import('../commands/drift-ingest.ts')).ingestCommand,

@@ -1,3 +1,4 @@
+import { ofRelease } from '../selectors/declarations.ts';
 import { flag, repeatable } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -11,6 +12,10 @@ export const execCommands = {
       repeatable('--with <NAME=line.output>', 'set this variable to an output'),
       flag('--log', 'list who received which outputs, instead of running a program'),
     ],
+    selectors: {
+      ...ofRelease,
+      unless: { given: ({ log }) => log === true, selectors: { uses: [], because: '--log lists every use' } },
+    },
     examples: [
       '--with DATABASE_URL=db.connection_string -- npm run dev',
       `--pr 42 --with URL=db.connection_string -- sh -c 'psql "$URL"'`,

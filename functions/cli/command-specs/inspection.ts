@@ -1,3 +1,4 @@
+import { asFilters, ofNamedRun, ofScope } from '../selectors/declarations.ts';
 import { between, digest, flag, line, parsePositiveInteger, run } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -5,6 +6,7 @@ const toolOutput = {
   summary: 'Show what a tool such as Terraform printed in a run',
   details: 'Known secrets are masked. For a running line, shows the output so far.',
   arguments: [run, { ...line, field: 'other' }],
+  selectors: ofNamedRun,
   examples: ['5d41402abc4b network'],
   access: 'read',
   load: async () => (await import('../commands/tool-output.ts')).toolOutputCommand,
@@ -20,6 +22,10 @@ export const inspectionCommands = {
         between(1, 200),
       ),
     ],
+    selectors: {
+      uses: ['plan', 'env'],
+      because: 'it shows the releases of the default branch. For a preview, use show',
+    },
     examples: ['', '--env production --installation Lockkeeper --json', '--history --env production'],
     access: 'read',
     load: async () => (await import('../commands/status.ts')).statusCommand,
@@ -29,6 +35,7 @@ export const inspectionCommands = {
     details: 'Shows runs, approvals, drift and receipts with your own permissions.',
     arguments: [{ field: 'driftFile', usage: '[file]', help: 'drift document or stream to open, or - for stdin' }],
     options: [flag('--port <number>', 'port on 127.0.0.1 (default: a free one)').argParser(parsePositiveInteger)],
+    selectors: { uses: ['plan'], readsPlanFile: true, because: 'it shows every environment and scope' },
     examples: ['--sim', '--installation Lockkeeper', 'drift.json'],
     access: 'read',
     load: async () => (await import('../commands/ui.ts')).uiCommand,
@@ -37,6 +44,7 @@ export const inspectionCommands = {
     summary: 'Show the resources and open runs of a scope, or a saved plan',
     arguments: [{ ...digest, usage: '[digest]' }],
     options: [flag('--full', 'with a digest: print the complete diff of each stack, with secrets masked')],
+    selectors: { ...ofScope, unless: { given: ({ digest }) => digest !== undefined, selectors: ofNamedRun } },
     examples: ['--env production', '3f2a9c81e4d0 --full'],
     access: 'read',
     load: async () => (await import('../commands/show.ts')).showCommand,
@@ -44,19 +52,23 @@ export const inspectionCommands = {
   diff: {
     summary: 'Compare two saved plans',
     arguments: [digest, { field: 'other', usage: '<other>', help: 'digest of the later plan' }],
+    selectors: ofNamedRun,
     examples: ['3f2a9c81e4d0 9c56cc51b374'],
     access: 'read',
     load: async () => (await import('../commands/diff.ts')).diffCommand,
   },
   runs: {
     summary: 'List pending approvals and recent runs',
-    examples: ['', '--installation Lockkeeper --json'],
+    details: 'Covers every plan, environment and scope, unless --plan, --env, --pr, --branch or --sha narrows it.',
+    selectors: asFilters,
+    examples: ['', '--pr 42', '--env production --installation Lockkeeper --json'],
     access: 'read',
     load: async () => (await import('../commands/runs.ts')).runsCommand,
   },
   log: {
     summary: 'Show the log of a run',
     arguments: [run],
+    selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
     access: 'read',
     load: async () => (await import('../commands/log.ts')).logCommand,
@@ -71,6 +83,13 @@ export const inspectionCommands = {
       flag('--until <when>', 'end of the export, not included; written like --since'),
     ],
     arguments: [{ ...run, usage: '[run]' }],
+    selectors: {
+      ...asFilters,
+      unless: {
+        given: (flags) => flags.export === undefined,
+        selectors: { ...ofScope, unless: { given: ({ run }) => run !== undefined, selectors: ofNamedRun } },
+      },
+    },
     examples: ['--env production', '5d41402abc4b', '--export csv --since 2027-01-01 --until 2027-04-01'],
     access: 'read',
     load: async () => (await import('../commands/receipt.ts')).receiptCommand,

@@ -3,6 +3,7 @@ import type { CommandSpec } from './spec.ts';
 
 const secrets = {
   summary: 'List or set the secrets that plans use in an installation',
+  selectors: { uses: ['plan', 'env'], readsPlanFile: true },
   examples: ['list', 'set production/VERCEL_TOKEN'],
   access: 'read',
   load: async () => (await import('../commands/secrets.ts')).secretsCommand,
@@ -52,6 +53,7 @@ export const installationCommands = {
         parsePositiveInteger,
       ),
     ],
+    selectors: { uses: ['plan', 'env'], readsPlanFile: true },
     examples: [
       '',
       '--sim',
@@ -79,12 +81,14 @@ export const installationCommands = {
       flag('--force', 'with retire: lose what still needs a previous key'),
       flag('-o, --output <file>', 'in PostgreSQL: new file for the next LOCKKEEPER_STATE or LOCKKEEPER_STATE_KEY'),
     ],
+    selectors: { uses: [], because: 'the keys serve every plan and scope' },
     examples: ['', 'rotate --installation Lockkeeper', 'retire --installation Lockkeeper', 'reset'],
     load: async () => (await import('../commands/keys.ts')).keysCommand,
   },
   doctor: {
     summary: 'Check an installation, a PostgreSQL state or notifications',
     options: [flag('--send-test', 'send a test to each receiver in the policy’s notify, or to those of --env')],
+    selectors: { uses: [], unless: { given: ({ sendTest }) => sendTest === true, selectors: { uses: ['env'] } } },
     examples: ['--installation Lockkeeper', '--send-test'],
     access: 'read',
     load: async () => (await import('../commands/doctor.ts')).doctorCommand,

@@ -1,3 +1,4 @@
+import { noSelectors, ofLedger } from '../selectors/declarations.ts';
 import { digestFile, flag, jobOutput } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -7,6 +8,7 @@ export const integrationCommands = {
     details:
       'The agent can validate, plan, apply and inspect. It cannot approve, confirm, reconcile or adopt, or override the flags given here.',
     arguments: [{ field: 'folder', usage: '[folder]', help: 'project folder (default: the working directory)' }],
+    selectors: ofLedger,
     examples: ['--sim', '--installation Lockkeeper', '~/storefront --env preview'],
     access: 'read',
     load: async () => (await import('../commands/mcp.ts')).mcpCommand,
@@ -17,12 +19,23 @@ export const integrationCommands = {
       'The generated workflows use it. --env names the environment whose secrets the job has. For a pull request, it checks out the head commit, and refuses a fork.',
     arguments: [{ field: 'typed', usage: '<command>', help: 'the command with its flags, as one argument' }],
     options: [flag('--reviewed', 'only the environment’s reviewers can let this job run'), ...jobOutput, digestFile],
+    selectors: {
+      uses: ['env'],
+      refuses: [
+        {
+          names: ['pr', 'branch', 'sha'],
+          message: 'tools dispatch takes the job’s environment, and no scope.',
+          hint: 'Pass --env, and put --pr into the command.',
+        },
+      ],
+    },
     examples: ['--env preview "resource recreate migrate --pr 7"'],
     load: async () => (await import('../commands/dispatch.ts')).dispatchCommand,
   },
   completion: {
     summary: 'Print the tab completion script for a shell',
     arguments: [{ field: 'shell', usage: '<shell>', help: 'your shell', choices: ['bash', 'zsh', 'fish'] }],
+    selectors: noSelectors,
     examples: ['bash', 'zsh', 'fish'],
     details:
       'In bash or zsh, add `eval "$(lockkeeper tools completion <shell>)"` to your startup file. In fish, pipe the script to `source`.',
@@ -40,6 +53,7 @@ export const integrationCommands = {
         choices: ['plan', 'policy'],
       },
     ],
+    selectors: noSelectors,
     examples: ['', 'policy'],
     access: 'read',
     load: async () => (await import('../commands/schema.ts')).schemaCommand,

@@ -1,3 +1,4 @@
+import { noSelectors, ofLedger, ofRelease } from '../selectors/declarations.ts';
 import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -26,6 +27,7 @@ export const mainCommands = {
       flag('--add-migrations', 'add the migration lines that an existing plan lacks').default(false),
       flag('--dry-run', 'show the changes without writing any file').default(false),
     ],
+    selectors: ofRelease,
     examples: ['', '--ci github', '--adopt API_URL --dry-run'],
     access: 'files',
     load: async () => (await import('../commands/init.ts')).initCommand,
@@ -33,6 +35,7 @@ export const mainCommands = {
   validate: {
     summary: 'Check the plan file and lockkeeper.yaml for errors',
     details: 'Warns about what the policy would deny in each environment. Needs no credentials, state or network.',
+    selectors: ofRelease,
     examples: ['', '--env production'],
     access: 'read',
     load: async () => (await import('../commands/validate.ts')).validate,
@@ -41,6 +44,7 @@ export const mainCommands = {
     summary: 'List the provider recipes, with an example line for each',
     details: 'Includes the recipes in lockkeeper-recipes/.',
     arguments: [{ field: 'recipe', usage: '[name]', help: 'provider or recipe to show in detail' }],
+    selectors: noSelectors,
     examples: ['', 'stripe', 'auth0.callback_url'],
     access: 'read',
     load: async () => (await import('../commands/recipes.ts')).recipesCommand,
@@ -54,6 +58,7 @@ export const mainCommands = {
       flag('--unmanaged', 'name the unmanaged resources instead of counting them'),
       ...jobOutput,
     ],
+    selectors: ofRelease,
     examples: ['', '--env production --installation Lockkeeper'],
     load: async () => (await import('../commands/run.ts')).runCommand('plan'),
   },
@@ -70,6 +75,7 @@ export const mainCommands = {
       ...jobOutput,
       digestFile,
     ],
+    selectors: ofRelease,
     examples: [
       '--sim',
       '--pr 42 --wait',
@@ -82,6 +88,7 @@ export const mainCommands = {
     summary: 'Delete the resources that a scope manages',
     details: 'Adopted resources are kept. Needs no plan file.',
     options: [...waiting, ...jobOutput, digestFile],
+    selectors: ofLedger,
     examples: ['--pr 42'],
     load: async () => (await import('../commands/run.ts')).runCommand('destroy'),
   },

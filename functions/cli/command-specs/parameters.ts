@@ -9,7 +9,11 @@ export const digest: Positional = {
   help: 'plan digest, or at least its first 12 characters',
 };
 export const line: Positional = { field: 'line', usage: '<line>', help: 'id of a line in the plan file' };
-export const environment: Positional = { field: 'env', usage: '<environment>', help: 'environment name' };
+export const environment: Positional = {
+  field: 'env',
+  usage: '[environment]',
+  help: 'environment name; or pass --env',
+};
 
 export const flag = (usage: string, help: string): Option => new Option(usage, help);
 export const required = (usage: string, help: string): Option => flag(usage, help).makeOptionMandatory();

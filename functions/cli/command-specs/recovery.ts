@@ -1,3 +1,4 @@
+import { ofLedger, ofNamedRun, ofRelease } from '../selectors/declarations.ts';
 import {
   digestFile,
   flag,
@@ -27,6 +28,17 @@ export const recoveryCommands = {
       markdown,
       digestFile,
     ],
+    selectors: {
+      uses: ['plan', 'env', 'branch'],
+      refuses: [
+        { names: ['sha'], message: 'A rollback does not take --sha.', hint: 'Name the commit to return to with --to.' },
+        {
+          names: ['pr'],
+          message: 'Only releases of the default branch can be rolled back.',
+          hint: 'Leave out --pr. To take a preview back, push a revert to its branch.',
+        },
+      ],
+    },
     examples: ['--env production', '--env production --to 3f2a9c8 --installation Lockkeeper'],
     load: async () => (await import('../commands/rollback.ts')).rollbackCommand,
   },
@@ -34,6 +46,7 @@ export const recoveryCommands = {
     summary: 'Stop a run before its next change',
     details: 'Changes that were already applied are kept.',
     arguments: [run],
+    selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
     load: async () => (await import('../commands/run-action.ts')).runActionCommand('cancel'),
   },
@@ -41,6 +54,7 @@ export const recoveryCommands = {
     summary: 'Repeat a finished run, or continue one that waits',
     details: 'Uses the same commit, plan, environment and scope.',
     arguments: [run],
+    selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
     load: async () => (await import('../commands/run-action.ts')).runActionCommand('retry'),
   },
@@ -49,6 +63,7 @@ export const recoveryCommands = {
     details: 'Needs no plan file.',
     arguments: [run],
     options: [flag('--restore', 'also restore the values it updated, unless they have changed since')],
+    selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
     load: async () => (await import('../commands/run-action.ts')).runActionCommand('undo'),
   },
@@ -56,6 +71,7 @@ export const recoveryCommands = {
     summary: 'Apply, deleting and recreating the resources of one line',
     details: 'Use it to replace a value that the provider returns only on creation, or to run a command line again.',
     arguments: [line],
+    selectors: ofRelease,
     examples: ['api-key'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),
   },
@@ -64,6 +80,7 @@ export const recoveryCommands = {
     details: 'Without a line or --all, only lists them. Needs no plan file.',
     arguments: [{ ...line, usage: '[line]', help: 'delete the orphans of this line' }],
     options: [flag('--all', 'delete the orphans of every line')],
+    selectors: ofLedger,
     examples: ['', '--all'],
     load: async () => (await import('../commands/run.ts')).runCommand('prune'),
   },
@@ -73,6 +90,16 @@ export const recoveryCommands = {
       'For a scheduled CI job on the default branch, with LOCKKEEPER_STATE_URL. Covers every plan and ' +
       'unprotected environment, or only --env. Also repeats failed removals and finishes the runs of killed runners.',
     options: [flag('--dry-run', 'show what it would do, and change nothing').default(false), ...jobOutput],
+    selectors: {
+      uses: ['env'],
+      refuses: [
+        {
+          names: ['plan', 'pr', 'branch', 'sha'],
+          message: 'env clean-up covers every plan and scope.',
+          hint: 'Remove --plan, --pr, --branch and --sha.',
+        },
+      ],
+    },
     examples: ['--dry-run', ''],
     load: async () => (await import('../commands/clean-up.ts')).cleanUpCommand,
   },
@@ -84,6 +111,7 @@ export const recoveryCommands = {
       flag('--all', 'forget the resources of every line'),
       flag('--orphans', 'forget only those that are no longer in the plan file'),
     ],
+    selectors: ofLedger,
     examples: ['db --env production', '--all --plan billing'],
     load: async () => (await import('../commands/run.ts')).runCommand('forget'),
   },
@@ -97,6 +125,7 @@ export const recoveryCommands = {
       flag('--as <line>', 'id of the line in that plan, if it differs'),
       flag('--all', 'transfer the resources of every line'),
     ],
+    selectors: ofLedger,
     examples: ['db --to data.plan.yaml', '--all --plan shop --to store --env production'],
     load: async () => (await import('../commands/run.ts')).runCommand('move'),
   },
@@ -106,6 +135,16 @@ export const recoveryCommands = {
       'Covers every scope in an installation, without approval. Only lists them without --yes. Needs the Retire IAM policy.',
     arguments: [{ field: 'repository', usage: '<repository>', help: 'its last owner/name, or its numeric id' }],
     options: [flag('--forget', 'leave the resources at the provider'), flag('--yes', 'act instead of listing')],
+    selectors: {
+      uses: [],
+      refuses: [
+        {
+          names: ['plan', 'env', 'pr', 'branch'],
+          message: 'aws retire covers every plan, environment and scope.',
+          hint: 'Remove --plan, --env, --pr and --branch.',
+        },
+      ],
+    },
     examples: ['acme/shop --installation Lockkeeper', 'acme/shop --yes --installation Lockkeeper'],
     access: 'read',
     load: async () => (await import('../commands/retire.ts')).retireCommand,
@@ -113,6 +152,7 @@ export const recoveryCommands = {
   recover: {
     summary: 'Rebuild a damaged ledger from the latest valid receipt',
     options: [flag('--yes', 'restore the ledger instead of showing a preview')],
+    selectors: ofLedger,
     examples: ['', '--yes'],
     load: async () => (await import('../commands/run.ts')).runCommand('recover'),
   },
@@ -120,6 +160,7 @@ export const recoveryCommands = {
     summary: 'Download a state that Terraform or OpenTofu failed to save',
     arguments: [run, { ...line, field: 'other' }],
     options: [required('-o, --output <file>', 'new file to write the state to; it holds secrets in plain text')],
+    selectors: ofNamedRun,
     examples: ['5d41402abc4b network -o errored.tfstate'],
     access: 'read',
     load: async () => (await import('../commands/unsaved-state.ts')).unsavedStateCommand,

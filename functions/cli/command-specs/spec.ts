@@ -2,12 +2,14 @@ import type { Option } from 'commander';
 import type { CommandHandler } from '../commands/command.ts';
 import type { FrontEndContext } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
+import type { Selectors } from '../selectors/declarations.ts';
 
 export interface CommandSpec {
   readonly summary: string;
   readonly details?: string;
   readonly arguments?: readonly Positional[];
   readonly options?: readonly Option[];
+  readonly selectors: Selectors;
   /** Each example is the text after the command's name. */
   readonly examples: readonly string[];
   /**

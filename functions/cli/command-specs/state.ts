@@ -18,6 +18,7 @@ export const stateCommands = {
       repeatable('--secret-from <name=VARIABLE>', 'with --github: read <environment>/<NAME> from a variable'),
       flag('--replace', 'with --github: overwrite the state’s secrets, and those from --secret-from'),
     ],
+    selectors: { uses: [], because: 'it sets up every plan and environment' },
     examples: ['', '--github --secret-from preview/NEON_API_KEY=KEY', '--new-password preview'],
     access: 'files',
     load: async () => (await import('../commands/state-init.ts')).stateInitCommand,
@@ -32,6 +33,10 @@ export const stateCommands = {
       flag('--dry-run', 'check both stores and list what would move'),
       flag('--abort', 'undo an unfinished copy; --to may be left out if that store is gone'),
     ],
+    selectors: {
+      uses: [],
+      because: 'it moves every plan, environment and scope',
+    },
     examples: ['--from local --to postgres', '--from postgres --to installation:Lockkeeper --dry-run'],
     access: 'files',
     load: async () => (await import('../commands/state-copy.ts')).stateCopyCommand,

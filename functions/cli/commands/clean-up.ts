@@ -93,8 +93,6 @@ async function checkJobRole(
 
 /** Returns the state's URL. */
 function checkInput(input: CleanUpInput, { environment }: Context): string {
-  if ((input.pr ?? input.branch ?? input.sha ?? input.planGiven) !== undefined)
-    throw usageError('env clean-up covers every plan and scope.', 'Remove --plan, --pr, --branch and --sha.');
   if (input.installation !== undefined)
     throw usageError('An installation cleans up by itself.', 'Remove the scheduled clean-up job.');
   const url = stateUrlOf(input, environment);

@@ -21,6 +21,7 @@ import { asSuccess, type CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { type HintFlags, problemWithFlags } from '../output/next-command.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
+import { filterOf, mismatchNote } from '../selectors/filter.ts';
 import type { CommandHandler } from './command.ts';
 
 type Verdict = Decision['verdict'];
@@ -43,6 +44,8 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
         reporter.note,
         writer.decide,
       );
+      const unmatched = mismatchNote(filterOf(input, writer.repository.defaultBranch), run);
+      if (unmatched) reporter.note(unmatched);
       const request = { run: run.id, q, digest };
       const decided = await writer.waitForDecision(request);
       if (decided.phase === 'awaiting') await ci?.assertCounted(writer.store, request, person);

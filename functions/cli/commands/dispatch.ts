@@ -52,11 +52,7 @@ export async function dispatchCommand(input: DispatchInput, given: DispatchConte
 async function jobOf(input: DispatchInput, { cwd, environment, reporter }: DispatchContext): Promise<DispatchJob> {
   if (!isSharedJob(input, environment))
     throw usageError('tools dispatch is for a CI job with LOCKKEEPER_STATE.', 'Anywhere else, run the command itself.');
-  if (input.env === undefined || (input.pr ?? input.branch ?? input.sha) !== undefined)
-    throw usageError(
-      'tools dispatch takes the job’s environment, and no scope.',
-      'Pass --env, and put --pr into the command.',
-    );
+  if (input.env === undefined) throw usageError('tools dispatch needs the job’s environment.', 'Pass --env.');
   const checkout = await resolveCheckout(cwd, environment);
   await fetchMissing({ ...checkout, sha: 'HEAD' }, reporter.note, 'refresh');
   const policy = await loadPolicy({ codeHost: gitCodeHost(checkout.folder) }, checkout.repository);

@@ -1,5 +1,4 @@
 import type { HoldAnswer } from '../../../events/hold-command.ts';
-import { usageError } from '../../../shared/errors/error.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
@@ -32,8 +31,6 @@ export function parseHoldChange(
   mask: (text: string) => string,
 ): HoldChange {
   const named = chosenPlan(selector);
-  if (verb === 'unhold' && sha !== undefined)
-    throw usageError('env unhold votes on every hold of a plan, whatever its commit.', 'Leave out --sha.');
   return { verb, environment, plan: named, sha, reason: maskUrlPasswords(mask(reason)).slice(0, 1000).toWellFormed() };
 }
 

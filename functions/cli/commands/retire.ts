@@ -1,10 +1,8 @@
 import { typedRepositoryPattern } from '../../../events/retire-command.ts';
 import { usageError } from '../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { hasDestroyCommand } from '../../../shared/model/ledger/command-entry.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
@@ -26,12 +24,7 @@ export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =
 
 /** @throws LockkeeperError USAGE */
 export function retireAction(input: RetireInput): 'check' | 'destroy' | 'forget' {
-  const { repository, forget, yes, env, pr, branch, plan, planGiven } = input;
-  if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
-    throw usageError(
-      'aws retire covers every plan, environment and scope.',
-      'Remove --plan, --env, --pr and --branch.',
-    );
+  const { repository, forget, yes } = input;
   if (!typedRepositoryPattern.test(repository))
     throw usageError(
       'The repository must be given as owner/name or as its numeric id.',

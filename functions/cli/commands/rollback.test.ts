@@ -29,7 +29,7 @@ it('rolls the default branch back from another branch with a broken plan file, a
     { more: true, releases: [{ current: true }] },
   ]);
   expect((await run('status')).text(screen)).toMatch(/Current +\w{7} +“change”/);
-  expect((await run('runs')).text(screen)).toMatch(/rollback +complete/);
+  expect((await run('run list', '', [])).text(screen)).toMatch(/rollback +complete/);
 });
 
 it('goes back only once if an interrupted command is repeated', async () => {

@@ -16,7 +16,7 @@ type RollbackInput = Input<never, 'to' | 'include' | 'exclude' | 'reconcile' | '
 export const rollbackCommand: CommandHandler<RollbackInput> = (input, context) => {
   const request = parseRollback(input);
   return context.backend.write('operate', async (writer) => {
-    if (input.branch !== undefined && input.branch !== writer.repository.defaultBranch) throw otherScope('--branch');
+    if (input.branch !== undefined && input.branch !== writer.repository.defaultBranch) throw otherBranch();
     const jobUser = isSharedJob(input, context.environment)
       ? await (await import('./ci-hold.ts')).holdingUser('rollback', request.environment, context)
       : undefined;
@@ -34,9 +34,6 @@ function parseRollback(input: RollbackInput): RollbackStart {
       'A rollback needs --env.',
       'Run `lockkeeper status --history` to see each environment’s releases.',
     );
-  if (input.sha !== undefined)
-    throw usageError('A rollback does not take --sha.', 'Name the commit to return to with --to.');
-  if (input.pr !== undefined) throw otherScope('--pr');
   const parsed = parseRollbackFlags({
     plan: chosenPlan(input),
     to,
@@ -49,8 +46,8 @@ function parseRollback(input: RollbackInput): RollbackStart {
   return { environment, ...parsed, ...definedFields({ wait, waitTimeout }) };
 }
 
-const otherScope = (flag: string): LockkeeperError =>
+const otherBranch = (): LockkeeperError =>
   usageError(
     'Only releases of the default branch can be rolled back.',
-    `Leave out ${flag}. To take a preview back, push a revert to its branch.`,
+    'Leave out --branch. To take a preview back, push a revert to its branch.',
   );

@@ -14,7 +14,7 @@ import { listPendingApprovals, type PendingApproval } from '../../../shared/stor
 import { type IssueItem, issueItemOf } from '../../../shared/store/dashboard/issue-item.ts';
 import { findActiveFreeze as frozenNow } from '../../../shared/store/freezes/active-freeze.ts';
 import type { FreezePorts } from '../../../shared/store/freezes/freeze.ts';
-import { damagedRuns, latestRuns, latestScans } from '../../../shared/store/runs/latest-runs.ts';
+import { damagedRuns, latestRuns, latestScans, type RunTest } from '../../../shared/store/runs/latest-runs.ts';
 import { issueKey } from '../../../shared/table/keys.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -24,13 +24,11 @@ import { freezeRows, listFreezes } from '../output/freeze-list.ts';
 import { type HintFlags, reportWithFlags } from '../output/next-command.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
+import { type Filter, filterOf, filterText, isFiltering, mismatches } from '../selectors/filter.ts';
 import { type CommandHandler, readCommand } from './command.ts';
 
-export const runsCommand: CommandHandler<Input> = (input, context) => {
-  if ((input.pr ?? input.branch ?? input.sha) !== undefined)
-    context.reporter.note('runs lists every scope: --pr, --branch and --sha do not filter it.');
-  return readCommand<Input>(runs)(input, context);
-};
+export const runsCommand: CommandHandler<Input> = (input, context) =>
+  readCommand<Input>((view) => runs(view, filterOf(input, view.repository.defaultBranch)))(input, context);
 
 /** A row of `runs`. `status` is null while the run is in progress. */
 export interface ListedRun {
@@ -82,8 +80,8 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
 });
 
 /** Scans are frequent and repetitive, so only the latest per plan and environment is listed. */
-const newestScans = async ({ store, repository }: View): Promise<ListedRun[]> => {
-  const scans = await latestScans(store, repository.id);
+const newestScans = async ({ store, repository }: View, isWanted?: RunTest): Promise<ListedRun[]> => {
+  const scans = await latestScans(store, repository.id, isWanted);
   const newest = new Map(
     scans.toReversed().map((run) => [JSON.stringify([run.plan.name, run.environment]), listedRun(run)]),
   );
@@ -91,19 +89,21 @@ const newestScans = async ({ store, repository }: View): Promise<ListedRun[]> =>
 };
 
 /** Lists pending approvals, freezes, recent runs and the latest drift scans. */
-export async function runs(view: View): Promise<CommandResult> {
+export async function runs(view: View, given?: Filter): Promise<CommandResult> {
   const { store, repository, flags } = view;
-  const latest = await latestRuns(store, repository.id);
+  const filter = given && isFiltering(given) ? given : undefined;
+  const isWanted = filter && ((run: Run): boolean => mismatches(filter, run).length === 0);
+  const latest = await latestRuns(store, repository.id, isWanted);
   const listed = latest.map(listedRun);
   const waits = await waitingRows(store, latest, flags);
-  const approvalRequests = await listApprovals(store, await listPendingApprovals(store, repository.id));
-  const frozen = await listFreezes(
-    store,
-    repository.id,
-    [...approvalRequests, ...listed].map(({ environment }) => environment),
-  );
+  const pending = await listPendingApprovals(store, repository.id);
+  const approvalRequests = await listApprovals(store, isWanted ? pending.filter(({ run }) => isWanted(run)) : pending);
+  const environments = [...approvalRequests, ...listed].map(({ environment }) => environment);
+  const frozen = (
+    await listFreezes(store, repository.id, filter?.environment ? [filter.environment] : environments)
+  ).filter(({ environment }) => environment === (filter?.environment ?? environment));
   const dashboardProblem = issueItemOf(await store.table.get(issueKey(repository.id)))?.problem;
-  const scans = await newestScans(view);
+  const scans = await newestScans(view, isWanted);
   const damaged = await damagedRuns(store, repository.id);
   const scanned = scans.length === 0 ? [] : ['', 'Latest drift scans:', ...runRows(scans)];
   return {
@@ -119,7 +119,7 @@ export async function runs(view: View): Promise<CommandResult> {
     },
     text: (screen) =>
       wrapLines(
-        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed)), ...scanned].join('\n')}\n`,
+        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed, filter)), ...scanned].join('\n')}\n`,
         screen.columns,
       ),
   };
@@ -137,9 +137,9 @@ export const damagedRows = (ids: readonly string[]): string[] =>
     ? []
     : [...ids.map((id) => `Run ${plain(id.slice(0, 12))} is damaged (RECEIPT_CORRUPT).`), damagedRunHint, ''];
 
-const rowsOf = (listed: readonly ListedRun[]): string[] =>
+const rowsOf = (listed: readonly ListedRun[], filter: Filter | undefined): string[] =>
   listed.length === 0
-    ? ['No runs yet.']
+    ? [filter ? `No recent run matches ${plain(filterText(filter))}.` : 'No runs yet.']
     : ['Recent runs (start in UTC, run, kind, status, scope, commit, plan):', ...runRows(listed)];
 
 /** Adds the blocking freeze, if any, to each pending approval. */

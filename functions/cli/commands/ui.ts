@@ -15,6 +15,7 @@ import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
 import { loadPlugins } from '../plugins/load.ts';
 import { commitSources } from '../queries/release-history.ts';
+import { withoutSelectors } from '../selectors/filter.ts';
 import { openDriftInput } from '../ui/drift-input.ts';
 import { createRoutes } from '../ui/routes.ts';
 import { startUiServer } from '../ui/server.ts';
@@ -28,14 +29,14 @@ export async function uiCommand(
   context: CommandContext,
 ): Promise<CommandResult> {
   const { backend, cwd, redactor, signal } = context;
+  const target = withoutSelectors(input);
   const file = input.driftFile === undefined ? undefined : await openDriftInput(input.driftFile, context);
   // Fail in the terminal rather than in the browser. A drift file needs no repository.
   if (file === undefined) await backend.read(async () => undefined);
   const routes = createRoutes({
     read: backend.read,
-    decide: (verdict, digest) => perform(verdict, decideCommand(verdict), { ...input, digest }, context),
+    decide: (verdict, digest) => perform(verdict, decideCommand(verdict), { ...target, digest }, context),
     rollBack({ id, environment, plan }) {
-      const { pr: _pr, branch: _branch, sha: _sha, ...target } = input;
       return perform('rollback', rollbackCommand, { ...target, env: environment, plan: plan.name, of: id }, context);
     },
     ...commitSources(context),

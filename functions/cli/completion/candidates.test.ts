@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { spelled } from '../../../events/command-spelling.ts';
+import { toComplete } from '../command-line.ts';
 import type { CommandSpec } from '../command-specs/spec.ts';
 import { commandTable } from '../command-table.ts';
 import { completeWords } from './candidates.ts';
 
-const complete = (line: string): string[] => completeWords(line.split(' ')).match(/^\S+/gm) ?? [];
+const complete = (line: string): string[] => completeWords(...toComplete(line.split(' '))).match(/^\S+/gm) ?? [];
 
 it('offers every command and each of its flags', () => {
   for (const [name, { options = [] }] of Object.entries<CommandSpec>(commandTable)) {

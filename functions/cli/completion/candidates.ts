@@ -1,6 +1,4 @@
 import type { Argument, Command, Option } from 'commander';
-import { buildProgram } from '../command-tree.ts';
-import { findCommandWords } from '../command-words.ts';
 
 /** Either words with their descriptions, or a kind of path that the shell lists itself. */
 type Candidates = 'files' | 'folders' | readonly (readonly [word: string, description: string])[];
@@ -19,9 +17,8 @@ interface Position {
  * Completes the last of `words`, which may be empty. The first line of the result is `files`, `folders` or `words`, and each further line is
  * a word, a tab and a description. For `--flag=value`, only the value is completed. Installed scripts rely on this format.
  */
-export function completeWords(words: readonly string[]): string {
-  const { path, argv } = findCommandWords(words.slice(0, -1));
-  const position = argv.reduce(advance, { command: buildProgram('', path), argumentCount: 0 });
+export function completeWords(program: Command, words: readonly string[]): string {
+  const position = words.slice(0, -1).reduce(advance, { command: program, argumentCount: 0 });
   const candidates = findCandidates(position, words.at(-1) ?? '');
   const lines =
     typeof candidates === 'string' ? [candidates] : ['words', ...candidates.map((candidate) => candidate.join('\t'))];

@@ -10,6 +10,7 @@ import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { Backend } from '../backends/backend.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
+import { isFile } from '../checkout/plan-name.ts';
 import type { Checkout } from '../checkout/release.ts';
 import { assertJobMayApprove } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';
@@ -96,7 +97,12 @@ function checkRelease(
   // mutation-point: dispatch.merged-only
   if (place.pullRequest !== undefined || (place.branch ?? defaultBranch) !== defaultBranch) throw unmergedCode(job);
   const paths = job.policy.plans.map(({ path }) => path);
-  const isListed = paths.some((path) => planSpellings(path).includes(invocation.plan.replace(/^\.\//, '')));
+  // A file with a plan's name would be read in its place.
+  const named = isFile(job.folder, invocation.plan)
+    ? undefined
+    : job.policy.plans.find(({ name }) => name === invocation.plan);
+  const plan = named?.path ?? invocation.plan;
+  const isListed = paths.some((path) => planSpellings(path).includes(plan.replace(/^\.\//, '')));
   if (rule.subject === 'files' && !invocation.allPlans && !isListed)
     throw usageError(
       `The policy does not list the plan ${invocation.plan}.`,

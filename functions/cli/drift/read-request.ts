@@ -36,7 +36,7 @@ export function parseReadRequest(flags: Pick<DriftInput, 'read' | 'resource' | '
 
 /**
  * Defaults `env` to the plan's only environment. With several, the user must choose: a clean read of the wrong one
- * would mislead. A simulated read vouches for nothing, so it defaults to `preview` like other commands.
+ * would mislead. A simulated read vouches for nothing, and a pull request has a preview, so both default to `preview` like other commands.
  * @throws ReadRefused
  */
 export function withEnvironment(
@@ -45,7 +45,7 @@ export function withEnvironment(
   declared: readonly string[] = [],
 ): DriftInput {
   if (input.env !== undefined || environment['LOCKKEEPER_CTX_ENV']) return input;
-  if (input.sim && declared.includes('preview')) return { ...input, env: 'preview' };
+  if ((input.sim || input.pr !== undefined) && declared.includes('preview')) return { ...input, env: 'preview' };
   const [only, ...more] = declared;
   if (more.length > 0)
     throw new ReadRefused(

@@ -4,6 +4,7 @@ import { usageError } from '../../../shared/errors/error.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { Input, Invocation, Selector } from '../model/input.ts';
+import { withoutSelectors } from '../selectors/filter.ts';
 import { defaultWaitTimeout, type ToolName, tools } from './tools.ts';
 
 type ToolArguments = Partial<Invocation> & { readonly cursor?: string };
@@ -24,7 +25,8 @@ export function buildToolInput(
       'Omit it, or ask a person to reconfigure the server.',
     );
   const plan = fixed.includes('plan') ? launch.plan : pathInProject(cwd, given.plan ?? launch.plan);
-  return { ...launch, waitTimeout: defaultWaitTimeout, ...given, plan, command: tool, json: true };
+  const input = { ...launch, waitTimeout: defaultWaitTimeout, ...given, plan, command: tool, json: true };
+  return tool === 'runs' ? withoutSelectors(input) : input;
 }
 
 function parseArguments(tool: ToolName, raw: Readonly<Record<string, unknown>>): ToolArguments {

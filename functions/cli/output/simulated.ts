@@ -1,6 +1,11 @@
+import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { CommandResult } from '../model/result.ts';
 
 const notice = 'Simulated: no real provider was called.';
+
+/** Whether no line applied to the environment, or a stack was refused. */
+export const simulatedNothing = ({ status, lines }: RunReport): boolean =>
+  (status === 'complete' && lines.length === 0) || lines.some(({ problem }) => problem?.code === 'STACK_NOT_SIMULATED');
 
 /** Marks a result of `--sim`. Only a run's text gets the notice; other output may be parsed, so it goes to stderr. */
 export function markSimulated(result: CommandResult): CommandResult {

@@ -8,13 +8,16 @@ import { readIntactRun } from './run-store.ts';
 /** Also limits the search by id prefix. */
 const maxListedRuns = 50;
 
+/** Narrows a list, which then reaches further back. */
+export type RunTest = (run: Run) => boolean;
+
 /** Newest first, excluding scans. */
-export const latestRuns = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> =>
-  listedRuns(store, repository, 'run#');
+export const latestRuns = (store: Pick<BasePorts, 'table'>, repository: string, isWanted?: RunTest): Promise<Run[]> =>
+  listedRuns(store, repository, 'run#', isWanted);
 
 /** Newest first. */
-export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> =>
-  listedRuns(store, repository, 'scan#');
+export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string, isWanted?: RunTest): Promise<Run[]> =>
+  listedRuns(store, repository, 'scan#', isWanted);
 
 const maxRunsSearched = 500;
 
@@ -54,8 +57,16 @@ export async function runningScans(
 const listIndexed = (table: Table, repository: string, prefix: string, limit: number): Promise<readonly Item[]> =>
   table.list({ index: 'repo', partition: repository, prefix, newestFirst: true, limit });
 
-async function listedRuns({ table }: Pick<BasePorts, 'table'>, repository: string, prefix: string): Promise<Run[]> {
-  const listed = await listIndexed(table, repository, prefix, maxListedRuns);
+async function listedRuns(
+  { table }: Pick<BasePorts, 'table'>,
+  repository: string,
+  prefix: string,
+  isWanted: RunTest | undefined,
+): Promise<Run[]> {
+  const found = await listIndexed(table, repository, prefix, isWanted ? maxRunsSearched : maxListedRuns);
+  const listed = isWanted
+    ? found.filter((item) => isIntact(item) && isWanted(decodeRun(item))).slice(0, maxListedRuns)
+    : found;
   const runs = await Promise.all(listed.map((item) => readIntactRun(table, runIdOfItem(item))));
   return runs.filter((run) => run !== undefined);
 }

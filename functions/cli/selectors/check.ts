@@ -1,0 +1,32 @@
+/** Compares the selectors that a user typed with those that the command declares. */
+import { spelled } from '../../../events/command-spelling.ts';
+import { usageError } from '../../../shared/errors/error.ts';
+import { chosenPlan } from '../model/chosen-plan.ts';
+import type { Invocation, Selector } from '../model/input.ts';
+import { type SelectorName, type Selectors, selectorNames } from './declarations.ts';
+
+const givenSelectors = (flags: Selector): SelectorName[] =>
+  selectorNames.filter((name) => (name === 'plan' ? chosenPlan(flags) : flags[name]) !== undefined);
+
+export const selectorsFor = (declared: Selectors, flags: Partial<Invocation>): Selectors =>
+  declared.unless?.given(flags) ? selectorsFor(declared.unless.selectors, flags) : declared;
+
+/** @throws LockkeeperError USAGE */
+export function refuseSelectors(declared: Selectors, flags: Invocation): void {
+  const given = givenSelectors(flags);
+  const refusal = selectorsFor(declared, flags).refuses?.find(({ names }) => names.some((one) => given.includes(one)));
+  if (refusal) throw usageError(refusal.message, refusal.hint);
+}
+
+/** A warning if the command ignores a selector. It is no error, because scripts pass the same flags to every command. */
+export function unusedSelectorNote(name: string, declared: Selectors, flags: Invocation): string | undefined {
+  const { uses, because } = selectorsFor(declared, flags);
+  const unused = givenSelectors(flags).filter((one) => !uses.includes(one));
+  return unused.length === 0 ? undefined : `${noEffect(unused)} on ${spelled(name)}${because ? `: ${because}` : ''}.`;
+}
+
+/** For example `--pr and --sha have no effect`. */
+export function noEffect(names: readonly SelectorName[]): string {
+  const flags = names.map((name) => `--${name}`);
+  return `${new Intl.ListFormat('en-GB').format(flags)} ${flags.length === 1 ? 'has' : 'have'} no effect`;
+}

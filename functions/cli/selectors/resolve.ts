@@ -1,0 +1,41 @@
+/** Gives `--plan` and `--sha` the same meaning in every command. `checkout/release.ts` fills in what the flags leave out. */
+import { realpathSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { planSpellings } from '../../../shared/plan/plan-path.ts';
+import { listedPlans } from '../checkout/listed-plans.ts';
+import { fullSha } from '../checkout/local-git.ts';
+import { defaultPlanName, isFile, isPlanName } from '../checkout/plan-name.ts';
+import { resolveCheckout } from '../checkout/release.ts';
+import type { Context } from '../model/context.ts';
+import type { Selector } from '../model/input.ts';
+import type { Selectors } from './declarations.ts';
+
+type Place = Pick<Context, 'cwd' | 'environment'>;
+
+/** Replaces a git revision with its SHA, and a plan's name with its file. What cannot be resolved stays, for the command to report. */
+export async function resolveSelectors<I extends Partial<Selector>>(
+  { uses, readsPlanFile }: Selectors,
+  input: I,
+  place: Place,
+): Promise<I> {
+  const [plan, sha] = await Promise.all([
+    readsPlanFile && input.plan ? fileOfPlan(input.plan, place) : undefined,
+    uses.includes('sha') && input.sha ? shaOfRevision(input.sha, place) : undefined,
+  ]);
+  return { ...input, ...(plan && { plan, planGiven: true }), ...(sha && { sha }) };
+}
+
+async function fileOfPlan(name: string, { cwd, environment }: Place): Promise<string | undefined> {
+  if (!isPlanName(name) || isFile(cwd, name)) return undefined;
+  const checkout = await resolveCheckout(cwd, environment);
+  const { plans, problem } = await listedPlans(checkout);
+  const found = plans.find((plan) => plan.name === name);
+  const isOnlyPlan = plans.length === 0 && !problem && name === defaultPlanName;
+  if (!found && !isOnlyPlan) return undefined;
+  const path = found ? relative(realpathSync(cwd), join(realpathSync(checkout.folder), found.path)) : defaultPlanPath;
+  return planSpellings(path).find((one) => isFile(cwd, one)) ?? path;
+}
+
+const shaOfRevision = async (revision: string, { cwd }: Place): Promise<string | undefined> =>
+  /^(-|[0-9a-f]{40}$)/i.test(revision) ? undefined : fullSha(cwd, revision);

@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import { parseCommandLine, parseInvocation } from '../command-line.ts';
+import { type CommandName, commandTable } from '../command-table.ts';
+import { newRepository } from '../first-use.fixture.ts';
+import { unusedSelectorNote } from './check.ts';
+
+const parse = (line: string) => parseInvocation(line.split(' '), '1');
+
+function noteOf(line: string): string | undefined {
+  const invocation = parse(line);
+  return unusedSelectorNote(invocation.command, commandTable[invocation.command as CommandName].selectors, invocation);
+}
+
+describe('a selector that a command does not use', () => {
+  it.each([
+    ['status --pr 1 --env staging', /^--pr has no effect on status: .*use show/],
+    ['run retry abc --env staging --sha abc', /^--env and --sha have no effect on run retry/],
+    ['env freeze production --until 1d --reason x --plan web', /^--plan has no effect on env freeze/],
+    ['show --sha abc --pr 1', /^--sha has no effect/],
+    ['show 3f2a9c81e4d0 --pr 1', /^--pr has no effect/],
+    ['run receipt abc --env production', /^--env has no effect/],
+    ['exec --log --pr 1', /^--pr has no effect/],
+    ['tools schema --plan release.plan.yaml', /^--plan has no effect/],
+  ])('gets a warning: %s', (line, note) => {
+    expect(noteOf(line)).toMatch(note);
+  });
+
+  it.each([
+    'status --plan web --env staging',
+    'run retry abc',
+    'run receipt --export csv --sha abc',
+    'run receipt --pr 1',
+    'env hold production --reason x --sha abc',
+    'doctor --send-test --env production',
+  ])('gets none if all are used: %s', (line) => {
+    expect(noteOf(line)).toBeUndefined();
+  });
+
+  it.each(['env clean-up --pr 1', 'env clean-up --plan web', 'aws retire 12 --env preview', 'env unhold qa --sha abc'])(
+    'is refused if the command would change more: %s',
+    (line) => {
+      expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'USAGE' }));
+    },
+  );
+
+  it('is left out of its help', () => {
+    const { text } = parseCommandLine(['status', '--help'], '1') as { text: string };
+    expect(text.match(/^ {2}--(plan|env|pr|branch|sha|stack)\b/gm)).toEqual(['  --plan', '  --env']);
+  });
+});
+
+it('--env stands for the argument <environment>', () => {
+  expect(parse('env unfreeze --env staging')).toEqual(parse('env unfreeze staging'));
+  expect(() => parse('env unfreeze')).toThrow("Missing required argument 'environment'.");
+});
+
+it('a plan’s name, a git revision and a pull request select the same in every command', async () => {
+  const { write, commit, lockkeeperIn, git } = newRepository();
+  const line = { id: 'env', adapter: 'vercel', op: 'env', values: { MODE: 'classic' } };
+  const plan = JSON.stringify({ version: 1, providers: { vercel: { project: 'shop' } }, changes: [line] });
+  write({ 'web/plan.yaml': plan, 'lockkeeper.yaml': 'version: 1\nplans: [{ name: shop, path: web/plan.yaml }]\n' });
+  commit();
+  const run = (typed: string) => lockkeeperIn('', ...`${typed} --sim`.split(' '));
+  expect((await run('validate --plan shop')).document).toMatchObject({ file: 'web/plan.yaml', problems: [] });
+  expect((await run('apply --plan shop --env production')).exit).toBe(2);
+  git('switch', '--create', 'feature');
+  commit();
+  expect((await run('apply --plan shop --pr 1')).exit).toBe(0);
+  expect((await run('drift --plan shop --pr 1 --fail-on-drift')).exit).toBe(0);
+
+  async function listed(flags: string): Promise<string[]> {
+    const { runs, approvalRequests } = (await run(`run list ${flags}`)).document as Record<string, { scope: string }[]>;
+    return [...(runs ?? []), ...(approvalRequests ?? [])].map(({ scope }) => scope);
+  }
+  expect(await listed('--plan shop')).toEqual(['pr-1', 'main', 'main']);
+  expect(await listed('--plan ./web/plan.yaml --env production')).toEqual(['main', 'main']);
+  expect(await listed('--sha HEAD~1')).toEqual(['main', 'main']);
+  for (const flags of ['--pr 1', '--sha HEAD', '--branch feature']) expect(await listed(flags)).toEqual(['pr-1']);
+  expect((await run('run list --pr 2 --plan shpo')).text).toContain('No recent run matches plan shpo, scope pr-2.');
+});
