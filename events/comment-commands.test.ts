@@ -17,6 +17,7 @@ it.each([
   ['/lockkeeper Retry, a flaky build', {}],
   ['/lockkeeper retry all', {}],
   ['/lockkeeper retry $ please', { runCommand: { verb: 'retry', of: id } }],
+  ['/lockkeeper run retry $', { runCommand: { verb: 'retry', of: id } }],
   ['/lockkeeper retry --ENV staging', { only: { env: 'staging' } }],
   ['/lockkeeper undo --Restore $ sorry', { runCommand: { verb: 'undo', of: id, restore: true } }],
   ['/lockkeeper PRUNE --ALL thanks', { prune: { all: true } }],

@@ -42,7 +42,8 @@ const files: readonly BadPolicy[] = [
   ['holds the text of a plan', file('changes: []\n'), 2, 1, 'unknown key `changes`'],
   ['gives a key nothing', file('environments:\n'), 2, 14, '`environments` is missing: write a map'],
   ['calls a key __proto__', file('__proto__: {}\n'), 2, 1, 'choose another name'],
-  ['names a stack CloudFormation would not take', file('stack: my_stack\n'), 2, 8, 'a CloudFormation stack name must'],
+  ['has a name that CloudFormation would not take', file('installation: my_stack\n'), 2, 15, 'name must start with'],
+  ['names two installations', file('installation: a\nstack: b\n'), 3, 8, '`stack` is an alias of `installation`'],
 ];
 
 /** Lines that expand to a thousand values each. */
@@ -483,6 +484,7 @@ describe('the policy of a run', () => {
   });
 
   it('comes from a valid file', () => {
-    expect(thrown('version: 1\nstack: releases\n')).toMatchObject({ installation: 'releases' });
+    for (const key of ['installation', 'stack'])
+      expect(thrown(`version: 1\n${key}: releases\n`)).toMatchObject({ installation: 'releases' });
   });
 });

@@ -148,7 +148,7 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
     expect(await chain('', postgres)).toEqual({ links: 2, holds: true });
 
     const dryRun = async () =>
-      (await team.run('state copy --from postgres --to stack:Lockkeeper --dry-run', postgres)).document;
+      (await team.run('state copy --from postgres --to installation:Lockkeeper --dry-run', postgres)).document;
     expect(await dryRun()).toMatchObject({ status: 'dry-run' });
     expect(team.notes.at(-1)).toContain('has had no event of acme/storefront');
     // The installation has state of its own by now.

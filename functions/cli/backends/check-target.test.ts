@@ -64,7 +64,7 @@ describe('a repository assigned to an installation', () => {
   });
 
   it('is detected even if the policy is invalid', async () => {
-    clone.write({ 'lockkeeper.yaml': 'version: 1\nstack: Other\nenvironmnts: {}\n' });
+    clone.write({ 'lockkeeper.yaml': 'version: 1\ninstallation: Other\nenvironmnts: {}\n' });
     await expect(where('apply')).rejects.toMatchObject({ problem: { details: { stack: 'Other' } } });
   });
 

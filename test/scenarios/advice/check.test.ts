@@ -54,8 +54,8 @@ it.each([
 it('reads commands from Markdown and from terminal rows, with their conditions', () => {
   const text = `${asRead('Fix it, then run <code>lockkeeper resource adopt &#39;a b&#39;</code>. Run `lockkeeper resource prune db` to remove it.')}\n  Approve   lockkeeper approve 3f2a`;
   expect(suggestionsIn(text)).toMatchObject([
-    { argv: ['adopt', 'a b'], conditional: true, announcesLoss: false },
-    { argv: ['prune', 'db'], conditional: false, announcesLoss: true },
+    { argv: ['resource', 'adopt', 'a b'], conditional: true, announcesLoss: false },
+    { argv: ['resource', 'prune', 'db'], conditional: false, announcesLoss: true },
     { argv: ['approve', '3f2a'], conditional: false },
   ]);
 });

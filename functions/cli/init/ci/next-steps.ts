@@ -12,7 +12,7 @@ export function remainingSteps(
   groups: readonly SecretGroup[],
   placeholder: string | undefined,
 ): string[] {
-  const pin = `Replace ${placeholder} in ${host.path}: push a copy of Lockkeeper to your host, and pass --ci-source <owner>/lockkeeper@<commit>.`;
+  const pin = `Replace ${placeholder} in ${host.path}: push a copy of Lockkeeper to your host, and pass --ci-source <owner>/lockkeeper@<commit>, or @action-v<version> for a release.`;
   const steps = [
     [
       'Check the plan with `lockkeeper validate`. If you change it, run this command again.',
