@@ -79,10 +79,10 @@ const ops: Readonly<Record<string, string>> = {
 
 const rules = [
   `The file is one UTF-8 YAML 1.2 document. Limits, after expanding aliases: ${planFile.maxBytes / 1024 / 1024} MiB, ${MAX_DEPTH} nesting levels, ${MAX_TEXT.toLocaleString('en')} characters per string.`,
-  'Unknown keys are errors. So is `null`, except in [a Helm line’s `values`](values.md#helm-values).',
+  'Unknown keys are errors. So is `null`, except in [a Helm line’s `values`](secrets.md#helm-values).',
   `\`\${…}\` must name a variable above or \`\${lines.<id>.<output>}\`. Write \`$\${\` for a literal \`\${\`. Substitution is single-pass and skips keys, provider blocks and \`from\`. Secret references cannot contain outputs or be embedded in a string.`,
-  'Names ending in `_KEY`, `_SECRET`, `_TOKEN`, `PASSWORD`, `_PASS` or `PRIVATE` (case-insensitive) cannot have literal text or numbers: use `{ secret: … }` or `{ from: … }`. [Publishable keys](values.md#keys-and-passwords) are exempt.',
-  'Where a parameter is text, an unquoted `1.10` or `0123` is used [as typed](values.md).',
+  'Names ending in `_KEY`, `_SECRET`, `_TOKEN`, `PASSWORD`, `_PASS` or `PRIVATE` (case-insensitive) cannot have literal text or numbers: use `{ secret: … }` or `{ from: … }`. [Publishable keys](secrets.md#keys-and-passwords) are exempt.',
+  'Where a parameter is text, an unquoted `1.10` or `0123` is used [as typed](secrets.md#how-values-are-read).',
   'Placeholders pasted from plan output, such as `(secret)`, are rejected.',
   'Dependencies cannot form a cycle or refer to a line excluded from the environment.',
   'Validation reports all errors at once, with their positions.',
@@ -106,7 +106,7 @@ export function planFormatPage(registry: OpRegistry): string {
     '`release.plan.yaml` lists the changes that accompany your code. Each entry under `changes` is a *line*. Check the file with `lockkeeper validate`, which needs no credentials. Editors can use [`release.plan.schema.json`](../release.plan.schema.json).',
     example,
     `## Top-level keys\n\n${keyTable(fileSchema(z.unknown(), z.unknown()), { version: 'Format version: `1`.' })}`,
-    `## Line keys\n\n${keyTable(lineSchema(z.unknown()).extend({ provider: z.unknown().optional().describe(`${overrideDescription} See [several projects](../guides/monorepos.md).`) }))}\n\nOther keys are parameters of the op. A line runs after the lines it references or lists in \`depends_on\`. Independent lines run in parallel.`,
+    `## Line keys\n\n${keyTable(lineSchema(z.unknown()).extend({ provider: z.unknown().optional().describe(`${overrideDescription} See [several projects](../guides/init.md#release-several-projects).`) }))}\n\nOther keys are parameters of the op. A line runs after the lines it references or lists in \`depends_on\`. Independent lines run in parallel.`,
     `## Values\n\n${valueForms()}`,
     `## Variables in text\n\n${table(
       ['Variable', 'Value'],

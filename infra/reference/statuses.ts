@@ -50,7 +50,7 @@ const inputs: Readonly<Record<InputState['state'], string>> = {
 const runs: Readonly<Record<RunStatus, string>> = {
   complete: 'Everything is done.',
   partial:
-    'Some lines are waiting. Exits with 2 for a manual step, and with 1 if [another line has failed](../guides/failures.md).',
+    'Some lines are waiting. Exits with 2 for a manual step, and with 1 if [another line has failed](../guides/rollback.md#choose-what-a-failed-run-does).',
   awaiting: 'Waiting for approval.',
   failed: 'A line or the run failed.',
   rejected: 'An approver rejected the plan. Nothing was applied.',

@@ -203,7 +203,7 @@ export const codes = {
   ),
   PLUGIN_INVALID: refused(
     'a plugin in LOCKKEEPER_PLUGINS is missing, fails to load or has invalid exports',
-    'Correct the plugin or LOCKKEEPER_PLUGINS, as docs/guides/plugins.md describes.',
+    'Correct the plugin or LOCKKEEPER_PLUGINS, as docs/guides/adapters.md#load-it-as-a-plugin describes.',
   ),
   PLUGIN_UNMERGED: refused(
     'a protected run would load a plugin that the default branch does not have',
@@ -221,11 +221,11 @@ export const codes = {
   USAGE: refused('a flag or argument is invalid', 'Run `lockkeeper <command> --help`.'),
   STATE_MOVED: refused(
     'the repository’s state was moved to another store, or is being copied',
-    'Use the store that has the state now. To bring it back, see docs/guides/move-state.md.',
+    'Use the store that has the state now. To bring it back, see docs/guides/state.md#move-the-state.',
   ),
   STATE_IDENTITY: refused(
     'the repository’s id or address leads to the state of another repository',
-    'Give a copy or a fork its own `state.id` in lockkeeper.yaml. See docs/reference/postgres-state.md.',
+    'Give a copy or a fork its own `state.id` in lockkeeper.yaml. See docs/reference/state.md.',
   ),
   STATE_CONFLICT: refused(
     'a copy of the state would give a scope or a resource two ledgers',

@@ -1,7 +1,7 @@
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** The largest input of each kind, in bytes. docs/reference/input-limits.md states them, and a test compares the two. */
+/** The largest input of each kind, in bytes. docs/reference/limits.md#input-sizes-and-encodings states them, and a test compares the two. */
 export const maxBytes = {
   plan: 4 * MiB,
   policy: 256 * KiB,

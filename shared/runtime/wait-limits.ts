@@ -1,6 +1,6 @@
 /**
  * Deadlines for jobs that requeue themselves and have no shorter limit of their own. Lambda's recursive loop detection is off for the
- * queue functions, so nothing else ends such a chain. docs/reference/aws-limits.md lists every self-requeue.
+ * queue functions, so nothing else ends such a chain. docs/reference/limits.md#aws-limits lists every self-requeue.
  */
 import { type Problem, permanentError } from '../errors/error.ts';
 import { isoTime } from '../time/timestamps.ts';

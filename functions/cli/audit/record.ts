@@ -28,7 +28,7 @@ export interface AuditChange {
   readonly result: string;
 }
 
-/** One line of the export. docs/guides/audit.md describes the fields: add to them, never rename. */
+/** One line of the export. docs/reference/events.md#audit-fields describes the fields: add to them, never rename. */
 export interface AuditRecord {
   readonly time: string;
   readonly repository: string;

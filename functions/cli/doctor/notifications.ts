@@ -39,7 +39,7 @@ import { type Finding, failure, passed, warning } from './finding.ts';
 export type NotifyCheck = Target & Pick<Invocation, 'env' | 'sendTest'>;
 
 const check = 'notifications';
-const guide = 'See docs/guides/notifications.md.';
+const guide = 'See docs/guides/console.md#send-notifications.';
 
 /** An error becomes a finding, so that the other checks are still shown. */
 export async function notifyFindings(input: NotifyCheck, context: Context): Promise<Finding[]> {

@@ -48,7 +48,7 @@ export async function secretFindings(
   for (const name of ['fingerprint-key', 'sealing-key']) {
     const id = `${prefix}/${name}`;
     const restore =
-      'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key. See docs/guides/keys.md.';
+      'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key. See docs/guides/state.md#rotate-the-keys.';
     findings.push(formatFinding(id, await probes.secret(id), isKey, 'it is shorter than 32 characters', restore));
   }
   return { findings, ...(typeof key === 'object' ? { app: key } : {}) };

@@ -41,5 +41,5 @@ const deletedSecret = (name: string): LockkeeperError =>
   codedError(
     'STACK_INCOMPLETE',
     `The secret ${name} does not exist or has no value.`,
-    'See "A deleted secret" in docs/guides/keys.md.',
+    'See "A deleted secret" in docs/reference/state.md.',
   );

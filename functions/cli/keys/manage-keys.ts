@@ -39,7 +39,7 @@ export async function retireKeys(store: KeyStore, force: boolean): Promise<boole
   const { keys, behind } = await surveyIntactKeys(store);
   if (behind.length > 0 && !force) {
     const hint =
-      'Apply each of these scopes, prune or forget lines that left the plan, and let the runs finish. See docs/guides/keys.md.';
+      'Apply each of these scopes, prune or forget lines that left the plan, and let the runs finish. See docs/guides/state.md#rotate-the-keys.';
     throw usageError(`Nothing was retired. A previous key is still needed by ${listBehind(behind)}.`, hint);
   }
   const rotated = keys.filter(({ previous }) => previous.length > 0);

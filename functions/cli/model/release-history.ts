@@ -1,4 +1,4 @@
-/** The JSON of `status --history`. docs/guides/history.md describes the fields: add to them, never rename. */
+/** The JSON of `status --history`. docs/reference/events.md#history-as-json describes the fields: add to them, never rename. */
 
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { ReleaseRef } from '../../../shared/model/run/rollback.ts';

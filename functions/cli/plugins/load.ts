@@ -1,4 +1,4 @@
-/** Loads the plugins in `LOCKKEEPER_PLUGINS` into this process (docs/guides/plugins.md). */
+/** Loads the plugins in `LOCKKEEPER_PLUGINS` into this process (docs/guides/adapters.md#load-it-as-a-plugin). */
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setPluginOps } from '../../../shared/adapters/registry.ts';

@@ -37,7 +37,7 @@ export async function openInstallationPlace(name: string, use: PlaceUse, context
   async function read(key: KeyUse): Promise<string> {
     const secret = await vault.read(`${key}-key`);
     if (secret !== undefined) return secret;
-    const hint = 'See "A deleted secret" in docs/guides/keys.md.';
+    const hint = 'See "A deleted secret" in docs/reference/state.md.';
     throw codedError('STACK_INCOMPLETE', `The secret ${prefix}/${key}-key does not exist or has no value.`, hint);
   }
   try {

@@ -62,7 +62,7 @@ async function keyWarnings({ source }: Route): Promise<string[]> {
   if (repositories.every(({ id }) => id === source.repository.id)) return [];
   return [
     `The copy carries keys that also protect the other repositories of ${source.name}. ` +
-      'Rotate them there afterwards: see docs/guides/keys.md.',
+      'Rotate them there afterwards: see docs/guides/state.md#rotate-the-keys.',
   ];
 }
 

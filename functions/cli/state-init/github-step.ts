@@ -37,7 +37,7 @@ export async function chooseGithub(
 }
 
 const switchState =
-  'Jobs with an earlier secret cannot use these roles. If they used another database, first move its state (see docs/guides/move-state.md). Keep the files, and run `lockkeeper state init --github --replace`.';
+  'Jobs with an earlier secret cannot use these roles. If they used another database, first move its state (see docs/guides/state.md#move-the-state). Keep the files, and run `lockkeeper state init --github --replace`.';
 
 /** A failure is returned, because the user must still learn where the new secrets are. */
 export async function githubOutcome(setup: GithubSetup): Promise<GithubOutcome | undefined> {

@@ -38,7 +38,7 @@ export async function newStateWarnings({ cwd, environment }: Pick<Context, 'cwd'
     {
       code: 'STATE_MISSING',
       message: 'This state is new and empty, but the default branch already says that the state is in PostgreSQL.',
-      hint: 'If jobs have used another database, keep their secrets until you have moved that state here (see docs/guides/move-state.md). Otherwise they start a second ledger.',
+      hint: 'If jobs have used another database, keep their secrets until you have moved that state here (see docs/guides/state.md#move-the-state). Otherwise they start a second ledger.',
     },
   ];
 }

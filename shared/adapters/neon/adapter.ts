@@ -10,7 +10,7 @@ export const neon: Adapter = {
   ops: [
     [
       branch,
-      'A database branch with one read-write endpoint and [its own password](../guides/neon.md#passwords). Lines can use root, default and protected branches, which are never deleted.',
+      'A database branch with one read-write endpoint and [its own password](providers.md#neon-passwords). Lines can use root, default and protected branches, which are never deleted.',
     ],
   ],
   validatedAgainst: 'its OpenAPI description',

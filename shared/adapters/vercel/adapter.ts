@@ -23,7 +23,7 @@ export const vercel: Adapter = {
   ops: [
     [
       env,
-      'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and the rollback of a failed run do not rebuild. Lines that use the outputs [wait for the build](../guides/vercel.md#waiting-for-a-build).',
+      'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and the rollback of a failed run do not rebuild. Lines that use the outputs [wait for the build](providers.md#waiting-for-a-vercel-build).',
     ],
     [
       deploy,
@@ -31,11 +31,11 @@ export const vercel: Adapter = {
     ],
     [
       branchDomain,
-      'A project domain that serves one git branch. Never reassigns a domain. An existing deployment of the commit is rebuilt, so that it gets the domain. See [Vercel](../guides/vercel.md#branch-domains).',
+      'A project domain that serves one git branch. Never reassigns a domain. An existing deployment of the commit is rebuilt, so that it gets the domain. See [Vercel](providers.md#vercel-branch-domains).',
     ],
     [
       promote,
-      "Makes the run's commit the production deployment, after approval, after the lines it depends on and after the project's production variables. Keeps Vercel's automatic promotion off. See [Vercel](../guides/vercel.md#gating-production-code).",
+      "Makes the run's commit the production deployment, after approval, after the lines it depends on and after the project's production variables. Keeps Vercel's automatic promotion off. See [Vercel](../guides/providers.md#release-vercels-code-after-approval).",
     ],
   ],
   validatedAgainst: 'the schemas of `@vercel/sdk`',

@@ -1,4 +1,4 @@
-/** What counts as a failed line, and whether the rest of its run goes on. See docs/guides/failures.md. */
+/** What counts as a failed line, and whether the rest of its run goes on. See docs/guides/rollback.md#choose-what-a-failed-run-does. */
 
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';

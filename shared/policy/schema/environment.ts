@@ -184,7 +184,7 @@ export const environment = z
       .union([z.boolean(), z.strictObject({ environment: githubEnvironment })])
       .optional()
       .describe(
-        'Records releases and previews as [GitHub deployments](../guides/checks.md#github-deployments). `{ environment: <name> }` records them under another name. Needs an installation. Default: `false`.',
+        'Records releases and previews as [GitHub deployments](events.md#github-deployments). `{ environment: <name> }` records them under another name. Needs an installation. Default: `false`.',
       ),
     lease_ttl: leaseTtl
       .optional()
@@ -217,7 +217,7 @@ export const environment = z
       .boolean()
       .optional()
       .describe(
-        'Lets approvers decide on a pull request’s merge preview, and keeps a request’s decisions across merges that leave its changes the same. See [Review once](../guides/review-once.md). Default: `false`.',
+        'Lets approvers decide on a pull request’s merge preview, and keeps a request’s decisions across merges that leave its changes the same. See [Review once](../guides/approvals.md#approve-on-the-pull-request). Default: `false`.',
       ),
     stacks: stacks
       .optional()
@@ -225,7 +225,7 @@ export const environment = z
     aws: aws
       .optional()
       .describe(
-        '`{ plan_role, apply_role }`: the IAM roles that sign the reads and writes of [AWS lines](../guides/aws.md). Default: those of `stacks`.',
+        '`{ plan_role, apply_role }`: the IAM roles that sign the reads and writes of [AWS lines](../guides/providers.md#aws). Default: those of `stacks`.',
       ),
     commands: commands
       .optional()

@@ -39,7 +39,7 @@ export const waitFor = z
   .max(maxChecks)
   .optional()
   .describe(
-    'Checks or commit statuses that must succeed on a commit before it is written. See [Wait for CI](../guides/wait-for.md). Default: none.',
+    'Checks or commit statuses that must succeed on a commit before it is written. See [Wait for CI](../guides/promotion.md#wait-for-ci). Default: none.',
   );
 
 export const waitForTimeout = patternString(durationPattern, `${durationHint} \`30m\``, '30m')

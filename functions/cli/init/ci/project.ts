@@ -32,7 +32,7 @@ export function policyForCi(cwd: string, draft?: string): Policy | undefined {
   throw codedError(
     'STACK_EXISTS',
     `The installation ${policy.installation} manages this repository, and the workflow would keep a second ledger.`,
-    'To run the installation from a workflow, see docs/guides/github-action.md.',
+    'To run the installation from a workflow, see docs/guides/ci.md#use-the-action-in-your-own-workflow.',
   );
 }
 

@@ -62,7 +62,7 @@ The same roots through \`lockkeeper\` and \`terragrunt run --all\`, with one Ter
 of \`hashicorp/aws\` 6.46.0 that calls nothing. The provider comes from a mirror on disk, so nothing is downloaded. The rows run in order in one repository. In the last, each root gains a resource,
 and Terragrunt runs \`plan -out\`, \`show -json\` and \`apply\`. Times are medians of three alternating runs. Memory is the peak of the whole process tree, sampled once a second, with shared pages counted once.
 
-Nearly all the time is Terraform's. Alone, it takes 1.1 s to hash this provider, and 5.7 s for a \`plan\`, or 4.4 s with the [larger heap](../../guides/stack-speed.md#what-a-job-runs) that jobs give it.
+Nearly all the time is Terraform's. Alone, it takes 1.1 s to hash this provider, and 5.7 s for a \`plan\`, or 4.4 s with the [larger heap](../../reference/stacks.md#what-a-job-runs) that jobs give it.
 That heap adds about 15 % to a process's memory. Without the processor's SHA instructions, a hash takes several times as long.
 
 - A first apply loads the provider in \`plan\`, \`show\` and \`apply\`. Terragrunt saves no plan, and runs only \`apply\`.
@@ -144,7 +144,7 @@ Scheduling efficiency is the time that the provider requests alone need, divided
 
 ${comparison(record.rows, 'builds', 'Release of 20 roots')}
 
-Builds, billed minutes and the time to the result, with and without [shared builds](../../guides/stack-speed.md#shared-builds). The result is the larger of the
+Builds, billed minutes and the time to the result, with and without [shared builds](../../reference/stacks.md#shared-builds). The result is the larger of the
 ratios of builds and of minutes. The real engine runs on a model of CodeBuild: a build starts in ${buildModel.startSeconds} s and has ${buildModel.processors} processors, a job needs one of them for
 ${buildModel.jobSeconds} s, and the quota is never reached. Each build is billed from its submission to its end, rounded up to a minute.
 
@@ -154,7 +154,7 @@ ${figures(record.rows, /^GitHub requests: /)}
 
 Counted at the GitHub simulator, from a push's webhooks until no message is left, with a preview and a production environment. Every invocation
 starts with nothing cached. Not counted: the two requests with which a new process gets its token, which GitHub does not charge to the installation.
-[GitHub's limits](../../reference/github-limits.md) says what costs more.
+[GitHub's limits](../../reference/limits.md#githubs-limits) says what costs more.
 
 ## Cost per line
 
