@@ -94,7 +94,7 @@ export function policyPage(): string {
     `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](../guides/terraform.md) (\`terraform.root\`, \`pulumi.stack\`) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
     `### Google Cloud and Azure\n\nSee [keyless access](stacks.md#google-cloud-and-azure). \`google\`:\n\n${keyTable(policyParts.google)}\n\n\`azure\`:\n\n${keyTable(policyParts.azure)}`,
     `### Promotion\n\nKeys of \`after\`:\n\n${keyTable(policyParts.after)}\n\nSee [Promote releases](../guides/promotion.md).`,
-    `### Previews\n\n${keyTable(policyParts.previews)}\n\nThese keys and a plan's \`paths\` need an installation. See [Previews](../guides/previews.md).`,
+    `### Previews\n\n${keyTable(policyParts.previews)}\n\nThese keys and a plan's \`paths\` apply on an installation and with state in PostgreSQL. A run with a local state folder ignores them. See [Previews](../guides/previews.md).`,
     `### Commands\n\n${keyTable(policyParts.commands)}\n\n[Command lines](../guides/commands.md) execute code from the commit, so they require this block. \`commands: {}\` uses the defaults.`,
     `### Drift\n\n${keyTable(policyParts.drift)}\n\nIgnore rules:\n\n${keyTable(policyParts.ignored)}`,
     `### Secrets\n\n\`env://NAME\` always resolves within the run's environment. \`doppler://\`, \`op://\`, \`vault://\`, \`infisical://\` and \`gcp-sm://\` references must be listed in \`secrets\`, as must \`aws-sm://\` and \`ssm://\` references outside \`lockkeeper/<environment>/\`. \`*\` matches zero or more characters. No entry grants access to Lockkeeper's own secrets or another environment's.`,

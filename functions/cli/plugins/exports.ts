@@ -54,7 +54,8 @@ export function addExports(earlier: PluginExports, entry: string, module: Record
   if (issue) throw invalidPlugin(entry, `has an invalid ${quoted(z.core.toDotPath(issue.path))}: ${issue.message}`);
   const { adapters = [], secretSources = [] } = exported;
   if (adapters.length + secretSources.length === 0) {
-    const hint = 'Export `adapters`, a list of ops, or `secretSources`, as docs/guides/adapters.md#load-it-as-a-plugin describes.';
+    const hint =
+      'Export `adapters`, a list of ops, or `secretSources`, as docs/guides/adapters.md#load-it-as-a-plugin describes.';
     throw invalidPlugin(entry, 'exports no adapters and no secret sources', hint);
   }
   // A plugin that is listed twice gives the same objects again.

@@ -14,11 +14,11 @@ const scripts = Object.keys(
 const shell = fences.filter(({ info }) => info.split(' ')[0] === 'sh');
 const place = ({ page, at }: { page: string; at: number }): string => `${page}:${at}`;
 
-/** Every `lockkeeper …` in a shell example, without its comment. */
+/** Every `lockkeeper …` in a shell example, without its redirection or comment. */
 function commandsIn(body: string): string[] {
   const lines = body.replaceAll('\\\n', ' ').split(/\n| \| /);
   return lines.flatMap((line) => {
-    const found = /^(?:npx )?lockkeeper (.*?)(?:\s+#.*)?$/.exec(line)?.[1];
+    const found = /^(?:npx )?lockkeeper (.*?)(?:\s+(?:#|>).*)?$/.exec(line)?.[1];
     return found === undefined ? [] : [found];
   });
 }

@@ -13,6 +13,8 @@ export interface Fence {
   readonly page: string;
   /** One-based line number. */
   readonly at: number;
+  /** The nearest heading above. */
+  readonly heading: string;
   /** The text after the opening backticks. */
   readonly info: string;
   readonly body: string;
@@ -27,6 +29,12 @@ export function fencesOf(page: string): Fence[] {
   return [...text.matchAll(fence)].map(({ 1: indent = '', 2: info = '', 3: body = '', index }) => ({
     page,
     at: text.slice(0, index).split('\n').length,
+    heading:
+      text
+        .slice(0, index)
+        .replaceAll(fence, '')
+        .match(/(?<=^#+ ).+$/gm)
+        ?.at(-1) ?? '',
     info,
     body: body.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
   }));

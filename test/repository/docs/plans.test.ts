@@ -6,9 +6,24 @@ import { readPlan } from '../../../shared/plan/read.ts';
 import { play } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
-import { fences } from './fences.ts';
+import { type Fence, fences } from './fences.ts';
 
-const plans = fences.filter(({ info }) => info === 'yaml').map(({ page, body }, at) => ({ page, at: at + 1, body }));
+const plans = fences.filter(({ info }) => info === 'yaml');
+const policyOf = (page: string): string | undefined =>
+  fences.find((one) => one.page === `docs/${page}` && one.info === 'yaml policy')?.body;
+
+const claimed = new Set<Fence>();
+
+/** The plans under the given headings, each written as `guides/page.md: Heading`. Counts them as tested. */
+function plansUnder(...sections: string[]): Fence[] {
+  return sections.flatMap((section) => {
+    const found = plans.filter(({ page, heading }) => `${page}: ${heading}` === `docs/${section}`);
+    if (found.length === 0) throw new Error(`No plan under ${section}`);
+    for (const plan of found) claimed.add(plan);
+    return found;
+  });
+}
+
 const usual = [
   { open: 'feat', expect: { status: 'partial' } },
   { deployment: 'READY', expect: { status: 'complete' } },
@@ -24,17 +39,20 @@ describe('example plans', () => {
   const playPlan = (name: string, plan: string, more: object = { steps: usual }) =>
     play(cloud, scenarioSchema.parse({ name: `The plan of ${name}`, plan, ...more }));
 
-  it.each(plans.filter(({ body }) => body.includes('clerk')))('$page, plan $at', ({ page, body }) =>
-    playPlan(page, body),
-  );
+  it.each(plans.filter(({ body }) => body.includes('clerk')))('$page:$at', ({ page, body }) => playPlan(page, body));
 
-  it.each(plans)('$page, plan $at: has no errors or warnings', ({ body }) => {
+  it.each(plans)('$page:$at: has no errors or warnings', ({ body }) => {
     const { problems, warnings } = readPlan(body, 'release.plan.yaml', registry);
     expect([...problems, ...warnings]).toEqual([]);
   });
 
-  const singleProviderPages = /\/(netlify|cloudflare|launchdarkly)\.md$/;
-  it.each(plans.filter(({ page }) => singleProviderPages.test(page)))('$page', ({ page, body }) =>
+  it.each(
+    plansUnder(
+      'guides/providers.md: Netlify',
+      'guides/providers.md: Cloudflare Pages',
+      'guides/providers.md: LaunchDarkly',
+    ),
+  )('$page: $heading', ({ page, body }) =>
     playPlan(page, body, {
       secrets: {
         NETLIFY_AUTH_TOKEN: 'netlify-token',
@@ -45,8 +63,13 @@ describe('example plans', () => {
     }),
   );
 
-  const databasePages = /\/(supabase|planetscale)\.md$/;
-  it.each(plans.filter(({ page }) => databasePages.test(page)))('$page', ({ page, body }) =>
+  it.each(
+    plansUnder(
+      'guides/providers.md: Supabase',
+      'guides/providers.md: PlanetScale',
+      'guides/providers.md: Open a deploy request',
+    ),
+  )('$page: $heading', ({ page, body }) =>
     playPlan(page, body, {
       secrets: {
         SUPABASE_ACCESS_TOKEN: 'supabase-token',
@@ -58,8 +81,7 @@ describe('example plans', () => {
     }),
   );
 
-  const failuresPage = 'docs/guides/failures.md';
-  it.each(plans.filter(({ page }) => page === failuresPage))('$page', ({ page, body }) =>
+  it.each(plansUnder('guides/rollback.md: Choose what a failed run does'))('$page: $heading', ({ page, body }) =>
     playPlan(page, body, {
       policy: { version: 1, environments: { preview: { stacks: {} } } },
       steps: [
@@ -71,9 +93,15 @@ describe('example plans', () => {
     }),
   );
 
-  const kubernetesPages = /\/(kubernetes|values)\.md$/;
   const kubeconfig = '{"clusters":[{"cluster":{"server":"https://one"}}],"users":[{"user":{"token":"CANARY-token"}}]}';
-  it.each(plans.filter(({ page }) => kubernetesPages.test(page)))('$page, plan $at', ({ page, body }) =>
+  it.each(
+    plansUnder(
+      'guides/kubernetes.md: Give each pull request a Helm release',
+      'guides/kubernetes.md: Apply manifests or a kustomization',
+      'reference/stacks.md: `controller_fields`',
+      'reference/secrets.md: Helm values',
+    ),
+  )('$page: $heading', ({ page, body }) =>
     playPlan(page, body, {
       policy: { version: 1, environments: { preview: { stacks: {} } } },
       secrets: { KUBECONFIG_PREVIEW: kubeconfig, API_KEY: 'CANARY-api-key', SMTP_PASSWORD: 'CANARY-smtp' },
@@ -81,42 +109,9 @@ describe('example plans', () => {
     }),
   );
 
-  it('are all run by a test', () => {
-    const played = plans.filter(
-      ({ page, body }) =>
-        body.includes('clerk') ||
-        singleProviderPages.test(page) ||
-        databasePages.test(page) ||
-        page === failuresPage ||
-        kubernetesPages.test(page) ||
-        page === 'docs/guides/aws.md' || // in test/e2e/aws
-        page === 'docs/guides/http.md' || // in test/contract/http
-        page === 'docs/guides/recipes.md' || // in test/e2e/recipes.full.test.ts
-        [
-          'README.md',
-          'docs/tutorial.md',
-          'docs/guides/commands.md',
-          'docs/guides/migrations.md',
-          'docs/guides/monorepos.md',
-          'docs/guides/neon.md',
-          'docs/guides/promotion.md',
-          'docs/guides/rollback.md',
-          'docs/guides/stack-setup.md',
-          'docs/guides/stack-speed.md',
-          'docs/guides/stacks.md',
-          'docs/guides/terraform.md',
-          'docs/guides/vercel.md',
-        ].includes(page) ||
-        [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
-    );
-    expect(plans).toEqual(played);
-  });
-
-  it('docs/guides/commands.md', () => {
-    const blockOf = (kind: string) =>
-      fences.find(({ page, info }) => page.endsWith('/commands.md') && info === kind)?.body;
-    return playPlan('docs/guides/commands.md', blockOf('yaml') ?? '', {
-      policy: blockOf('yaml policy'),
+  it.each(plansUnder('guides/commands.md: Run migrations and other commands'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: policyOf('guides/commands.md'),
       steps: [
         {
           open: 'feat',
@@ -129,41 +124,42 @@ describe('example plans', () => {
         { push: true, expect: { ran: [] } },
         usual.at(-1),
       ],
-    });
-  });
+    }),
+  );
 
-  it('docs/guides/promotion.md', () => {
-    const blockOf = (kind: string) =>
-      fences.find(({ page, info }) => page.endsWith('/promotion.md') && info === kind)?.body;
-    return playPlan('docs/guides/promotion.md', blockOf('yaml') ?? '', {
-      policy: blockOf('yaml policy'),
+  it.each(plansUnder('guides/promotion.md: Release through staging'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: policyOf('guides/promotion.md'),
       steps: [
         { main: true, expect: { ran: ['npm run smoke'], problem: 'PROMOTION_PENDING' } },
         { schedule: 30, expect: { ran: ['npm run smoke'], environment: 'production', status: 'complete' } },
       ],
-    });
-  });
+    }),
+  );
 
-  it('docs/guides/rollback.md', () => {
+  it.each(plansUnder('guides/rollback.md: Prepare before an incident'))('$page: $heading', ({ page, body }) => {
     const approvers = [{ github: 'kim', aws: 'arn:aws:iam::111122223333:user/kim' }];
     const approve = { command: 'approve $digest', expect: { status: 'complete', ran: ['./deploy.sh'] } };
-    return playPlan('docs/guides/rollback.md', plans.find(({ page }) => page.endsWith('/rollback.md'))?.body ?? '', {
+    return playPlan(page, body, {
       policy: { version: 1, environments: { production: { commands: {}, stacks: {}, approvers, allow_self: true } } },
       steps: [{ main: true }, approve, { main: true }, approve, { command: 'rollback --env production' }, approve],
     });
   });
 
-  it('docs/guides/migrations.md', () =>
-    playPlan('docs/guides/migrations.md', plans.find(({ page }) => page.endsWith('/migrations.md'))?.body ?? '', {
-      policy: { version: 1, environments: { preview: { commands: {} } } },
-      steps: [
-        { open: 'feat', files: { 'drizzle/0000_a.sql': 'one' } },
-        { push: true, files: { 'drizzle/0000_a.sql': 'two' }, expect: { ran: ['~migrate', '~seed'] } },
-      ],
-    }));
+  it.each(plansUnder('guides/commands.md: Keep a preview in step with its migrations'))(
+    '$page: $heading',
+    ({ page, body }) =>
+      playPlan(page, body, {
+        policy: { version: 1, environments: { preview: { commands: {} } } },
+        steps: [
+          { open: 'feat', files: { 'drizzle/0000_a.sql': 'one' } },
+          { push: true, files: { 'drizzle/0000_a.sql': 'two' }, expect: { ran: ['~migrate', '~seed'] } },
+        ],
+      }),
+  );
 
-  it('docs/guides/monorepos.md', () =>
-    playPlan('docs/guides/monorepos.md', plans.find(({ page }) => page.endsWith('/monorepos.md'))?.body ?? '', {
+  it.each(plansUnder('guides/init.md: Release several projects'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
       world: [{ 'vercel.addProject': { name: 'admin' } }],
       steps: [
         {
@@ -171,10 +167,12 @@ describe('example plans', () => {
           expect: { vercel: { 'DATABASE_URL@preview/feat': '~neon', 'admin:DATABASE_URL@preview/feat': '~neon' } },
         },
       ],
-    }));
+    }),
+  );
 
-  it('docs/guides/neon.md', () =>
-    playPlan('docs/guides/neon.md', plans.find(({ page }) => page === 'docs/guides/neon.md')?.body ?? '', {
+  // The section's second plan is only validated.
+  it.each(plansUnder('guides/providers.md: Neon').slice(0, 1))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
       world: [{ 'neon.database': { branch: 'main', name: 'shop', owner: 'app' } }],
       steps: [
         {
@@ -185,41 +183,45 @@ describe('example plans', () => {
           },
         },
       ],
-    }));
+    }),
+  );
 
-  const [vercelVariables, vercelPromotion] = plans.filter(({ page }) => page === 'docs/guides/vercel.md');
-  it('docs/guides/vercel.md, variables', () =>
-    playPlan('docs/guides/vercel.md', vercelVariables?.body ?? '', {
+  it.each(plansUnder('guides/providers.md: Vercel'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
       steps: [{ open: 'feat', expect: { status: 'complete', vercel: { 'CHECKOUT_MODE@preview/feat': 'express' } } }],
-    }));
+    }),
+  );
 
-  it('docs/guides/http.md', () =>
-    playPlan('docs/guides/http.md', plans.find(({ page }) => page === 'docs/guides/http.md')?.body ?? '', {
+  it.each(plansUnder('guides/http.md: Call an API that has no recipe'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
       secrets: { HOOKS_TOKEN: 'hooks-token-4b1e' },
       policy: { version: 1, environments: { preview: { http_hosts: ['api.hooks.example'] } } },
       steps: [
         { open: 'feat', expect: { status: 'complete', writes: ['POST /**/webhooks'] } },
         { close: true, expect: { status: 'complete', rest: {} } },
       ],
-    }));
+    }),
+  );
 
-  it('docs/guides/vercel.md, promotion', () =>
-    playPlan('docs/guides/vercel.md', vercelPromotion?.body ?? '', {
-      settings: { vercel: { outcome: 'READY' } },
-      world: [{ 'vercel.project': { autoAssignCustomDomains: false } }],
-      steps: [
-        { main: true, expect: { status: 'awaiting', writes: 0 } },
-        {
-          command: 'approve $digest',
-          as: 'robin',
-          expect: { status: 'complete', live: { code: 'tip', hasValues: true } },
-        },
-      ],
-    }));
+  it.each(plansUnder("guides/providers.md: Release Vercel's code after approval"))(
+    '$page: $heading',
+    ({ page, body }) =>
+      playPlan(page, body, {
+        settings: { vercel: { outcome: 'READY' } },
+        world: [{ 'vercel.project': { autoAssignCustomDomains: false } }],
+        steps: [
+          { main: true, expect: { status: 'awaiting', writes: 0 } },
+          {
+            command: 'approve $digest',
+            as: 'robin',
+            expect: { status: 'complete', live: { code: 'tip', hasValues: true } },
+          },
+        ],
+      }),
+  );
 
-  it('docs/guides/stacks.md', () => {
-    const { body } = plans.find(({ page }) => page === 'docs/guides/stacks.md') as { body: string };
-    return playPlan('docs/guides/stacks.md', body, {
+  it.each(plansUnder('guides/terraform.md: Pass outputs to other lines'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
       secrets: { QUEUE_TOKEN: 'queue-token-3c9a' },
       policy: { version: 1, environments: { preview: { stacks: {} } } },
       steps: [
@@ -234,22 +236,25 @@ describe('example plans', () => {
         },
         { close: true, expect: { status: 'complete', managed: 0, vercel: {} } },
       ],
-    });
-  });
+    }),
+  );
 
-  it('docs/guides/terraform.md', () =>
-    playPlan('docs/guides/terraform.md', plans.find(({ page }) => page === 'docs/guides/terraform.md')?.body ?? '', {
-      secrets: { DB_PASSWORD: 'db-password-5e1f' },
-      policy: { version: 1, environments: { preview: { stacks: {} } } },
-      steps: [
-        { stack: { key: 'infra/app#preview-pr-1', live: {} } },
-        { open: 'feat', expect: { status: 'complete', lines: { network: 'applied', app: 'applied' } } },
-        { close: true, expect: { status: 'complete', managed: 0 } },
-      ],
-    }));
+  it.each(plansUnder('guides/terraform.md: Set the backend, workspace and variables'))(
+    '$page: $heading',
+    ({ page, body }) =>
+      playPlan(page, body, {
+        secrets: { DB_PASSWORD: 'db-password-5e1f' },
+        policy: { version: 1, environments: { preview: { stacks: {} } } },
+        steps: [
+          { stack: { key: 'infra/app#preview-pr-1', live: {} } },
+          { open: 'feat', expect: { status: 'complete', lines: { network: 'applied', app: 'applied' } } },
+          { close: true, expect: { status: 'complete', managed: 0 } },
+        ],
+      }),
+  );
 
-  it.each(plans.filter(({ body }) => /cdktf\.out|\.terragrunt-stack/.test(body)))(
-    '$page, generated',
+  it.each(plansUnder('reference/stacks.md: Terragrunt Stacks', 'reference/stacks.md: `setup`'))(
+    '$page: $heading',
     ({ page, body }) =>
       playPlan(page, body, {
         secrets: { NPM_TOKEN: 'npm-token-7d2c' },
@@ -261,19 +266,67 @@ describe('example plans', () => {
       }),
   );
 
-  it('docs/guides/stack-speed.md', () =>
-    playPlan(
-      'docs/guides/stack-speed.md',
-      plans.find(({ page }) => page === 'docs/guides/stack-speed.md')?.body ?? '',
-      {
-        policy: { version: 1, environments: { preview: { stacks: {} } } },
-        steps: [
-          { stack: { key: 'infra/app', live: {} } },
-          { open: 'feat', expect: { status: 'complete', lines: { network: 'unchanged', app: 'unchanged' } } },
-          { close: true, expect: { status: 'complete', managed: 0 } },
-        ],
-      },
-    ));
+  it.each(plansUnder('reference/stacks.md: `when_changed`'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: { version: 1, environments: { preview: { stacks: {} } } },
+      steps: [
+        { stack: { key: 'infra/app', live: {} } },
+        { open: 'feat', expect: { status: 'complete', lines: { network: 'unchanged', app: 'unchanged' } } },
+        { close: true, expect: { status: 'complete', managed: 0 } },
+      ],
+    }),
+  );
+
+  it.each(plansUnder('guides/terraform.md: Release a root'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: policyOf('guides/terraform.md'),
+      steps: [
+        { open: 'feat' },
+        { merge: true, expect: { status: 'awaiting' } },
+        {
+          comment: '/lockkeeper approve $digest',
+          as: 'robin',
+          expect: { status: 'complete', lines: { network: 'applied' } },
+        },
+      ],
+    }),
+  );
+
+  it.each(plansUnder('guides/atlantis.md: Get a plan without changes'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: policyOf('guides/terraform.md'),
+      steps: [
+        { stack: { key: 'infra/network', live: {} } },
+        {
+          main: true,
+          files: { 'infra/network/prod.tfvars': '' },
+          expect: { status: 'complete', lines: { 'infra-network': 'unchanged' }, managed: 1 },
+        },
+      ],
+    }),
+  );
+
+  it.each(plansUnder('guides/previews.md: Give each pull request a preview'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      steps: [
+        { open: 'feat', expect: { status: 'complete', vercel: { 'DATABASE_URL@preview/feat': '~neon' } } },
+        usual.at(-1),
+      ],
+    }),
+  );
+
+  it.each(plansUnder('guides/rollback.md: Rehearse with `--sim`'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      steps: [{ open: 'feat', expect: { status: 'complete', vercel: { 'CHECKOUT_MODE@preview/feat': 'classic' } } }],
+    }),
+  );
+
+  it.each(plansUnder('guides/drift.md: Try it with `--sim`'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: policyOf('guides/drift.md'),
+      steps: [{ open: 'feat', expect: { status: 'complete', vercel: { 'CHECKOUT_MODE@preview/feat': 'express' } } }],
+    }),
+  );
 
   it('http.action', () =>
     playPlan('http.action', actionExample.replaceAll(/^```.*$/gm, ''), {
@@ -287,4 +340,28 @@ describe('example plans', () => {
         { close: true, expect: { status: 'complete', managed: 0 } },
       ],
     }));
+
+  it('are all run by a test', () => {
+    // In test/e2e/aws, test/e2e/recipes.full.test.ts and test/contract/http.
+    plansUnder('guides/providers.md: AWS', 'guides/providers.md: Call other AWS APIs', 'guides/http.md: Use a recipe');
+    plansUnder(
+      'reference/extensions.md: OAuth2',
+      'reference/extensions.md: GraphQL',
+      'reference/extensions.md: Objects without a URL of their own',
+    );
+    // Only validated.
+    plansUnder(
+      'guides/providers.md: Give each preview a domain',
+      'reference/extensions.md: Keycloak',
+      'reference/extensions.md: Firebase and Inngest',
+    );
+    const untested = plans.filter(
+      (plan) =>
+        !claimed.has(plan) &&
+        !plan.body.includes('clerk') &&
+        !['README.md', 'docs/tutorial.md'].includes(plan.page) &&
+        ![resourceExample, listItemExample, actionExample].some((one) => one.includes(plan.body)),
+    );
+    expect(untested).toEqual([]);
+  });
 });

@@ -117,7 +117,10 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
         ? [remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))]
         : []),
     ];
-    throw usageError(message, hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/deploy.md#deploy-with-the-cdk.');
+    throw usageError(
+      message,
+      hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/deploy.md#deploy-with-the-cdk.',
+    );
   }
   session.reporter.note(message);
   return { action: 'none', installed: found };
