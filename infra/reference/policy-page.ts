@@ -22,7 +22,7 @@ environments:
 
 const fullExample = yaml(`
 version: 1
-stack: lockkeeper-shop
+installation: lockkeeper-shop
 plans:
   - { name: shop, path: shop/release.plan.yaml }
   - name: billing
@@ -78,7 +78,7 @@ export function policyPage(): string {
     `## Example\n\n${fullExample}`,
     `## Top-level keys\n\n${keyTable(policyParts.file)}`,
     `## State\n\n${keyTable(policyParts.state)}\n\n\`init --ci\` and \`state init\` write this setting. See [State in PostgreSQL](state.md#the-repository).`,
-    `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. A renamed plan keeps its resources. Those of a removed plan stay until you \`destroy\`, \`forget\` or \`move\` them with \`--plan <name>\`.`,
+    `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. A renamed plan keeps its resources. Those of a removed plan stay until you run \`destroy\`, \`resource forget\` or \`resource move\` with \`--plan <name>\`.`,
     `## Events\n\n${keyTable(policyParts.events)}\n\nA plan's \`events\` override the top-level ones per event; \`[]\` disables an event. Environments other than \`preview\` and \`production\` need a block under \`environments\`, even an empty one. Pull requests cannot run \`production\`, which would expose its secrets to unreviewed code. Pushes to non-default branches start nothing.`,
     `## Notifications\n\nKeys of each entry of \`notify\`:\n\n${keyTable(policyParts.notifyEntry)}\n\nSee [Send notifications](../guides/console.md#send-notifications).`,
     `## Environments\n\n${keyTable(policyParts.environment)}`,

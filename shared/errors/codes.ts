@@ -69,7 +69,7 @@ export const codes = {
     'Review the plan, then run `lockkeeper approve <digest>` or `lockkeeper reject <digest>`.',
   ),
   ENV_HELD: refused(
-    'the environment is held, so an apply needs a new approval. It is a warning, except for a `prune` after a rollback',
+    'the environment is held, so an apply needs a new approval. It is a warning, except for `resource prune` after a rollback',
     'Apply and have the plan approved, or vote to lift the hold with `lockkeeper env unhold <environment>`.',
   ),
   FROZEN: refused(
