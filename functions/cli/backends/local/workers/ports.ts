@@ -22,9 +22,8 @@ import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
 import { withFetchedCommits, withRefresh } from './fetching-host.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
-import { lineRoles, simulatedRoles } from './line-roles.ts';
 import { localNetwork, localReceivers } from './network.ts';
-import { localRoles } from './roles.ts';
+import { localRoles, simulatedRoles } from './roles.ts';
 import { runnerHost } from './runner-host.ts';
 import { localChat, localSecretSource } from './secrets.ts';
 import { localStateMachine } from './state-machine.ts';
@@ -86,7 +85,7 @@ export async function openJobPorts(
     fetchFor: network.fetchFor,
     // mutation-point: sim.working-policy
     codeHost: sim ? simulatedCodeHost(codeHost, gitFolder) : codeHost,
-    roles: localRoles(context.environment),
+    roles: sim ? simulatedRoles : localRoles(context.environment),
     bus: { publish: async () => undefined },
     mode: 'local',
     stateDatabase: postgres && databaseAddress(postgres.url),
@@ -108,7 +107,7 @@ export async function openJobPorts(
       return {
         ...job,
         ...localChat(vault, environment, job),
-        bindOp: createOpBinder(environment, { ...job, roles: sim ? simulatedRoles : lineRoles(variables) }, direct),
+        bindOp: createOpBinder(environment, { ...job, roles: sim ? simulatedRoles : localRoles(variables) }, direct),
         secrets: sim ? simulatedSource : localSecretSource(awsAccess, environment, job),
         ...(!sim && {
           secretsFor: (run) => localSecretSource(awsAccess, environment, job, (url) => network.listedHost(run, url)),

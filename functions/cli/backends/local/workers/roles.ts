@@ -1,32 +1,36 @@
-import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { LockkeeperError } from '../../../../../shared/errors/error.ts';
 import type { Roles } from '../../../../../shared/ports/roles.ts';
 import type { Context } from '../../../model/context.ts';
 
-/**
- * Local runs have no line worker role for a stack role to trust. Only keyless access and signed lines, which have no
- * other way to sign in, assume the role with the user's own AWS credentials.
- */
+/** Local and CI runs assume the policy's roles. The caller's own AWS credentials sign only the request to STS. */
 export const localRoles = (environment: Context['environment']): Required<Roles> => ({
-  async assume(role) {
-    throw codedError(
-      'ROLE_REFUSED',
-      `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
-      'Run with `--installation <name>`, or use an environment whose `stacks` policy has no role.',
-    );
-  },
-  async federate(role, session, audiences) {
-    const [{ assumedRoles }, { sts, withCredentials }, { callerCredentials }] = await Promise.all([
-      import('../../../../../shared/platform/aws/assumed-roles.ts'),
-      import('../../../../../shared/platform/aws/aws-clients.ts'),
-      import('../../credentials.ts'),
-    ]);
-    const client = sts(withCredentials(environment, callerCredentials(environment)));
-    await Promise.all([client.config.region(), client.config.credentials()]).catch((cause: unknown) => {
-      const message = `Assuming the role ${role} needs your AWS credentials and a region.`;
-      const hint = 'Sign in to AWS and set AWS_PROFILE or AWS_REGION, then run again.';
-      throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
-    });
-    const untrusted = 'Add your own AWS principal to the role’s trust policy, or run with `--installation <name>`.';
-    return assumedRoles(client, untrusted).federate(role, session, audiences);
-  },
+  assume: async (role, session) => (await rolesOfCaller(environment, role)).assume(role, session),
+  federate: async (role, session, audiences) =>
+    (await rolesOfCaller(environment, role)).federate(role, session, audiences),
 });
+
+/** @throws LockkeeperError ROLE_REFUSED if the caller has no AWS credentials or no region. */
+async function rolesOfCaller(environment: Context['environment'], role: string): Promise<Required<Roles>> {
+  const [{ assumedRoles }, { sts, withCredentials }, { callerCredentials }] = await Promise.all([
+    import('../../../../../shared/platform/aws/assumed-roles.ts'),
+    import('../../../../../shared/platform/aws/aws-clients.ts'),
+    import('../../credentials.ts'),
+  ]);
+  const client = sts(withCredentials(environment, callerCredentials(environment)));
+  await Promise.all([client.config.region(), client.config.credentials()]).catch((cause: unknown) => {
+    const message = `Assuming the role ${role} needs your AWS credentials and a region.`;
+    const hint = 'Sign in to AWS and set AWS_PROFILE or AWS_REGION, then run again.';
+    throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
+  });
+  const untrusted = 'Add your own AWS principal to the role’s trust policy, or run with `--installation <name>`.';
+  return assumedRoles(client, untrusted);
+}
+
+/** `--sim` asks no STS. */
+export const simulatedRoles: Roles = {
+  assume: async () => ({
+    AWS_ACCESS_KEY_ID: 'ASIASIMULATED',
+    AWS_SECRET_ACCESS_KEY: 'simulated-aws-key',
+    AWS_SESSION_TOKEN: 'simulated-aws-token',
+  }),
+};
