@@ -165,7 +165,7 @@ function opSummaries(adapter: Adapter): string[][] {
   const guide = guideOf(adapter);
   return adapter.ops.map(([op, summary]) => [
     typeOf(op),
-    guide && !summary.includes(guide) ? `${summary} See [${adapter.title}](../${guide}).` : summary,
+    guide && !summary.includes(' See [') ? `${summary} See [${adapter.title}](../${guide}).` : summary,
   ]);
 }
 
