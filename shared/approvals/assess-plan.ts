@@ -22,6 +22,7 @@ import { valuesOfRun } from './gate/declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit, rolledBackAt } from './gate/holds-of-run.ts';
 import { liftedOnUnreleased } from './gate/lifted-holds.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
+import { certainValues } from './gate/planned-values.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
 import { whyUnlikeCommit } from './gate/uncommitted-source.ts';
@@ -64,8 +65,9 @@ export async function assessPlan(
     (await whyUnlikeCommit(ports, run)) ??
     (trailsTip ? await checkNewerCommits(ports, run, document) : undefined) ??
     (await checkAgeOfRules(ports, run, document, digest));
+  const certain = refused.length > 0 ? await certainValues(ports, document.lines, values) : values;
   const cautions = [
-    ...refused.map((one) => refusedText(one, values, binding.includes(one))),
+    ...refused.map((one) => refusedText(one, certain, binding.includes(one))),
     ...concerns.map((one) => concernText(one, run.commit, run.branch)),
   ];
   const heldAuthors = [

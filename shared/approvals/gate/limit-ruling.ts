@@ -9,6 +9,7 @@ import { whyMigrationsNeedReview } from './changed-migrations.ts';
 import { valuesOfRun } from './declared-values.ts';
 import { bindingHolds, holdsOfRun } from './holds-of-run.ts';
 import { whyInDoubt } from './lifted-holds.ts';
+import { certainValues } from './planned-values.ts';
 import { isRefusedExactly, refusing } from './refused-values.ts';
 
 /**
@@ -48,7 +49,8 @@ async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<
   // mutation-point: gate.refused-values
   const refused = refusing(holds, values);
   if (refused.length === 0) return whyInDoubt(ports, run, document, holds);
-  const repeats = refused.some((one) => isRefusedExactly(one, values)) ? 'repeats' : 'may repeat';
+  const certain = await certainValues(ports, document.lines, values);
+  const repeats = refused.some((one) => isRefusedExactly(one, certain)) ? 'repeats' : 'may repeat';
   return `it ${repeats} a change that was rejected, was undone or failed a check`;
 }
 

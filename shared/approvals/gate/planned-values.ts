@@ -29,3 +29,17 @@ export async function plannedValues(ports: BucketPorts, lines: readonly PlannedL
   const attributes = stacks.flatMap(({ changed, uncertain, displaced }) => [...changed, ...uncertain, ...displaced]);
   return [...writtenValues(lines), ...attributes, ...attributes.map(asVague)];
 }
+
+/**
+ * The values that a message may call a repetition. A whole resource's fingerprint is the same for any value that is
+ * known only after the apply, so a stack that has digests of its attributes is judged by those.
+ */
+export async function certainValues(
+  ports: BucketPorts,
+  lines: readonly PlannedLine[],
+  values: ReadonlySet<string>,
+): Promise<Set<string>> {
+  const found = await Promise.all(lines.map(({ effects }) => readAttributeDigests(ports, effects)));
+  const whole = writtenValues(lines.filter((_, at) => found[at] !== undefined));
+  return new Set([...values].filter((value) => !whole.has(value)));
+}

@@ -52,3 +52,36 @@ resource "terraform_data" "db" {\n  input = { kms_key = ${key}, size = ${size}, 
   await run(`approve ${again.document['digest']}`);
   expect(live()).toEqual(['', 3]);
 });
+
+it.skipIf(!isInstalled('terraform'))(
+  'a fix is not called a repetition for an output that is still unknown',
+  async () => {
+    const outside = mkdtempSync(join(tmpdir(), 'lockkeeper-target-'));
+    const files = (size: string) => ({
+      'infra/main.tf': `terraform {\n  backend "local" { path = "${outside}/state" }\n}
+resource "terraform_data" "db" { input = "${size}" }\noutput "size" { value = terraform_data.db.output }\n`,
+    });
+    const plan = JSON.stringify({ version: 1, changes: [line] });
+    const { run, commit, git, remove } = openTeam(
+      { 'release.plan.yaml': plan, 'lockkeeper.yaml': policy, ...files('one') },
+      { PATH: process.env['PATH'] },
+    );
+    onTestFinished(() => {
+      remove();
+      rmSync(outside, { recursive: true });
+    });
+    const release = (size: string) => {
+      commit(files(size));
+      git('push', '--quiet', 'origin', 'main');
+      return run('apply --env production');
+    };
+    await run(`approve ${(await run('apply --env production')).document['digest']}`);
+    await run('env hold production --reason look');
+    await run(`reject ${(await release('two')).document['digest']}`);
+
+    const fix = JSON.stringify((await release('three')).report);
+    expect(fix).toContain('may repeat a change');
+    expect(fix).not.toContain('repeats a change');
+    expect(JSON.stringify((await release('two')).report)).toContain('repeats a change');
+  },
+);
