@@ -242,8 +242,12 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
     await team.run('state copy --from local --to postgres', { ...both(), LOCKKEEPER_STATE_URL: administrator });
     const out = 'state copy --from postgres --to stack:Lockkeeper';
     expect(await team.refusal(out, both())).toMatch(/^KEY_CHANGED The state in the production side/);
+    const keyChecks = async () =>
+      (await team.run('doctor', production)).document['checks'].filter(({ check }) => check === 'state key');
+    expect(await keyChecks()).toMatchObject([{ ok: false, remedy: expect.stringContaining('state copy') }]);
     preview['LOCKKEEPER_STATE_KEY'] = takeKey(team, 'preview');
     production['LOCKKEEPER_STATE_KEY'] = takeKey(team, 'production');
+    expect(await keyChecks()).toMatchObject([{ ok: true }]);
     expect(await team.apply(pr, preview)).toEqual({ callback: 'unchanged', own: 'unchanged' });
     expect((await team.run('show --env production', production)).document['managed']).toHaveLength(1);
 

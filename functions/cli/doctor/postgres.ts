@@ -3,7 +3,12 @@ import { hasCode, problemOf } from '../../../shared/errors/error.ts';
 import { parseAddress } from '../../../shared/platform/postgres/address.ts';
 import { probeWrites } from '../../../shared/platform/postgres/probe.ts';
 import { isProductionExposed } from '../../../shared/platform/postgres/roles/other-side.ts';
+import type { Table } from '../../../shared/ports/table.ts';
+import { count } from '../../../shared/render/text/labels.ts';
+import { isAccountedFor, type Keys, keyUses } from '../../../shared/secrets/key-ring.ts';
+import { keysOfScope, listScopes } from '../../../shared/store/keys/key-use.ts';
 import { assertNotMoved } from '../../../shared/store/moves/move-mark.ts';
+import { inBatches } from '../../../shared/table/in-batches.ts';
 import { findInDatabase } from '../backends/local/postgres/find-repository.ts';
 import { leftoverFolderError } from '../backends/local/postgres/leftover-folder.ts';
 import { checkKeys, connectState, type OpenState, stateKeys } from '../backends/local/postgres/open.ts';
@@ -37,7 +42,8 @@ export async function checkPostgresState(
     if (!database.ok) return [database, ...local];
     const key = await checkKey(state, context);
     const identity = key.ok ? await checkIdentity(state, url, env, context) : [];
-    return [database, key, ...local, ...identity, ...(await checkSeparation(state)), ...(await stoppedRuns(state))];
+    const keys = identity.some(({ check }) => check === key.check) ? [] : [key];
+    return [database, ...keys, ...local, ...identity, ...(await checkSeparation(state)), ...(await stoppedRuns(state))];
   } finally {
     await state.close();
   }
@@ -97,10 +103,25 @@ async function checkIdentity(
       const checkout = await resolveCheckout(context.cwd, withRepositoryId(context.environment, id));
       await checkRole(store, { ...checkout, environment }, 'read');
     }
-    return doubt ? [warning('repository id', doubt.message, doubt.hint ?? codes[doubt.code].hint)] : [];
+    const doubts = doubt ? [warning('repository id', doubt.message, doubt.hint ?? codes[doubt.code].hint)] : [];
+    return [...(await checkScopeKeys(store.table, id, stateKeys(context))), ...doubts];
   } catch (error) {
     return [failed(hasCode(error, 'STATE_ROLE') ? 'state roles' : 'repository id', error)];
   }
+}
+
+/** After a copy, scopes need previous keys that the state's own record does not name. */
+async function checkScopeKeys(table: Table, repository: string, keys: Keys): Promise<Finding[]> {
+  const stopped = await inBatches(await listScopes(table, [repository]), async (at) => {
+    const needed = await keysOfScope(table, at);
+    const isKnown = keyUses.every((use) => needed[use].every((id) => isAccountedFor(keys[use], id)));
+    return isKnown ? [] : [`${at.environment} (${at.scope})`];
+  });
+  const [first, ...more] = new Set(stopped.flat());
+  if (first === undefined) return [];
+  const others = more.length > 0 ? ` and ${count(more.length, 'other scope')}` : '';
+  const says = `runs in ${first}${others} would stop, because the secret lacks a key that they need`;
+  return [failure('state key', says, codes.KEY_CHANGED.hint)];
 }
 
 async function checkRepository(cwd: string): Promise<Finding> {
