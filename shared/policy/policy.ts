@@ -110,6 +110,12 @@ export const quorumOf = (
   allowSelf: environments.every((environment) => environmentPolicy(policy, environment).allowSelf),
 });
 
+/** Whether the policy says nothing about who approves, so that in CI the host alone decides. */
+export function isLeftToHost(policy: Policy, environment: string): boolean {
+  const { required, approvers, forbidsSelf, approvalChannels } = environmentPolicy(policy, environment);
+  return required <= 1 && approvers === undefined && !forbidsSelf && approvalChannels === undefined;
+}
+
 /** The approval channels that all of these environments allow. Undefined if none of them sets a limit. */
 export function channelsOf(policy: Policy, environments: readonly string[]): readonly ApprovalChannel[] | undefined {
   const limits = environments.map((environment) => environmentPolicy(policy, environment).approvalChannels);

@@ -7,6 +7,7 @@ import { kindOf, type Run } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { isLeftToHost } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
 import { readFreeze } from '../../store/freezes/freeze.ts';
 import { listHeads, readHead } from '../../store/ledger/head.ts';
@@ -62,7 +63,8 @@ export async function readStatus(ports: StatusPorts, repository: string, policy:
   const isWanted = new Set([...wanted, ...held].map(scopeKey));
   const statuses = await inBatches(scopes, async (at) => {
     const own = await statusOfScope(ports, at, policy, runsByScope.get(scopeKey(at)) ?? []);
-    const status = withReleaseHolds(own, holds, policy, isLocal);
+    const liftsAlone = isLocal || (ports.isShared === true && isLeftToHost(policy, at.environment));
+    const status = withReleaseHolds(own, holds, policy, liftsAlone);
     return isWanted.has(scopeKey(at)) || (await isInUse(ports.table, at, status, policy)) ? [status] : [];
   });
   return statuses.flat();

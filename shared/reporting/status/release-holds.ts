@@ -36,17 +36,17 @@ export async function readReleaseHolds(
 /** Leaves room in the row for the command. */
 const maxCauseLength = 280;
 
-/** @param isLocal the state is a folder's, whose user needs no second vote. */
+/** @param liftsAlone whoever may run the command lifts a hold, even an author. */
 export function withReleaseHolds(
   status: EnvironmentStatus,
   holds: readonly Hold[],
   policy: Policy,
-  isLocal: boolean,
+  liftsAlone: boolean,
 ): EnvironmentStatus {
   const own = holds.filter(({ plan, environment }) => plan === status.plan && environment === status.environment);
   return own.length === 0
     ? status
-    : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, one, status, isLocal)) };
+    : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, one, status, liftsAlone)) };
 }
 
 /** The held commit may have gone live since, and its release may no longer be the one to undo. */
@@ -59,13 +59,13 @@ function asOfNow(one: Hold, status: EnvironmentStatus): Hold {
   return { ...one, cause: { ...cause, live: isLive ? { run } : undefined } };
 }
 
-function releaseHoldOf(policy: Policy, one: Hold, status: EnvironmentStatus, isLocal: boolean): ReleaseHold {
-  const lifting = isLocal ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
+function releaseHoldOf(policy: Policy, one: Hold, status: EnvironmentStatus, liftsAlone: boolean): ReleaseHold {
+  const lifting = liftsAlone ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
   const live = liveText(asOfNow(one, status));
   return {
     id: one.id,
     ...factsOfHold(one),
-    authors: barredAuthors(policy, one),
+    authors: liftsAlone ? [] : barredAuthors(policy, one),
     votes: votersOf(one),
     required: quorumOf(policy, [one.environment]).required,
     ...(live !== undefined && { live: true }),

@@ -314,6 +314,15 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     await expect(run('unhold production', gitlabJob('kim'))).rejects.toThrow(/may not lift it/);
   });
 
+  it.for([
+    [{}, /To lift it, run `lockkeeper env unhold production`/],
+    [{ allow_self: false }, /To lift it, 1 approver other than kim/],
+  ])('says who must lift a hold under %j', async ([policy, text]) => {
+    const { plan, run } = await startRepository(policy);
+    await run(`reject ${await plan()}`, gitlabJob('ada'));
+    expect(JSON.stringify((await run('status')).document)).toMatch(text);
+  });
+
   it('lets the author of the live commit lift a hold', async () => {
     const { plan, approve, run } = await startRepository({ approvers: [{ github: 'kim' }, { github: 'ada' }] });
     await approve(await plan(), 'ada');
