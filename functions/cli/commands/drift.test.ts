@@ -155,6 +155,13 @@ describe('a successful read', () => {
     expect(stderr).not.toMatch(/absorb|accept/);
   });
 
+  it('says how to revert the drift of a plan’s stack, which cannot be absorbed or accepted', () => {
+    const ofStack = record('aws_vpc.main', { member: 'net', engine: 'terraform', status: 'drifted' });
+    const { printed } = print(['--text', '--env', 'production'], false, readDocument({ member: 'main' }, [ofStack]));
+    expect(printed).toContain('`lockkeeper drift reconcile net --env production`');
+    expect(printed).not.toMatch(/absorb|accept/);
+  });
+
   it('streams a start line, the records and a settle line', () => {
     const { printed } = print(['--stream']);
     expect(printed.trim().split('\n')).toHaveLength(4);

@@ -81,13 +81,15 @@ export function driftResult(
   };
 }
 
-/** Suggests commands for drifted plan lines. Another tool's resources must be fixed with that tool. */
-function nextSteps({ records }: ReadDocument, outcome: DriftOutcome, options: HintFlags): string[] {
+/** Suggests commands for drifted plan lines, and for the plan's stacks. A read of one stack or tool gets none. */
+function nextSteps({ records, member: plan }: ReadDocument, outcome: DriftOutcome, options: HintFlags): string[] {
   if ('engine' in outcome && outcome.engine !== undefined && outcome.engine !== 'lockkeeper') return [];
   const lines = new Set(
-    records.flatMap(({ status, address, engine }) =>
-      engine === 'lockkeeper' && (status === 'drifted' || status === 'missing') ? (lineOf(address) ?? []) : [],
-    ),
+    records
+      .filter(({ status }) => status === 'drifted' || status === 'missing')
+      .flatMap(({ address, engine, member }) =>
+        engine === 'lockkeeper' ? (lineOf(address) ?? []) : member === plan ? [] : member,
+      ),
   );
   if (lines.size === 0) return [];
   const [only = '<line>', ...more] = lines;
