@@ -104,7 +104,12 @@ export default defineConfig({
     testTimeout: hangGuardMs,
     hookTimeout: hangGuardMs,
     expect: { poll: { timeout: hangGuardMs / 2, interval: 20 } },
-    coverage: { include: ['functions/**', 'infra/**', 'shared/**', 'events/**'], exclude: ['**/*.test.ts'] },
+    coverage: {
+      include: ['{functions,infra,shared,events}/**/*.ts'],
+      exclude: ['**/*.{test,fixture,d}.ts'],
+      reporter: ['text-summary', 'html'],
+      reportOnFailure: true,
+    },
     projects: [...projectsOf('quick'), ...projectsOf('full')],
   },
 });
