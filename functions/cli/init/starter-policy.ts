@@ -71,7 +71,7 @@ const rowsOf = (needs: readonly Need[]): string[] =>
 
 const stackAdvice = [
   '#',
-  '# Stacks are applied after a merge, once someone with `maintain` or `admin` approves. For each environment:',
+  '# Stacks are applied after a merge and an approval. For each environment:',
   '# - Give the tool its access under `stacks`: `plan_role` and `apply_role` for AWS, `secrets` for other providers.',
   '# - List `approvers` to choose who approves.',
   '# - Set `plan_on_pull_request: true` for plans on pull requests. Their unreviewed code then gets `plan_role`.',

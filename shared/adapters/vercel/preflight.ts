@@ -42,7 +42,7 @@ export async function checkPromotion(preflight: Preflight, call: OpCall): Promis
 
 /** A rebuild for changed variables has the earlier commit, but only goes live where Vercel assigns the domains itself. */
 const codeStays = warnThatCodeStays((commit, { provider }) => ({
-  message: `This run promotes no deployment of Vercel project ${provider['project']}, so it may keep serving the code and values that it has now.`,
+  message: `This run promotes no deployment of Vercel project ${provider['project']}, so unless a rebuild goes live, it keeps serving the code and values that it has now.`,
   hint: `At Vercel, use Instant Rollback on the deployment of ${commit}, or redeploy it outside production. A \`vercel.promote\` line does this for production.`,
 }));
 
