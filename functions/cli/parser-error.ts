@@ -36,6 +36,8 @@ export function parserError(error: CommanderError, path: string, program: Comman
   const equivalent = equivalentOf(word ?? '', program.opts());
   if (equivalent) return usageError(`Unknown option '${word}'.`, equivalent);
   const flags = [...program.options, ...command.options].flatMap(({ long, hidden }) => (long && !hidden ? long : []));
+  if (word !== undefined && flags.includes(word))
+    return usageError(`Unknown option '${word}'. Put it after the command.`, hint);
   const guess =
     word === undefined
       ? ''

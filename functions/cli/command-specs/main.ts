@@ -1,4 +1,4 @@
-import { noSelectors, ofLedger, ofRelease } from '../selectors/declarations.ts';
+import { noSelectors, ofRelease, ofRemoval } from '../selectors/declarations.ts';
 import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -88,7 +88,7 @@ export const mainCommands = {
     summary: 'Delete the resources that a scope manages',
     details: 'Adopted resources are kept. Needs no plan file.',
     options: [...waiting, ...jobOutput, digestFile],
-    selectors: ofLedger,
+    selectors: ofRemoval,
     examples: ['--pr 42'],
     load: async () => (await import('../commands/run.ts')).runCommand('destroy'),
   },

@@ -1,4 +1,4 @@
-import { ofLedger, ofNamedRun, ofRelease } from '../selectors/declarations.ts';
+import { ofLedger, ofNamedRun, ofRelease, ofRemoval } from '../selectors/declarations.ts';
 import {
   digestFile,
   flag,
@@ -71,7 +71,7 @@ export const recoveryCommands = {
     summary: 'Apply, deleting and recreating the resources of one line',
     details: 'Use it to replace a value that the provider returns only on creation, or to run a command line again.',
     arguments: [line],
-    selectors: ofRelease,
+    selectors: { ...ofRelease, removes: 'by-commit' },
     examples: ['api-key'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),
   },
@@ -80,7 +80,7 @@ export const recoveryCommands = {
     details: 'Without a line or --all, only lists them. Needs no plan file.',
     arguments: [{ ...line, usage: '[line]', help: 'delete the orphans of this line' }],
     options: [flag('--all', 'delete the orphans of every line')],
-    selectors: ofLedger,
+    selectors: { ...ofLedger, removes: 'by-commit' },
     examples: ['', '--all'],
     load: async () => (await import('../commands/run.ts')).runCommand('prune'),
   },
@@ -111,7 +111,7 @@ export const recoveryCommands = {
       flag('--all', 'forget the resources of every line'),
       flag('--orphans', 'forget only those that are no longer in the plan file'),
     ],
-    selectors: ofLedger,
+    selectors: ofRemoval,
     examples: ['db --env production', '--all --plan billing'],
     load: async () => (await import('../commands/run.ts')).runCommand('forget'),
   },
@@ -125,7 +125,7 @@ export const recoveryCommands = {
       flag('--as <line>', 'id of the line in that plan, if it differs'),
       flag('--all', 'transfer the resources of every line'),
     ],
-    selectors: ofLedger,
+    selectors: { ...ofLedger, removes: 'by-commit' },
     examples: ['db --to data.plan.yaml', '--all --plan shop --to store --env production'],
     load: async () => (await import('../commands/run.ts')).runCommand('move'),
   },

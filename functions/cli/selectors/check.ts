@@ -8,6 +8,10 @@ import { type SelectorName, type Selectors, selectorNames } from './declarations
 const givenSelectors = (flags: Selector): SelectorName[] =>
   selectorNames.filter((name) => (name === 'plan' ? chosenPlan(flags) : flags[name]) !== undefined);
 
+/** As a script passes an unset variable. Such a flag counts as left out. */
+export const emptySelectors = (flags: Partial<Selector>): SelectorName[] =>
+  (['env', 'branch', 'sha'] as const).filter((name) => flags[name]?.trim() === '');
+
 export const selectorsFor = (declared: Selectors, flags: Partial<Invocation>): Selectors =>
   declared.unless?.given(flags) ? selectorsFor(declared.unless.selectors, flags) : declared;
 
@@ -22,7 +26,9 @@ export function refuseSelectors(declared: Selectors, flags: Invocation): void {
 export function unusedSelectorNote(name: string, declared: Selectors, flags: Invocation): string | undefined {
   const { uses, because } = selectorsFor(declared, flags);
   const unused = givenSelectors(flags).filter((one) => !uses.includes(one));
-  return unused.length === 0 ? undefined : `${noEffect(unused)} on ${spelled(name)}${because ? `: ${because}` : ''}.`;
+  if (unused.length > 0) return `${noEffect(unused)} on ${spelled(name)}${because ? `: ${because}` : ''}.`;
+  const empty = emptySelectors(flags);
+  return empty.length === 0 ? undefined : `${noEffect(empty)} without a value.`;
 }
 
 /** For example `--pr and --sha have no effect`. */

@@ -9,6 +9,8 @@ export interface Selectors {
   readonly uses: readonly SelectorName[];
   /** The command reads the plan's file, so a plan's name stands for that. Others also find a plan that has left the policy. */
   readonly readsPlanFile?: true;
+  /** The command deletes or forgets, so it stops where a flag leaves its scope in doubt. With `by-commit`, `--sha` affects what. */
+  readonly removes?: 'by-ledger' | 'by-commit';
   /** Ends the warning about the others. */
   readonly because?: string;
   /** For selectors that would make a user expect a smaller change. */
@@ -30,6 +32,8 @@ export const ofRelease: Selectors = { uses: selectorNames, readsPlanFile: true }
 
 /** Works on the ledger of one plan, environment and scope, and records the commit. */
 export const ofLedger: Selectors = { uses: selectorNames };
+
+export const ofRemoval: Selectors = { ...ofLedger, removes: 'by-ledger' };
 
 /** Shows the ledger of one plan, environment and scope. */
 export const ofScope: Selectors = { uses: ['plan', 'env', 'pr', 'branch'], because: 'it shows the scope as it is now' };

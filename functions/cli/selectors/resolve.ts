@@ -13,9 +13,12 @@ import type { Selectors } from './declarations.ts';
 
 type Place = Pick<Context, 'cwd' | 'environment'>;
 
-/** Replaces a git revision with its SHA, and a plan's name with its file. What cannot be resolved stays, for the command to report. */
+/**
+ * Replaces a git revision with its SHA, and a plan's name with its file. What cannot be resolved stays, for the command to report.
+ * @throws LockkeeperError USAGE for a removal whose scope is in doubt.
+ */
 export async function resolveSelectors<I extends Partial<Selector>>(
-  { uses, readsPlanFile }: Selectors,
+  { uses, readsPlanFile, removes }: Selectors,
   input: I,
   place: Place,
 ): Promise<I> {
@@ -23,7 +26,9 @@ export async function resolveSelectors<I extends Partial<Selector>>(
     readsPlanFile && input.plan ? fileOfPlan(input.plan, place) : undefined,
     uses.includes('sha') && input.sha ? shaOfRevision(input.sha, place) : undefined,
   ]);
-  return { ...input, ...(plan && { plan, planGiven: true }), ...(sha && { sha }) };
+  const resolved = { ...input, ...(plan && { plan, planGiven: true }), ...(sha && { sha }) };
+  if (removes) await (await import('./removal.ts')).checkRemoval(removes, resolved, place);
+  return resolved;
 }
 
 async function fileOfPlan(name: string, { cwd, environment }: Place): Promise<string | undefined> {

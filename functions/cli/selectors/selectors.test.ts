@@ -20,6 +20,7 @@ describe('a selector that a command does not use', () => {
     ['show 3f2a9c81e4d0 --pr 1', /^--pr has no effect/],
     ['run receipt abc --env production', /^--env has no effect/],
     ['exec --log --pr 1', /^--pr has no effect/],
+    ['apply --branch= --pr 1', /^--branch has no effect without a value/],
     ['tools schema --plan release.plan.yaml', /^--plan has no effect/],
   ])('gets a warning: %s', (line, note) => {
     expect(noteOf(line)).toMatch(note);
@@ -77,4 +78,28 @@ it('a plan’s name, a git revision and a pull request select the same in every 
   expect(await listed('--sha HEAD~1')).toEqual(['main', 'main']);
   for (const flags of ['--pr 1', '--sha HEAD', '--branch feature']) expect(await listed(flags)).toEqual(['pr-1']);
   expect((await run('run list --pr 2 --plan shpo')).text).toContain('No recent run matches plan shpo, scope pr-2.');
+});
+
+it('a removal never falls back to the checked-out branch for an empty flag or for a commit', async () => {
+  const { write, commit, lockkeeperIn } = newRepository();
+  const line = { id: 'url', adapter: 'clerk', op: 'redirect_allow', url: 'https://app.example.test/' };
+  write({ 'release.plan.yaml': JSON.stringify({ version: 1, changes: [line] }) });
+  commit();
+  commit();
+  const run = (typed: string) => lockkeeperIn('', ...`${typed} --sim`.split(' '));
+  expect((await run('apply --branch=')).exit).toBe(0);
+  const removals = ['destroy', 'resource forget --all', 'resource prune --all', 'resource recreate url'];
+  const withEmpty = removals.flatMap((one) =>
+    ['--branch=', '--env=', '--env= --pr 1'].map((flags) => `${one} ${flags}`),
+  );
+  for (const typed of [...withEmpty, 'destroy --sha HEAD~1', 'resource forget --all --sha HEAD~1'])
+    expect((await run(typed)).problem?.message, typed).toContain('Nothing was changed');
+  expect((await run('destroy --pr 1 --branch= --sha HEAD~1')).exit).toBe(0);
+  expect((await run('show')).document['managed']).toHaveLength(1);
+  expect((await run('destroy --sha HEAD')).exit).toBe(0);
+  expect((await run('show')).document['managed']).toEqual([]);
+});
+
+it('an option before its command is not offered as its own correction', () => {
+  expect(() => parse('--all resource prune')).toThrow("Unknown option '--all'. Put it after the command.");
 });
