@@ -97,6 +97,22 @@ const replace: PathFunction = ([text, search, replacement], { textsOf, report })
   return computed;
 };
 
+/** Also keeps each text as it is, because `./` and `**` stand for texts that the edit may treat differently. */
+const edited =
+  (edit: (text: string, argument: string) => string): PathFunction =>
+  ([text, argument], evaluator) => {
+    const constant = argument ? constantOf(argument) : '';
+    if (constant === undefined) return anyEdit([text, argument] as Expression[], evaluator);
+    return [...new Set(evaluator.textsOf(text).flatMap((one) => [one, edit(one, constant)]))];
+  };
+
+/** Any part of a relative path may change, so the folder where it starts counts whole. */
+const anyEdit: PathFunction = (args, { textsOf, report }) => {
+  const texts = args.flatMap(textsOf);
+  report([...texts, ...texts.flatMap((one) => /^(?:\.\.?\/+)+/.exec(one)?.[0].concat('**') ?? [])]);
+  return computed;
+};
+
 const fileset: PathFunction = ([folder, glob], { textsOf, concat, report, reportFiles }) => {
   const [folders, globs] = [textsOf(folder), textsOf(glob)];
   const known = folders.filter((one) => one !== computed[0]);
@@ -109,18 +125,30 @@ const functions = new Map(
   Object.entries<PathFunction>({
     abspath: anyArgument,
     basename,
+    chomp: anyArgument,
     coalesce: anyArgument,
     dirname,
     fileset,
     format,
     formatlist: format,
     join,
+    lower: edited((text) => text.toLowerCase()),
+    nonsensitive: anyArgument,
     pathexpand: anyArgument,
+    regex: anyEdit,
+    regexall: anyEdit,
     replace,
+    sensitive: anyArgument,
     split,
+    substr: anyEdit,
+    title: anyEdit,
     tostring: anyArgument,
+    trim: anyEdit,
+    trimprefix: edited((text, prefix) => (text.startsWith(prefix) ? text.slice(prefix.length) : text)),
     trimspace: anyArgument,
+    trimsuffix: edited((text, suffix) => (text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text)),
     try: anyArgument,
+    upper: edited((text) => text.toUpperCase()),
   }),
 );
 
