@@ -10,8 +10,8 @@ import { readPlanFile } from '../checkout/plan-file.ts';
 import type { CommandResult } from '../model/result.ts';
 
 const forStacks =
-  '--sim cannot run Terraform, Pulumi or Helm. For a simulated release with an approval and drift, follow docs/tutorial.md. ' +
-  'To see what your own stacks would change, plan them with your credentials. This changes nothing:';
+  '--sim cannot run Terraform, Pulumi or Helm. For a simulated release with an approval and drift, follow Lockkeeper’s tutorial (docs/tutorial.md). ' +
+  'To see what your own stacks would change, merge lockkeeper.yaml and plan them with your credentials. This changes nothing:';
 
 /** Adds a command to the text, and to the JSON as `tryInstead`. */
 export function withAdviceInsteadOfSim(result: CommandResult, report: RunReport, cwd: string): CommandResult {
