@@ -1,10 +1,13 @@
 /** Which roles may sign a line's requests to AWS. */
+import type { Problem } from '../errors/error.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import { isPlainMap } from '../json/json-value.ts';
 import type { AwsRoles } from '../model/config/aws-roles.ts';
 import type { EnvironmentPolicy } from '../model/config/policy.ts';
 import { quoted } from '../text/quoted.ts';
+import type { PositionOf } from '../yaml/path.ts';
 import { policyPath } from './policy-file.ts';
+import { selectValues } from './select.ts';
 
 /** An installation may assume no other names. The roles of its functions, its builds and a CI job's sign-in lack it. */
 const rolePrefix = 'lockkeeper-stack-';
@@ -46,4 +49,13 @@ export function deniedRoles(line: ProviderUse, settings: RoleSettings & { readon
   if (account === undefined) return [];
   const { plan, apply } = awsRolesOf(settings);
   return [plan, apply].flatMap((role) => roleRefusal(role, account, settings.environment) ?? []).slice(0, 1);
+}
+
+/** Warns about an AWS key for the tool that a role's credentials would replace. */
+export function replacedKeyWarnings(root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
+  const message = 'the role’s credentials replace this key: remove the key, or the role';
+  return selectValues(root, ['environments', '*', 'stacks'])
+    .filter(({ value }) => isPlainMap(value) && (value['plan_role'] ?? value['apply_role']))
+    .flatMap(({ path }) => ['env', 'secrets'].flatMap((map) => selectValues(root, [...path, map, 'AWS_ACCESS_KEY_ID'])))
+    .map(({ path }) => ({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) }));
 }

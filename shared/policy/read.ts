@@ -10,6 +10,7 @@ import { readYaml } from '../yaml/read.ts';
 import { shapeProblems } from '../yaml/shape-problems.ts';
 import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
 import { accessProblems } from './access-rules.ts';
+import { replacedKeyWarnings } from './aws-roles.ts';
 import { shownTypeWarnings, validateDriftRules } from './drift-rules.ts';
 import { environmentWarnings, unknownAdapterWarnings, validateNames } from './name-rules.ts';
 import { notifyProblems, notifyWarnings } from './notify-rules.ts';
@@ -99,6 +100,7 @@ export function readPolicy(
     ...warnings,
     ...environmentWarnings(value, positionOf),
     ...timeLimitWarnings(value, positionOf),
+    ...replacedKeyWarnings(value, positionOf),
     ...ofAccess.filter(({ code }) => code === 'POLICY_DOUBTFUL'),
     ...unknownNames,
   ].toSorted(byPosition);

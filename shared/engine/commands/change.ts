@@ -1,6 +1,8 @@
 /** A due command as one change. Reports and approvals list the same fields. */
 
+import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
@@ -36,7 +38,7 @@ export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): 
   const [change] = shownChanges([{ change: { ...evaluation.change, fields } }]) as [ShownChange];
   const more = changedFiles(inputs, last).length - maxShownFiles;
   const repeated = repeatedRun(job, evaluation);
-  const warnings = [warning ?? [], repeated.warnings ?? []].flat();
+  const warnings = [warning ?? [], repeated.warnings ?? [], replacedKeyWarnings(job)].flat();
   const due: Omit<LineResult, 'status'> = {
     ...emptyResult,
     changes: [{ ...change, as: 'run' }],
@@ -51,6 +53,14 @@ export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): 
     ...(warnings.length > 0 && { warnings }),
   };
   return withHistoryWarnings(due, evaluation);
+}
+
+function replacedKeyWarnings({ line, params }: CommandContext): Problem[] {
+  const role = line.spec.command?.role;
+  const { env } = params;
+  if (role === undefined || !isPlainMap(env) || env['AWS_ACCESS_KEY_ID'] === undefined) return [];
+  const message = `The credentials of the policy’s role ${role} replace the AWS key of line ${line.spec.id}.`;
+  return [{ code: 'PLAN_DOUBTFUL', message, hint: 'Remove the key from `env`, or pass it under another name.' }];
 }
 
 export function withHistoryWarnings(

@@ -5,7 +5,9 @@ export const commands = z
   .strictObject({
     role: role
       .optional()
-      .describe('IAM role assumed for `run` and `destroy`, for up to one hour. Default: no AWS access.'),
+      .describe(
+        'IAM role assumed for `run` and `destroy`, for up to one hour. Its credentials replace AWS keys in a line’s `env`. Default: no AWS access.',
+      ),
     ...machine,
     time_limit: timeLimit
       .optional()

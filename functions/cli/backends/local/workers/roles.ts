@@ -1,13 +1,26 @@
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { hasCode, LockkeeperError, problemOf } from '../../../../../shared/errors/error.ts';
+import { statusOf } from '../../../../../shared/platform/aws/aws-errors.ts';
 import type { Roles } from '../../../../../shared/ports/roles.ts';
 import type { Context } from '../../../model/context.ts';
 
 /** Local and CI runs assume the policy's roles. The caller's own AWS credentials sign only the request to STS. */
 export const localRoles = (environment: Context['environment']): Required<Roles> => ({
-  assume: async (role, session) => (await rolesOfCaller(environment, role)).assume(role, session),
+  assume: async (role, session) =>
+    (await rolesOfCaller(environment, role)).assume(role, session).catch(unlessUnreachable(role)),
   federate: async (role, session, audiences) =>
-    (await rolesOfCaller(environment, role)).federate(role, session, audiences),
+    (await rolesOfCaller(environment, role)).federate(role, session, audiences).catch(unlessUnreachable(role)),
 });
+
+/** The SDK has already retried. An installation would wait for STS, but here the cause is usually the user's network. */
+const unlessUnreachable =
+  (role: string) =>
+  (error: unknown): never => {
+    const { cause } = error as Error;
+    if (!hasCode(error, 'STORE_UNREACHABLE') || statusOf(cause) !== undefined) throw error;
+    const message = `The role ${role} cannot be assumed, because AWS STS did not answer: ${problemOf(cause).message}`;
+    const hint = 'Check the network, AWS_REGION and AWS_ENDPOINT_URL, then run again.';
+    throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
+  };
 
 /** @throws LockkeeperError ROLE_REFUSED if the caller has no AWS credentials or no region. */
 async function rolesOfCaller(environment: Context['environment'], role: string): Promise<Required<Roles>> {
