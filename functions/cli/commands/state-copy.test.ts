@@ -52,7 +52,7 @@ it('refuses an open run, and names a command that ends it', async () => {
   await team.run('apply --env production');
   const refusal = await team.refusal('state copy --from local --to local:there');
   expect(refusal).toMatch(/^RUN_NOT_OVER There is 1 open run in the folder .*apply of production, main/);
-  await team.run(/`lockkeeper (cancel .*?)`/.exec(refusal)?.[1] ?? '');
+  await team.run(/`lockkeeper (run cancel .*?)`/.exec(refusal)?.[1] ?? '');
   expect(await team.refusal('state copy --from local --to local:there')).toBe('not refused');
 });
 

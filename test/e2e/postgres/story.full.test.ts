@@ -60,7 +60,7 @@ describe.skipIf(lacksPostgres('the PostgreSQL story'))('the PostgreSQL story', (
     // A third fails with PostgreSQL's message, and the preview keeps working.
     const third = await host.push(migration('1700000000003_orders', 'CREATE TABLE orders (total no_such_type)'));
     expect(third, third.text).toMatchObject({ status: 'failed', lines: { migrate: 'failed' } });
-    const [, suggested = ''] = /`lockkeeper (tool-output [^`]+)`/.exec(third.text) ?? [];
+    const [, suggested = ''] = /`lockkeeper (run output [^`]+)`/.exec(third.text) ?? [];
     const output = await host.follow(suggested.split(' '));
     expect(output).toMatch(/no_such_type\W* does not exist/);
     expect([variable(), await columns(first), await names(first, 'products')]).toEqual([first, migrated, ['sample']]);

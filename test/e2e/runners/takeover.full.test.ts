@@ -57,7 +57,7 @@ test('a command that only reads leaves a killed release waiting, and names the c
   for (const line of ['plan --env production', 'drift --env production', 'prune --env production', 'status'])
     expect((await run(line, { notes })).document['waiting'], line).toMatchObject([{ reason: 'interrupted' }]);
   expect(live()).toEqual(['test-production-main']);
-  expect((await run(/`lockkeeper (retry .*?)`/.exec(notes.join())?.[1] ?? '')).report?.status).toBe('complete');
+  expect((await run(/`lockkeeper (run retry .*?)`/.exec(notes.join())?.[1] ?? '')).report?.status).toBe('complete');
   expect(live()).toEqual(['app.production-main', 'test-production-main']);
 });
 

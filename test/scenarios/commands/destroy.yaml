@@ -35,7 +35,7 @@ steps:
   - jobs: [apply-failed]
   - close: true
     except: { replay: the failed removal is tried again }
-    expect: { status: failed, lines: { app: { status: destroy_failed, says: [tool-output, forget app] } } }
+    expect: { status: failed, lines: { app: { status: destroy_failed, says: [run output, forget app] } } }
   - reopen: true
     expect: { status: complete, ran: ["~./deploy"] }
   - secrets: { DEPLOY_TOKEN: CANARY-third-token }

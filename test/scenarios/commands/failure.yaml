@@ -30,8 +30,8 @@ steps:
       status: failed
       lines: { db: rolled_back, migrate: { status: failed, code: COMMAND_FAILED, says: lockkeeper run output } }
       notUndone: [command npm run migrate (it was run)]
-      comment: [tool-output, "!the last line"]
-  - command: tool-output $run migrate
+      comment: [run output, "!the last line"]
+  - command: run output $run migrate
     expect: { exit: 0, says: ["DATABASE_URL=[REDACTED]", the last line] }
   - comment: /lockkeeper retry
     expect: { status: complete, ran: ["*"] }
