@@ -1,5 +1,6 @@
 /** Reads what a command printed, as its user would. */
 import { expect } from 'vitest';
+import { named } from '../../../events/command-spelling.ts';
 import type { Live } from './row.ts';
 
 export interface Outcome {
@@ -16,7 +17,9 @@ export function adviceIn(outcomes: readonly Outcome[], ...verbs: string[]): stri
   const commands = outcomes
     .flatMap(({ text }) => [...text.matchAll(suggestion)])
     .map(([, quoted, plain]) => (quoted ?? plain ?? '').replace(/\s+/g, ' '));
-  return [...new Set(commands)].map((command) => command.split(' ')).filter(([verb = '']) => verbs.includes(verb));
+  return [...new Set(commands)]
+    .filter((command) => verbs.includes(named(command).split(' ')[0] ?? ''))
+    .map((command) => command.split(' '));
 }
 
 const claimsNoChange = /^(Nothing to (change|remove)|Waiting for approval: \d)|no changes made/m;

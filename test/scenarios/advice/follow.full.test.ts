@@ -37,18 +37,18 @@ async function* printedBy(scenario: Scenario): AsyncGenerator<Printed> {
 }
 
 /** Suggestions of one kind differ only in names, and in the channel that shows the same command. */
-function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, sentence } }: Printed): string {
+function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, name, sentence } }: Printed): string {
   const report = run && fixture.house.report(run.id);
   const problems = new Set(
     [report?.problem, ...(report?.lines ?? []).map(({ problem }) => problem)].flatMap((problem) => problem?.code ?? []),
   );
   const where = command.startsWith('/') ? `comment on ${pull?.open ? 'open' : 'closed'}` : fixture.scenario.host;
-  const flags = argv.filter((word) => /^--(?!env|pr|branch|stack)/.test(word));
-  if (noRemedy.includes(argv[0] ?? '')) return JSON.stringify([where, argv[0], flags, run === undefined]);
+  const flags = argv.filter((word) => /^--(?!env|pr|branch|installation)/.test(word));
+  if (noRemedy.includes(name)) return JSON.stringify([where, name, flags, run === undefined]);
   // Without a run, only the sentence tells the situations apart.
   return JSON.stringify([
     where,
-    argv[0],
+    name,
     flags,
     run ? [run.kind, report?.status, run.settings.gated, [...problems].sort()] : sentence,
   ]);
@@ -61,7 +61,7 @@ const folder = join(import.meta.dirname, '..');
 function selectFiles(): string[] {
   if (process.env['LOCKKEEPER_ADVICE'] === 'all') return scenarioFiles();
   const names = new RegExp(
-    `\\b(${Object.keys(codes).join('|')})\\b|(status|command): [a-z-]+|lockkeeper [a-z-]+|\\borphan\\b`,
+    `\\b(${Object.keys(codes).join('|')})\\b|(status|command): [a-z-]+|lockkeeper ((run|resource|env|state|drift) )?[a-z-]+|\\borphan\\b`,
     'g',
   );
   const named = new Set<string>();

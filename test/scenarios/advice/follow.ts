@@ -51,7 +51,7 @@ export async function follow(
   suggestion: Suggestion,
   tried: readonly string[] = [],
 ): Promise<string[]> {
-  const [verb = ''] = suggestion.argv;
+  const verb = suggestion.name;
   const before = {
     resources: snapshot(fixture).resources,
     entries: entriesOf(fixture),
@@ -76,7 +76,7 @@ export async function follow(
   const remedies = suggestionsOf(
     report,
     fixture.scenario.host === 'machine' ? {} : { installation: 'lockkeeper' },
-  ).filter((one) => !one.conditional && !noRemedy.includes(one.argv[0] ?? ''));
+  ).filter((one) => !one.conditional && !noRemedy.includes(one.name));
   const again = remedies.find((one) => path.includes(shapeOf(one)));
   const remains = problemsOf(fixture, run);
   if (again && (remains !== '' || before.problems === ''))
@@ -88,7 +88,7 @@ export async function follow(
 
 /** A command without its flags and ids, to recognize it when it is suggested again. */
 const shapeOf = ({ command }: Suggestion): string =>
-  command.replaceAll(/ --(env|pr|branch|stack) \S+/g, '').replaceAll(/\b[0-9a-f]{12,}\b/g, '<id>');
+  command.replaceAll(/ --(env|pr|branch|installation) \S+/g, '').replaceAll(/\b[0-9a-f]{12,}\b/g, '<id>');
 
 function problemsOf({ house }: ScenarioFixture, run: Run | undefined): string {
   const report = run && house.report(run.id);
@@ -101,7 +101,7 @@ function problemsOf({ house }: ScenarioFixture, run: Run | undefined): string {
 async function perform(
   fixture: ScenarioFixture,
   { pull, run, typed: after }: Origin,
-  { command, argv }: Suggestion,
+  { command, argv, name }: Suggestion,
 ): ReturnType<typeof playStep> {
   // A comment on a repeated plan must be later than its request by more than the clock skew.
   fixture.house.clock.advance(60_000);
@@ -114,7 +114,7 @@ async function perform(
   for (const as of ['robin', 'alex']) {
     const played = await playStep(fixture, { ...move, as } as Step);
     const code = refusalOf(fixture, played.seen) ?? '';
-    if (!personal.includes(code) && !(argv[0] === 'withdraw' && code === 'NOT_FOUND')) return played;
+    if (!personal.includes(code) && !(name === 'withdraw' && code === 'NOT_FOUND')) return played;
   }
   return playStep(fixture, { ...move, as: 'kim' } as Step);
 }

@@ -1,4 +1,5 @@
 /** Finds the commands that a text suggests, as a reader would copy them. */
+import { named } from '../../../events/command-spelling.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import type { HintFlags } from '../../../functions/cli/output/next-command.ts';
@@ -10,6 +11,8 @@ export interface Suggestion {
   readonly command: string;
   /** The words after the program's name, as a POSIX shell splits them. */
   readonly argv: readonly string[];
+  /** The command's name, such as `prune` for `resource prune`. */
+  readonly name: string;
   /** The sentence that suggests it, without its commands. */
   readonly sentence: string;
   /** The reader has to do or wait for something first. */
@@ -42,6 +45,7 @@ export function suggestionsIn(text: string): Suggestion[] {
     return {
       command,
       argv: wordsOf(command).slice(1),
+      name: named(command.replace(/^\S+ /, '')).split(' ')[0] ?? '',
       sentence,
       conditional: condition.test(sentence),
       announcesLoss: loss.test(sentence),

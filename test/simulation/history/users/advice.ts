@@ -25,8 +25,10 @@ const isCurrent = (result: Result): boolean =>
 /** The suggested commands that change something and have no `<placeholder>`. */
 export const adviceIn = (result: Result): Advice[] =>
   (isCurrent(result) ? suggestionsIn(result.text()) : [])
-    .filter(({ command, argv }) => followed.has(argv[0] ?? '') && /^lockkeeper [^<]*$/.test(command))
-    .map(({ argv: words }) => {
+    .filter(({ command, name }) => followed.has(name) && /^lockkeeper [^<]*$/.test(command))
+    .map(({ argv, name: verb }) => {
+      // The players give every command by its name, as a comment does.
+      const words = [verb, ...argv.slice(argv[0] === verb ? 1 : 2)];
       const { repository } = result.actor;
       const [pr, name] = [flagOf(words, '--pr'), flagOf(words, '--branch')];
       const named = repository.branches.find((one) =>
