@@ -24,10 +24,10 @@ export function refuseSelectors(declared: Selectors, flags: Invocation): void {
 
 /** A warning if the command ignores a selector. It is no error, because scripts pass the same flags to every command. */
 export function unusedSelectorNote(name: string, declared: Selectors, flags: Invocation): string | undefined {
-  const { uses, because } = selectorsFor(declared, flags);
+  const { uses, because, removes } = selectorsFor(declared, flags);
   const unused = givenSelectors(flags).filter((one) => !uses.includes(one));
   if (unused.length > 0) return `${noEffect(unused)} on ${spelled(name)}${because ? `: ${because}` : ''}.`;
-  const empty = emptySelectors(flags);
+  const empty = removes ? [] : emptySelectors(flags);
   return empty.length === 0 ? undefined : `${noEffect(empty)} without a value.`;
 }
 

@@ -13,19 +13,22 @@ export async function checkRemoval(
   flags: Partial<Selector>,
   { cwd, environment }: Pick<Context, 'cwd' | 'environment'>,
 ): Promise<void> {
-  const [empty] = emptySelectors(flags).filter((name) => name === 'env' || (name === 'branch' && !flags.pr));
+  const job = ciFacts(environment);
+  const { LOCKKEEPER_CTX_PR: pr, LOCKKEEPER_CTX_BRANCH: branch, LOCKKEEPER_CTX_SHA: ctxSha } = environment;
+  // A job's branch is only a default, like the checked-out one.
+  const isNamed = [flags.pr, flags.branch?.trim(), pr, branch, job.pullRequest].some(Boolean);
+  const empty = emptySelectors(flags).find((name) => name === 'env' || !isNamed);
   if (empty)
     throw usageError(
       `--${empty} is empty. Nothing was changed.`,
       'Give it a value, or leave it out to use the default.',
     );
-  const { branch, pullRequest } = ciFacts(environment);
-  const named = [flags.pr, flags.branch, environment['LOCKKEEPER_CTX_PR'], environment['LOCKKEEPER_CTX_BRANCH']];
-  if (removes === 'by-commit' || !flags.sha || [...named, branch, pullRequest].some(Boolean)) return;
-  const head = await fullSha(cwd, 'HEAD');
-  if (head !== undefined && head !== flags.sha.toLowerCase())
+  const sha = flags.sha ?? ctxSha;
+  if (removes === 'by-commit' || isNamed || !sha) return;
+  const own = [job.sha, await fullSha(cwd, 'HEAD')].filter((one) => one !== undefined);
+  if (own.length > 0 && !own.some((one) => one.startsWith(sha.toLowerCase())))
     throw usageError(
-      '--sha does not select what is removed, and names another commit than the checked-out one. Nothing was changed.',
+      `A commit does not select what is removed, and ${sha.slice(0, 12)} is not the checked-out one. Nothing was changed.`,
       'Name the scope with --pr or --branch. `lockkeeper run list --sha <commit>` shows where a commit was applied.',
     );
 }

@@ -1,8 +1,10 @@
+import { tmpdir } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine, parseInvocation } from '../command-line.ts';
 import { type CommandName, commandTable } from '../command-table.ts';
 import { newRepository } from '../first-use.fixture.ts';
 import { unusedSelectorNote } from './check.ts';
+import { checkRemoval } from './removal.ts';
 
 const parse = (line: string) => parseInvocation(line.split(' '), '1');
 
@@ -92,7 +94,7 @@ it('a removal never falls back to the checked-out branch for an empty flag or fo
   const withEmpty = removals.flatMap((one) =>
     ['--branch=', '--env=', '--env= --pr 1'].map((flags) => `${one} ${flags}`),
   );
-  for (const typed of [...withEmpty, 'destroy --sha HEAD~1', 'resource forget --all --sha HEAD~1'])
+  for (const typed of [...withEmpty, 'destroy --sha=', 'destroy --sha HEAD~1', 'resource forget --all --sha HEAD~1'])
     expect((await run(typed)).problem?.message, typed).toContain('Nothing was changed');
   expect((await run('destroy --pr 1 --branch= --sha HEAD~1')).exit).toBe(0);
   expect((await run('show')).document['managed']).toHaveLength(1);
@@ -102,4 +104,29 @@ it('a removal never falls back to the checked-out branch for an empty flag or fo
 
 it('an option before its command is not offered as its own correction', () => {
   expect(() => parse('--all resource prune')).toThrow("Unknown option '--all'. Put it after the command.");
+});
+
+describe('a removal in a job', () => {
+  const [own, other] = ['a'.repeat(40), 'b'.repeat(40)];
+  const onMain = { GITLAB_CI: 'true', CI_COMMIT_BRANCH: 'main', CI_COMMIT_SHA: own };
+  const check = (flags, environment) => checkRemoval('by-ledger', flags, { cwd: tmpdir(), environment });
+
+  it.each([
+    [{ sha: other }, onMain],
+    [{ branch: '' }, onMain],
+    [{}, { ...onMain, LOCKKEEPER_CTX_SHA: other }],
+  ])('is refused if only the job’s branch gives its scope: %j', async (flags, environment) => {
+    await expect(check(flags, environment)).rejects.toThrow('Nothing was changed');
+  });
+
+  it.each([
+    [{ sha: own }, onMain],
+    [{ sha: other, branch: 'feature' }, onMain],
+    [
+      { sha: other, branch: '' },
+      { GITLAB_CI: 'true', CI_MERGE_REQUEST_IID: '4', CI_COMMIT_SHA: own },
+    ],
+  ])('runs for its own commit or a named scope: %j', async (flags, environment) => {
+    await expect(check(flags, environment)).resolves.toBeUndefined();
+  });
 });
