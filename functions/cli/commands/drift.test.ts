@@ -159,7 +159,9 @@ describe('a successful read', () => {
     const ofStack = record('aws_vpc.main', { member: 'net', engine: 'terraform', status: 'drifted' });
     const { printed } = print(['--text', '--env', 'production'], false, readDocument({ member: 'main' }, [ofStack]));
     expect(printed).toContain('`lockkeeper drift reconcile net --env production`');
-    expect(printed).not.toMatch(/absorb|accept/);
+    expect(printed).not.toMatch(/absorb|accept|check that branch out/);
+    const onBranch = { ...readDocument({ member: 'main' }, [ofStack]), scope: 'branch-feat' };
+    expect(print(['--text'], false, onBranch).printed).toContain('check that branch out first');
   });
 
   it('streams a start line, the records and a settle line', () => {

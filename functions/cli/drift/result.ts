@@ -82,7 +82,8 @@ export function driftResult(
 }
 
 /** Suggests commands for drifted plan lines, and for the plan's stacks. A read of one stack or tool gets none. */
-function nextSteps({ records, member: plan }: ReadDocument, outcome: DriftOutcome, options: HintFlags): string[] {
+function nextSteps(document: ReadDocument, outcome: DriftOutcome, options: HintFlags): string[] {
+  const { records, member: plan, scope } = document as ReadDocument & { readonly scope?: string };
   if ('engine' in outcome && outcome.engine !== undefined && outcome.engine !== 'lockkeeper') return [];
   const lines = new Set(
     records
@@ -102,7 +103,13 @@ function nextSteps({ records, member: plan }: ReadDocument, outcome: DriftOutcom
       'Accept it for now': `lockkeeper drift accept ${line} --until 7d --reason "why"`,
     }),
   };
-  return Object.entries(steps).map(([label, command]) => withFlags(`${label}: \`${command}\``, options));
+  // A branch's scope can read the state of a stack that it does not manage.
+  const mayBeShared =
+    scope?.startsWith('branch-') && records.some(({ member }) => member !== plan && lines.has(member));
+  return [
+    ...(mayBeShared ? ['If the default branch manages the stack, check that branch out first.'] : []),
+    ...Object.entries(steps).map(([label, command]) => withFlags(`${label}: \`${command}\``, options)),
+  ];
 }
 
 /** Returns `web` for `web["key"]`. */

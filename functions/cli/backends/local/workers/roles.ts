@@ -18,7 +18,7 @@ const unlessUnreachable =
     const { cause } = error as Error;
     if (!hasCode(error, 'STORE_UNREACHABLE') || statusOf(cause) !== undefined) throw error;
     const message = `The role ${role} cannot be assumed, because AWS STS did not answer: ${problemOf(cause).message}`;
-    const hint = 'Check the network, AWS_REGION and AWS_ENDPOINT_URL, then run again.';
+    const hint = 'Check the network, AWS_REGION and AWS_ENDPOINT_URL, then run `lockkeeper run retry`.';
     throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
   };
 
@@ -32,10 +32,10 @@ async function rolesOfCaller(environment: Context['environment'], role: string):
   const client = sts(withCredentials(environment, callerCredentials(environment)));
   await Promise.all([client.config.region(), client.config.credentials()]).catch((cause: unknown) => {
     const message = `Assuming the role ${role} needs your AWS credentials and a region.`;
-    const hint = 'Sign in to AWS and set AWS_PROFILE or AWS_REGION, then run again.';
+    const hint = 'Sign in to AWS and set AWS_PROFILE or AWS_REGION, then run `lockkeeper run retry`.';
     throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
   });
-  const untrusted = 'Add your own AWS principal to the role’s trust policy, or run with `--installation <name>`.';
+  const untrusted = 'Add your own AWS principal to the role’s trust policy, then run `lockkeeper run retry`.';
   return assumedRoles(client, untrusted);
 }
 
