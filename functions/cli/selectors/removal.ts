@@ -7,6 +7,8 @@ import type { Selector } from '../model/input.ts';
 import { emptySelectors } from './check.ts';
 import type { Selectors } from './declarations.ts';
 
+const aboutOtherScopes: readonly string[] = ['delete', 'issue_comment', 'workflow_run'];
+
 /** @throws LockkeeperError USAGE */
 export async function checkRemoval(
   removes: Selectors['removes'],
@@ -23,8 +25,17 @@ export async function checkRemoval(
       `--${empty} is empty. Nothing was changed.`,
       'Give it a value, or leave it out to use the default.',
     );
+  if (flags.branch === 'HEAD')
+    throw usageError('HEAD is no branch. Nothing was changed.', 'Pass the branch’s name, or --pr.');
+  if (removes === 'by-commit' || isNamed) return;
+  const event = environment['GITHUB_EVENT_NAME'] ?? '';
+  if (aboutOtherScopes.includes(event))
+    throw usageError(
+      `A job for the event ${event} runs on the default branch, not on the one that it is about. Nothing was changed.`,
+      'Name the scope with --pr or --branch.',
+    );
   const sha = flags.sha ?? ctxSha;
-  if (removes === 'by-commit' || isNamed || !sha) return;
+  if (!sha) return;
   const own = [job.sha, await fullSha(cwd, 'HEAD')].filter((one) => one !== undefined);
   if (own.length > 0 && !own.some((one) => one.startsWith(sha.toLowerCase())))
     throw usageError(

@@ -114,6 +114,8 @@ describe('a removal in a job', () => {
   it.each([
     [{ sha: other }, onMain],
     [{ branch: '' }, onMain],
+    [{ branch: 'HEAD' }, onMain],
+    [{}, { GITHUB_ACTIONS: 'true', GITHUB_EVENT_NAME: 'delete', GITHUB_REF: 'refs/heads/main' }],
     [{}, { ...onMain, LOCKKEEPER_CTX_SHA: other }],
   ])('is refused if only the job’s branch gives its scope: %j', async (flags, environment) => {
     await expect(check(flags, environment)).rejects.toThrow('Nothing was changed');
