@@ -5,6 +5,7 @@ import { storedReason } from '../../approvals/stored-reason.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold } from '../../model/approval/hold.ts';
+import type { Policy } from '../../model/config/policy.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasRequest, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -91,7 +92,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     const authors = ports.mode === 'local' ? [] : distinctLogins(own.flatMap((one) => barredAuthors(policy, one)));
     return [
       `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${holdEffectText(policy, name)}`,
-      ...liveTexts(own),
+      ...liveTexts(policy, own),
       `To lift the hold, ${votersText(missingOf(own[0]), authors)} must ${howToLift(policy, name)}.`,
     ];
   });
@@ -102,9 +103,9 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
 }
 
 /** Each plan has a release of its own, and some may not have the commit yet. */
-const liveTexts = (holds: readonly Hold[]): string[] =>
+const liveTexts = (policy: Policy, holds: readonly Hold[]): string[] =>
   holds.flatMap((one) => {
-    const text = liveText(one);
+    const text = liveText(policy, one);
     return text === undefined ? [] : [holds.length > 1 ? `Plan ${one.plan}: ${text}` : text];
   });
 

@@ -52,11 +52,12 @@ export const votersOf = ({ votes }: Hold): string[] => [
 ];
 
 /** For a hold that came too late for its commit. Undefined for any other. */
-export function liveText({ cause, commit, environment }: Hold): string | undefined {
+export function liveText(policy: Policy, { cause, commit, environment, plan }: Hold): string | undefined {
   if (cause.is !== 'person' || !cause.live || commit === undefined) return undefined;
   const { run } = cause.live;
+  const ofPlan = policy.plans.length > 1 ? ` --plan ${shellQuote(plan)}` : '';
   const undo = run === undefined ? '' : `, or run \`lockkeeper run undo ${run.slice(0, 12)} --restore\``;
-  return `Commit ${commit.slice(0, 7)} is already live in ${environment}, so the hold stops only later releases and removals. To take it back, merge a revert and approve its release${undo}. In an incident, run \`lockkeeper rollback --env ${shellQuote(environment)}\`.`;
+  return `Commit ${commit.slice(0, 7)} is already live in ${environment}, so the hold stops only later releases and removals. To take it back, merge a revert and approve its release${undo}. In an incident, run \`lockkeeper rollback --env ${shellQuote(environment)}${ofPlan}\`.`;
 }
 
 /** For a refusal that a user gets while trying to stop a commit. */

@@ -89,7 +89,7 @@ export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Pr
   const active = [first, ...others].find(isActive);
   const texts = [
     holdEffectText(policy, environment),
-    liveText(leadingHold([first, ...others])),
+    liveText(policy, leadingHold([first, ...others])),
     liftingText(policy, active ?? first),
   ];
   const text = completeCommands(texts.filter(Boolean).join(' '), { installation });

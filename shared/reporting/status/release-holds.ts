@@ -61,7 +61,7 @@ function asOfNow(one: Hold, status: EnvironmentStatus): Hold {
 
 function releaseHoldOf(policy: Policy, one: Hold, status: EnvironmentStatus, liftsAlone: boolean): ReleaseHold {
   const lifting = liftsAlone ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
-  const live = liveText(asOfNow(one, status));
+  const live = liveText(policy, asOfNow(one, status));
   return {
     id: one.id,
     ...factsOfHold(one),
