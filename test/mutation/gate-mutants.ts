@@ -1,3 +1,4 @@
+import { sample } from '../support/search-size.ts';
 import { auditMutants } from './audit-mutants.ts';
 import { ciJobMutants } from './ci-job-mutants.ts';
 import { cleanUpMutants } from './clean-up-mutants.ts';
@@ -553,3 +554,5 @@ export const gateMutants: readonly GateMutant[] = [
     test: 'MUT-283',
   },
 ];
+
+export const drawnGateMutants: readonly GateMutant[] = sample(gateMutants, 3);

@@ -1,8 +1,8 @@
-/** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
+/** Runs each drawn gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
 import '../support/cheap-processes.ts';
 import { findTaggedFiles } from '../tags.ts';
 import type { GateMutant } from './gate-mutant.ts';
-import { gateMutants } from './gate-mutants.ts';
+import { drawnGateMutants, gateMutants } from './gate-mutants.ts';
 import { createGraphLoader } from './graphs.ts';
 
 /** The test's failure message with and without the mutant, or undefined if it passed. */
@@ -11,9 +11,12 @@ export interface GateResult {
   readonly baseline: string | undefined;
 }
 
+const [only] = process.argv.slice(2);
+const mutants = only === undefined ? drawnGateMutants : gateMutants.filter(({ name }) => name === only);
+
 const shim = 'test/mutation/vitest-shim.ts';
-const load = createGraphLoader([...gateMutants.map(({ edits }) => edits), []], { vitest: shim });
-const baselineGraph = gateMutants.length;
+const load = createGraphLoader([...mutants.map(({ edits }) => edits), []], { vitest: shim });
+const baselineGraph = mutants.length;
 
 async function runTest(graph: number, tag: string): Promise<string | undefined> {
   for (const file of findTaggedFiles(tag)) await load(graph, file);
@@ -27,12 +30,10 @@ const baselines = new Map<string, string | undefined>();
 /** The CLI's tests go first. They start programs very often, which gets slower as loading more mutants makes this process larger. */
 const isCli = ({ test }: GateMutant): number =>
   Number(findTaggedFiles(test).some((file) => file.startsWith('functions/cli/')));
-const inOrder = [...gateMutants.entries()].sort(([, a], [, b]) => isCli(b) - isCli(a));
+const inOrder = [...mutants.entries()].sort(([, a], [, b]) => isCli(b) - isCli(a));
 
-const [only] = process.argv.slice(2);
 const results: Record<string, GateResult> = {};
 for (const [graph, { name, test }] of inOrder) {
-  if (only !== undefined && only !== name) continue;
   if (!baselines.has(test)) baselines.set(test, await runTest(baselineGraph, test));
   results[name] = { mutated: await runTest(graph, test), baseline: baselines.get(test) };
 }

@@ -4,3 +4,10 @@ export const searchSize = ({ short, long }: { readonly short: number; readonly l
 
 /** Whether a search plays its case number `at`: one in `every` before a merge, and all in `npm run test:searches`. */
 export const isDrawn = (at: number, every: number): boolean => at % searchSize({ short: every, long: 1 }) === 0;
+
+/** One in `every` of the cases before a merge, starting at `first`, and all in `npm run test:searches`. */
+export const sample = <T>(cases: readonly T[], every: number, first = 0): T[] =>
+  cases.filter((_, at) => isDrawn(at + every - first, every));
+
+/** These cases only in `npm run test:searches`. */
+export const atNight = <T>(...cases: T[]): T[] => cases.slice(0, searchSize({ short: 0, long: cases.length }));

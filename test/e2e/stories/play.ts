@@ -7,7 +7,7 @@ import { action } from './rows/http.ts';
 import { rows } from './rows.ts';
 import { playInOrder, stories } from './stories.ts';
 
-/** Before a merge, each kind of line runs either the production stories or the preview stories. At night it runs all, each in its own repository. */
+/** Before a merge, each kind of line with a real tool runs either the production stories or the preview stories. At night it runs all, each in its own repository. */
 const areSeparate = searchSize({ short: 0, long: 1 }) === 1;
 
 const tours = ['production', 'preview'] as const;
@@ -17,6 +17,8 @@ const onlyFor: Partial<Record<StoryName, Row>> = { rollback: action, checks: com
 
 function isDrawnFor(row: Row, name: StoryName): boolean {
   if (name in onlyFor) return onlyFor[name] === row;
+  // The scenarios cover the other lines that need no tool.
+  if (row.needs === 'nothing' && row !== command) return false;
   const drawn: readonly string[] = tours.filter((_, at) => isDrawn(rows.indexOf(row) + at, tours.length));
   return drawn.includes(stories[name].tour);
 }

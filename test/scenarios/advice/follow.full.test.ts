@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { codes } from '../../../shared/errors/codes.ts';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
+import { isDrawn } from '../../support/search-size.ts';
 import { createFixture, type ScenarioFixture } from '../fixture.ts';
 import type { Scenario } from '../options.ts';
 import { playStep } from '../play.ts';
@@ -57,7 +58,7 @@ function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, 
 const followed = new Set<string>();
 const folder = join(import.meta.dirname, '..');
 
-/** Playing all scenarios takes minutes, so by default only those that are the first to name a code, a status or a command. */
+/** Playing all scenarios takes minutes, so by default only those that are the first to name a code, a status or a command, and half of them before a merge. */
 function selectFiles(): string[] {
   if (process.env['LOCKKEEPER_ADVICE'] === 'all') return scenarioFiles();
   const names = new RegExp(
@@ -65,11 +66,12 @@ function selectFiles(): string[] {
     'g',
   );
   const named = new Set<string>();
-  return scenarioFiles().filter((file) => {
+  const first = scenarioFiles().filter((file) => {
     const [text, before] = [readFileSync(join(folder, file), 'utf8'), named.size];
     for (const [name] of text.matchAll(names)) named.add(`${text.includes('host: machine')} ${name}`);
     return named.size > before || file.startsWith('advice');
   });
+  return first.filter((file, at) => file.startsWith('advice') || isDrawn(at, 2));
 }
 
 it.each(selectFiles())('the advice in %s makes progress without loss', async (file) => {
