@@ -14,4 +14,4 @@ it('a saved plan over 16 MB is compressed, and applied', async () => {
   expect(saved.subarray(0, 2).toString('hex')).toBe('1f8b');
   const { changes, differs } = await fixture.apply(plan);
   expect([changes.length, differs]).toEqual([count, []]);
-}, 120_000);
+});

@@ -130,12 +130,11 @@ function refusalOf({ house }: ScenarioFixture, { outcome, runs }: Observed): str
 
 function refusals(
   fixture: ScenarioFixture,
-  { conditional, argv }: Suggestion,
+  { conditional, name: verb }: Suggestion,
   seen: Observed,
   about: Run | undefined,
 ): string[] {
   const code = refusalOf(fixture, seen) ?? (seen.run?.progress.problem?.code === 'USAGE' ? 'USAGE' : undefined);
-  const [verb] = argv;
   // Until the apply, there is no orphan to prune and no step to confirm.
   const isEarly = (verb === 'prune' && conditional) || (verb === 'confirm' && about?.kind === 'plan');
   if (isEarly || personal.includes(code ?? '') || (verb === 'absorb' && code === 'CANNOT_ABSORB')) return [];
@@ -171,7 +170,8 @@ const entriesOf = ({ house }: ScenarioFixture): Recorded[] =>
 
 /** A removal's report lists what it deletes. Any other message must say that it deletes, and then only what the command names. */
 function isAnnounced(entry: Recorded, about: Run | undefined, suggestion: Suggestion): boolean {
-  const [verb, argument = ''] = suggestion.argv;
+  const { name: verb, argv } = suggestion;
+  const argument = argv[argv[0] === verb ? 1 : 2] ?? '';
   // An approval request shows its deletions, and a removal that goes on was asked for.
   if (verb === 'approve' || verb === 'confirm' || verb === 'unfreeze') return true;
   if (about && entry.partition !== scopePartition(runScope(about))) return entry.use === true;
