@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { packMigrations, shortDigest } from '../migrations/record.ts';
 import { changedInputs } from './inputs.ts';
 
 test.each([
@@ -18,4 +19,24 @@ test.each([
   const last = { commit: 'a', definition: 'a', env: { 'env.URL': { key: 'old', mac: 'a' } }, resources: {} };
   const inputs = { ...last, env: { 'env.URL': { key, mac: 'b' } } };
   expect(changedInputs({ inputs, marks: [], unknown: [] }, last)).toEqual([reason]);
+});
+
+test('a line runs again when files that it already watched become its migrations', () => {
+  const recordOf = (...names: string[]) =>
+    packMigrations(names.map((name) => ({ folder: 'db', id: shortDigest(name), digest: shortDigest(name) })));
+  const inputs = (tree: string, ...names: string[]) => {
+    const migrations = recordOf(...names);
+    return {
+      commit: 'a',
+      definition: 'a',
+      env: {},
+      resources: {},
+      watched: 'a',
+      tree,
+      ...(migrations && { migrations }),
+    };
+  };
+  expect(changedInputs({ inputs: inputs('new', 'a', 'b'), marks: [], unknown: [] }, inputs('old', 'a'))).toEqual([
+    '`migrations` has gained files',
+  ]);
 });

@@ -81,6 +81,7 @@ test.each<[string, Files, string]>([
   ['node up.js', { 'up.js': 'require("./all")("db/views")', 'all.js': 'readdirSync(d); require(f)' }, 'db/views/a.js'],
   ['node up.js ./db/views', { 'up.js': 'readdirSync(process.argv[2])' }, 'db/views/a.sql'],
   ['node up.js', { 'up.js': 'await knex.seed.run()' }, 'db/seeds/a.js'],
+  ['ruby up.rb', { 'up.rb': 'require File.expand_path("db/fill", __dir__)' }, 'db/fill.rb'],
   ['cat db/views/*.sql | psql', {}, 'db/views/a.sql'],
   ['cat db/{views,roles}/[a-z]*.sql | psql', {}, 'db/views/a.sql'],
   ['cat */views.sql | psql', {}, 'shop/views.sql'],

@@ -72,6 +72,7 @@ describe.each<[string, Files, string]>([
     'db/v/a.sql',
   ],
   ['ruby up.rb', { 'up.rb': 'Rails.application.load_seed' }, 'db/seeds/a.rb'],
+  ['knex seed:run --env b', { 'knexfile.js': 'b: { prefix: "{", seeds: { directory: "v" } }' }, 'v/a.js'],
 ])('`%s` with %j reaches %s, and none of the app', (run, files, added) => {
   const line = { path: '.', migrations: ['m'], repeatable: true, run };
   const withAdded = { ...files, [added]: '' };
