@@ -21,7 +21,7 @@ test('a line that stays in a rollback passes a wait on to the line that goes bac
   const plan = (value: string) => [
     setting('app', value),
     setting('flag', value),
-    commandLine('migrate', { depends_on: ['flag'] }),
+    commandLine('migrate', { run: `./migrate ${value}`, depends_on: ['flag'] }),
     setting('link', { from: 'app.url' }, { depends_on: ['migrate'] }),
   ];
   for (const commit of ['one', 'two']) {
