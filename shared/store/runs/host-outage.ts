@@ -19,7 +19,6 @@ export interface WatchedHost {
   readonly ports: Ports;
   /** Refusals (403, 404, rate limits) are not outages. */
   readonly isOutage: (error: unknown) => boolean;
-  readonly sawOutage: () => boolean;
   /** At least one call was made, and every call got a response. */
   readonly hasResponded: () => boolean;
   /** Undefined if the policy was not read. `text` is absent if the default branch has no policy file. */
@@ -68,7 +67,6 @@ export function watchCodeHost(ports: Ports): WatchedHost {
   return {
     ports: { ...ports, codeHost: watched as CodeHost },
     isOutage: (error) => outageErrors.has(error),
-    sawOutage: () => outageErrors.size > 0,
     hasResponded: () => answered && outageErrors.size === 0,
     policy: () => policy,
   };
