@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { throughAws } from '../../test/support/harness/approvals.ts';
 import { commandLine, withCommand } from '../../test/support/harness/commands.ts';
 import {
@@ -18,8 +19,13 @@ import {
 import { exampleRegistry } from '../../test/support/ports/example-op.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Run, RunWithRequest } from '../model/run/run.ts';
-import { recordDecision } from '../store/approvals/decision.ts';
-import { withdrawDecisionByDigest } from './withdraw-decision.ts';
+import type { CodeHost } from '../ports/code-host.ts';
+import { readDecisions, recordDecision } from '../store/approvals/decision.ts';
+import { listOpenReviews } from '../store/approvals/find-request.ts';
+import { listHolds } from '../store/holds/holds.ts';
+import { isoNow, isoTime } from '../time/timestamps.ts';
+import { holdLateRejection } from './unread-rejection.ts';
+import { withdrawDecisionByDigest, withdrawFrom } from './withdraw-decision.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const hour = 3_600_000;
@@ -209,4 +215,84 @@ test('an approval by the author of an unreleased change hides nothing either', a
   const { id, phase } = await review.release('two');
   expect(phase).toBe('awaiting');
   expect((await review.harness.report(id)).approvalRequest?.difference).toBeUndefined();
+});
+
+test.each([
+  ['later', 1000, 'rejected'],
+  ['earlier', -1000, undefined],
+])(
+  'a user’s %s rejection of the pull request is weighed against their approval of the release',
+  async (_, ms, outcome) => {
+    const review = await previewed(lines, { required: 2 });
+    const { harness, preview } = review;
+    review.merge('mona', lines);
+    const waiting = (await review.release('one')) as RunWithRequest;
+    const at = isoTime(harness.clock.now() + ms);
+    await review.decide('bob', 'approve', waiting);
+    const rejection = { verdict: 'reject', person: throughAws('bob'), at } as const;
+    await recordDecision(harness.world(), { ...preview.approval.request, run: preview.id }, rejection);
+    await harness.sweep();
+    expect((await harness.run(waiting.id)).outcome).toBe(outcome);
+  },
+);
+
+test('an approval on the pull request cannot be withdrawn once the release has used it', async () => {
+  const { harness, preview, release } = await merged();
+  await release('one');
+  const request = { ...preview.approval.request, run: preview };
+  await expect(withdrawFrom(harness.world(), request, throughAws('ann'), isoNow(harness.clock))).rejects.toMatchObject({
+    code: 'TOO_LATE',
+    message: expect.stringContaining('its release has used it'),
+  });
+});
+
+test('a rejection that is read after the release has passed the approval check holds nothing', async () => {
+  const { harness, preview, release } = await merged();
+  const rejection = { verdict: 'reject', person: throughAws('bob'), at: isoNow(harness.clock) } as const;
+  const released = await release('one');
+  for (const { id } of [preview, released])
+    expect(await holdLateRejection(harness.world(), await harness.run(id), rejection)).toBe(false);
+  expect(await listHolds(harness.memory.table, repository.id, 'production')).toEqual([]);
+});
+
+test('a preview is listed as open until it expires or a release takes it over', async () => {
+  const { harness, preview, release } = await merged(lines, { required: 2 });
+  const openAt = async (now: number) =>
+    (await listOpenReviews(harness.world(), repository.id, now)).map(({ run }) => run.id);
+  expect(await openAt(harness.clock.now())).toEqual([preview.id]);
+  expect(await openAt(preview.approval.request.expiresAt)).toEqual([]);
+  await release('one');
+  expect(await openAt(harness.clock.now())).toEqual([]);
+});
+
+test('an approval of a preview is ignored if a rule has denied the plan since', async () => {
+  const { harness, preview, decide } = await previewed();
+  enableReviewOnce(harness, parse('rules: [{ name: frozen, match: { line: a }, then: deny }]'));
+  await decide('ann');
+  expect(await readDecisions(harness.memory.table, { ...preview.approval.request, run: preview.id })).toMatchObject([
+    { ignored: expect.stringContaining('frozen') },
+  ]);
+});
+
+test('the check shows both of two approvals whose steps overlap', async () => {
+  const { harness, decide } = await previewed(lines, { required: 2 });
+  const channels = harness.code.host.channels as NonNullable<CodeHost['channels']>;
+  const { upsertCheck } = channels;
+  channels.upsertCheck = async (...given) => {
+    channels.upsertCheck = upsertCheck;
+    await decide('bob');
+    return upsertCheck(...given);
+  };
+  await decide('ann');
+  expect([...harness.code.checks.values()].at(-1)?.summary).toMatch(/ann.*bob/);
+});
+
+test('of two pull requests with the same head, the older one gets the request', async () => {
+  const harness = createHarness();
+  harness.secrets.set('READ_TOKEN', 'read-only-token');
+  enableReviewOnce(harness);
+  for (const number of [9, reviewedPull]) harness.pull(number, 'head', lines);
+  await harness.event('opened', 9, 'head');
+  await harness.quiet();
+  expect(requestingRun(harness, 'head')?.approval.review?.pullRequest).toBe(reviewedPull);
 });

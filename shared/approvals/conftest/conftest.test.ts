@@ -14,6 +14,7 @@ import { decideOn, enableReviewOnce, requestingRun, reviewedPull } from '../../.
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { policies } from '../../../test/support/tools/conftest/policies.ts';
+import { codedError } from '../../errors/error.ts';
 import { readTar } from '../../iac/checkout/tar-file.ts';
 import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
 import { effectOn, onMain, readRequest, showRow, submitRequest } from '../../intake/dashboard/dashboard.fixture.ts';
@@ -247,4 +248,31 @@ test('a stack that was planned before `conftest` was set is not passed unread', 
   expect(JSON.stringify(await recordedRuling(harness.world(), run, true))).toContain(
     'was made before `conftest` was set',
   );
+});
+
+test('policies get the JSON and YAML files under `data`', async () => {
+  const data = { 'facts/a.json': '{}', 'facts/b.yml': 'b: 1', 'facts/notes.md': '', 'other.json': '{}' };
+  const { harness, conftest } = await setUp({ ...rego('denyDelete'), ...data }, { conftest: { data: ['facts'] } });
+  await runAwaitingApproval(harness, thing);
+  const { source } = conftest.jobs()[0] as JobWork;
+  const { files } = readTar(decryptObject(String(harness.bucket.bodies(source.object).at(-1)), source));
+  expect(files.map(({ path }) => path)).toEqual(['policy/main.rego', 'facts/a.json', 'facts/b.yml', planInputPath]);
+});
+
+test('an allowed plan needs review if the default branch is too large to read', async () => {
+  const { harness } = await setUp(rego('denyDelete'), allowAll);
+  harness.code.host.archive = () => Promise.reject(codedError('SOURCE_TOO_LARGE', 'It is too large.'));
+  const run = await runAwaitingApproval(harness, thing);
+  expect([run.phase, harness.provider.writes]).toEqual(['awaiting', []]);
+  expect(await reasonsOf(harness, run)).toContain('the default branch cannot be read: It is too large');
+});
+
+test('a stack whose stored plan was altered is not passed unread', async () => {
+  const { harness } = await setUp(rego('denyDelete'));
+  const run = await runAwaitingApproval(harness, [stackLine('net', { size: 'large' })]);
+  for (const key of harness.bucket.keys().filter((one) => one.startsWith('plans/saved/json/')))
+    harness.bucket.plant(key, 'altered');
+  putRego(harness, rego('warnCreate'), { stacks: {} });
+  await answer(harness, run);
+  expect(JSON.stringify(await recordedRuling(harness.world(), run, true))).toContain('Conftest could not evaluate');
 });

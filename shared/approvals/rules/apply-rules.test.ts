@@ -247,3 +247,9 @@ describe('a new or changed Helm hook', () => {
     expect(isAllowed(match, release, setting)).toBe(expected),
   );
 });
+
+test('a resource belongs to the innermost of a line’s stacks', () => {
+  const inner = stack('aws_db_instance.main', 'delete');
+  const line = { ...inner, effects: [effect('infra', 'run'), ...inner.effects] };
+  expect(judge(['match: { address: aws_db_instance.main }, then: deny'], line).verdict).toBe('deny');
+});
