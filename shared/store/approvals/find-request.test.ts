@@ -199,3 +199,13 @@ it('deciding a superseded request names the newer run', async () => {
     await explainClosedRequestInRun(harness.world(), await harness.run(first.id), first.approval.request.digest),
   ).toContain(other.id);
 });
+
+it('a run id prefix that fits several runs selects none', async () => {
+  const harness = createHarness();
+  const ids: string[] = [];
+  const shared = () => ids.map((id) => id.slice(0, 1)).find((digit, at, all) => all.indexOf(digit) < at);
+  while (shared() === undefined) ids.push(await harness.command({ commit: 'one' }));
+  await expect(findRun(harness.world(), repository.id, shared() ?? '')).rejects.toMatchObject(
+    problem('USAGE', '2 runs begin with', ids.at(-1)?.slice(0, 12) ?? ''),
+  );
+});

@@ -193,3 +193,9 @@ test.each<Effect>(['done', 'never'])('every claim write survives a lost response
   await dropClaim(world, thing, await claim());
   expect(await owner()).toBeUndefined();
 });
+
+test('a line keeps its claim against another line of the scope unless it is known to be idle', async () => {
+  const { take, owner } = harness();
+  await take(here, 'a');
+  expect([(await take(here, 'b')).ours, await owner()]).toEqual([false, `${here} a`]);
+});

@@ -8,6 +8,7 @@ const lines = (value: string) => [{ id: 'a', things: { x: value } }];
 it.each([
   ['moved', /moved from this store to the folder there on 2026-03-01/],
   ['leaving', /is being copied from this store to the folder there/],
+  ['aborting', /from this store to the folder there is being aborted/],
   ['arriving', /is being copied from the folder there to this store/],
 ])('neither a push, a close nor the clean-up writes while the mark is %s [MUT-422]', async (step, message) => {
   const harness = createHarness();

@@ -6,11 +6,14 @@ import { filesMatching } from '../../../test/suites.ts';
 import type { Fixture } from '../../../test/upgrade/fixture.ts';
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { effectsKey } from '../../model/approval/effects-document.ts';
 import { type PlanDocument, planDigest, planKey } from '../../model/approval/plan-document.ts';
+import { checkboxId } from '../../model/dashboard/checkbox.ts';
 import type { Item, Key } from '../../ports/table.ts';
 import * as keys from '../../table/keys.ts';
 import * as outboxKeys from '../../table/outbox-keys.ts';
 import { attributeDigestsKey } from '../approvals/attribute-records.ts';
+import { findingsKey } from '../scans/store-findings.ts';
 import { kindOfItem, ownerOfItem } from './item-owners.ts';
 import { folderOfObject, ownerOfObject } from './object-owners.ts';
 import { sortState } from './sort-state.ts';
@@ -136,6 +139,26 @@ describe('a preview keeps', () => {
     expect(['plans/abc.yaml', 'plans/effects/def.json'].flatMap(object)).toEqual(['preview', 'preview']);
   });
 
+  it('the saved plans that its run was started with', () => {
+    const run = { ...keys.runKey(previewRun), options: { busy: 'wait', plans: [{ object: 'plans/saved/own' }] } };
+    expect(sorted(withMore([run])).object('plans/saved/own')).toEqual(['preview']);
+  });
+
+  it('its scan schedule, and the changes behind its findings, which production shares if a dashboard request names them', () => {
+    const schedule = { ...keys.scanKey('7101', 'preview') };
+    const marker = { box: 'apply', plan: 'main', environment: 'preview', digest: 'b', run: 'one', no: 0 } as const;
+    const request = {
+      ...keys.dashboardRequestKey('7101', checkboxId(marker)),
+      ...marker,
+      state: 'asked',
+      version: '1',
+    };
+    const findings = { apply: { digest: 'b' }, repair: { digest: 'c' }, lines: [{ stack: { box: { digest: 'd' } } }] };
+    const { item, object } = sorted(withMore([request], { [findingsKey(previewRun)]: JSON.stringify(findings) }));
+    expect(item(schedule)).toEqual(['preview']);
+    expect(['b', 'c', 'd'].map(effectsKey).map(object)).toEqual([['preview', 'production'], ['preview'], ['preview']]);
+  });
+
   it('the files of a `destroy` command whose run is forgotten', () => {
     const [{ items }] = storesIn('test/upgrade/released/db10a583/commands.json.gz') as [Store];
     const ledger = structuredClone(items.find(({ sk }) => sk === 'LEDGER#app')) as Item;
@@ -169,6 +192,7 @@ describe('production gets what cannot be attributed', () => {
     'receipts/gate-events/7101',
     'drift/7101/main/%E0/main/a.json',
     'tools/plan/cache/abc',
+    `tools/future/${previewRun}/a`,
   ])('the object %s', (key) => {
     expect(sorted(released).object(key)).toEqual(['production']);
   });
