@@ -7,8 +7,17 @@ import {
   wake,
   writeDecision,
 } from '../../../test/support/harness/approvals.ts';
-import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
+import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
+import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import {
+  effectOn,
+  onMain,
+  readRequest,
+  released,
+  showRow,
+  submitRequest,
+} from '../../intake/dashboard/dashboard.fixture.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import type { Run } from '../../model/run/run.ts';
 import { breakGlassAfterMs } from '../../store/runs/host-outage.ts';
@@ -286,5 +295,50 @@ test('no new approval requests are created', async () => {
   expect((await harness.run(other)).outcome).toBe('failed');
   expect(requestsOf(harness)).toMatchObject([{ run: run.id, q: 1, state: 'open' }]);
   expect((await answered(harness, run)).outcome).toBe('complete');
+  expect(harness.provider.names()).toEqual(['x=1']);
+});
+
+test('break-glass applies a pull request’s commit on its stored head', async () => {
+  const harness = createHarness();
+  configureApprovers(harness, ['ada'], ['ada']);
+  harness.code.people.set('ada', 'write');
+  const pull = { intent: 'follow', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' };
+  const run = await runAwaitingApproval(harness, changes, 'one', pull);
+  startOutage(harness, 60);
+  expect(await answered(harness, run)).toMatchObject({
+    outcome: 'complete',
+    approval: { consumed: { head: 'unverified' } },
+  });
+  expect(harness.provider.names()).toEqual(['x=1']);
+});
+
+test('break-glass does not apply a dashboard request, whose user cannot be verified', async () => {
+  const harness = createHarness();
+  onMain(harness, 'one', changes);
+  await released(harness, 'one');
+  harness.provider.remove('x');
+  const { repair } = await showRow(harness, { drift: [{ id: 'a', effects: [effectOn('x', '1')] }] });
+  const request = await submitRequest(harness, repair);
+  const started = async () => (await readRequest(harness, request)).started;
+  await deliverUntil(harness, async () => {
+    const id = await started();
+    return id !== undefined && (await harness.run(id)).phase === 'guarding';
+  });
+  startOutage(harness, 30);
+  await harness.quiet();
+  expect((await harness.run(String(await started()))).progress.problem?.code).toBe('TICK_UNVERIFIED');
+  expect(harness.provider.names()).toEqual([]);
+});
+
+test('break-glass applies an earlier commit to which the branch was reset', async () => {
+  const { harness, run } = await asked();
+  await answer(harness, run, 'approve', throughAws('ada'));
+  const second = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two');
+  await answer(harness, second, 'approve', throughAws('ada'));
+  harness.clock.advance(minute);
+  harness.code.tips.set('x', commitOf('one'));
+  const back = await runAwaitingApproval(harness, changes);
+  startOutage(harness, 10);
+  expect((await answer(harness, back, 'approve', throughAws('ada'))).approval.consumed?.head).toBe('unverified');
   expect(harness.provider.names()).toEqual(['x=1']);
 });

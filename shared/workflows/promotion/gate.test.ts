@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { wake, writeDecision } from '../../../test/support/harness/approvals.ts';
 import { commandLine } from '../../../test/support/harness/commands.ts';
-import { commitOf, maintainer, planOf, repository } from '../../../test/support/harness/harness.ts';
+import { commitOf, maintainer, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import {
   type Chain,
   chainPolicy,
@@ -372,4 +372,25 @@ describe('chains', () => {
     await chain.pass(10);
     expect(awaiting()).toEqual(['main', 'zone']);
   });
+});
+
+test('`status` warns of an open release whose commit no longer meets the policy', async () => {
+  const chain = await soaked();
+  const longer = chainPolicy({ after: { environment: 'staging', soak: '2h', verify: ['smoke'] } });
+  const policy = policyFrom(JSON.stringify({ version: 1, ...longer }));
+  const all = await readStatus(chain.harness.world(), repository.id, policy);
+  expect(all.find(({ environment }) => environment === 'production')?.next[0]?.waits[0]?.text).toMatch(
+    /a shorter soak.* This release is refused unless the commit passes staging again first\.$/,
+  );
+});
+
+test('a `verify` line of another plan is found although a third plan’s file is missing', async () => {
+  const plans = [planPath, 'missing.yaml', 'checks.yaml'].map((path, at) => ({
+    name: at ? `other${at}` : 'main',
+    path,
+  }));
+  const chain = createChain({ ...chainPolicy(), plans });
+  chain.harness.code.commit(commitOf('one'), 'checks.yaml', planOf([smoke]));
+  commitToChain(chain.harness, 'one', chain.policy, planOf(linesOf('one')));
+  expect((await chain.apply('staging', 'one')).outcome).toBe('complete');
 });

@@ -360,3 +360,29 @@ test('a scan stays due while GitHub is unavailable', async () => {
   await fire(harness);
   expect(scans(harness)).toHaveLength(1);
 });
+
+test('a shorter interval counts from the policy change', async () => {
+  const harness = createHarness('installation');
+  const every = (schedule: string) => ({
+    ...scanned,
+    environments: { preview: { drift: { enabled: true, schedule } } },
+  });
+  await released(harness, 'c1', every('24h'));
+  await fire(harness);
+  await released(harness, 'c2', every('1h'));
+  await fire(harness);
+  expect(scans(harness)).toHaveLength(1);
+  harness.clock.advance(hour);
+  await fire(harness);
+  expect(scans(harness)).toHaveLength(2);
+});
+
+test('a scheduled scan ends early if scans were disabled after it was queued', async () => {
+  const harness = createHarness('installation');
+  await released(harness);
+  const place = { repository, plan: { name: 'main', path: planPath }, environment: 'preview', commit: commitOf('c1') };
+  const id = await startScan(harness.world(), { ...place, scan: { by: 'schedule', slot: 'one' } });
+  policyAt(harness, 'c1', { ...scanned, environments: {} });
+  await harness.quiet();
+  expect([(await harness.run(id)).outcome, await harness.lines(id)]).toEqual(['superseded', {}]);
+});

@@ -1,5 +1,6 @@
 /** GitHub no longer has a commit that a run needs. */
 import { expect, test } from 'vitest';
+import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commitOf } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -34,4 +35,17 @@ test('a run whose own commit stays unknown ends, and names it', async () => {
   };
   const { id } = await harness.release(7, 'one', [{ id: 'db', things: { db: '1' } }]);
   expect((await harness.report(id)).problem?.message).toMatch(/^GitHub does not have commit \w{7}/);
+});
+
+test('a protected destroy can be approved although GitHub no longer lists its commit’s authors', async () => {
+  const { harness } = createStackHarness();
+  const lines = [{ id: 'db', things: { db: '1' } }];
+  await answer(harness, await runAwaitingApproval(harness, lines));
+  const { authorsOf } = harness.code.host;
+  harness.code.host.authorsOf = () =>
+    Promise.reject(new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: 'No commit.' }));
+  const removal = await runAwaitingApproval(harness, lines, 'one', { intent: 'destroy' });
+  expect([removal.phase, harness.provider.names()]).toEqual(['awaiting', ['db=1']]);
+  harness.code.host.authorsOf = authorsOf;
+  expect([(await answer(harness, removal)).outcome, harness.provider.names()]).toEqual(['complete', []]);
 });

@@ -163,3 +163,16 @@ describe('when a plan switches provider projects', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 });
+
+test('a repeated destroy keeps a scope that was applied again', async () => {
+  const harness = createHarness();
+  await harness.release(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  const id = await harness.command({
+    commit: 'one',
+    scope: 'pr-7',
+    pullRequest: 7,
+    purpose: { name: 'repeat-destroy' },
+  });
+  await harness.quiet();
+  expect([(await harness.run(id)).outcome, harness.provider.names()]).toEqual(['superseded', ['x=1']]);
+});

@@ -178,3 +178,13 @@ test('a plan reports orphans without removing them (I4)', async () => {
   ]);
   expect(there(harness)).toEqual(['w', 'x', 'y', 'z']);
 });
+
+test('forgetting a line without resources is refused and lists the lines that have some', async () => {
+  const harness = await withOrphans();
+  const options = { busy: 'wait', confirmed: true, only: 'nope' } as const;
+  const id = await harness.command({ ...at, intent: 'prune', options, purpose: { name: 'forget', line: 'nope' } });
+  await harness.quiet();
+  expect((await harness.report(id)).problem?.message).toBe(
+    'Line `nope` has no resources. Lines with resources: `a`, `b` and `c`.',
+  );
+});

@@ -10,6 +10,7 @@ import { retryRun } from '../../lifecycle/control/retry.ts';
 import { policyOf } from '../../policy/policy.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
+import { buildUndoRun } from '../../store/runs/undo.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 
 const rule = (text: string): object => parse(text);
@@ -262,4 +263,11 @@ describe('afterwards', () => {
       partial: [],
     });
   });
+});
+
+test('an undo of a rollback is refused, and names the rollback to the commit that it replaced', async () => {
+  const { rollBack, harness } = await released(2);
+  const rollback = await harness.run((await rollBack()).run);
+  const hint = expect.stringContaining(`--to ${commitOf('2').slice(0, 7)}`);
+  expect(() => buildUndoRun(rollback)).toThrow(expect.objectContaining({ problem: expect.objectContaining({ hint }) }));
 });

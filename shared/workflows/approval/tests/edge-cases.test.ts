@@ -15,12 +15,16 @@ import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { written } from '../../../../test/support/ports/memory-table.ts';
 import { withdrawDecisionByDigest } from '../../../approvals/withdraw-decision.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
+import { recordGitHubDecision } from '../../../intake/requests/submit-decision.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import { cancelRun } from '../../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../../lifecycle/control/retry.ts';
 import type { Person } from '../../../model/approval/decision.ts';
-import type { Run } from '../../../model/run/run.ts';
 import { decodeRun } from '../../../model/run/run-codec.ts';
+import type { Run, RunWithRequest } from '../../../model/run/run.ts';
+import { findOpenApprovalRequests } from '../../../store/approvals/approval-request.ts';
+import { isoNow } from '../../../time/timestamps.ts';
+import { reopenForDecisions } from '../open-request.ts';
 
 const one = [{ id: 'a', things: { x: '1' } }];
 const two = [
@@ -475,3 +479,25 @@ function stopAfter(run: Run, thing: string): void {
     },
   );
 }
+
+test('a user who decides while the policy is invalid is told that the decision does not count yet', async () => {
+  open();
+  const run = (await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }])) as RunWithRequest;
+  putPolicy(harness, 'version: 1\nunknown: true');
+  const event = { sender: { login: 'kim', type: 'User' }, id: 'one', receivedAt: isoNow(harness.clock) };
+  expect(
+    await recordGitHubDecision(harness.world(), event, run, run.approval.request, 'approve', 'comment'),
+  ).toMatchObject({
+    code: 'POLICY_INVALID',
+  });
+  await harness.quiet();
+  expect(harness.provider.writes).toEqual([]);
+});
+
+test('a late step does not reopen the request of a run that has ended', async () => {
+  open();
+  const run = (await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }])) as RunWithRequest;
+  await answer(harness, run);
+  expect(await reopenForDecisions(harness.world(), run)).toBe(false);
+  expect(await findOpenApprovalRequests(harness.memory.table, run.repository.id, '')).toEqual([]);
+});
