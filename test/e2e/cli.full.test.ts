@@ -195,8 +195,8 @@ describe('invalid arguments', () => {
   it('can be looked up in each command’s --help', async () => {
     project();
     expect(await me.run('--version')).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
-    for (const command of ['validate', 'plan', 'apply', 'destroy', 'show', 'receipt', 'runs', 'log']) {
-      expect(await me.run(command, '--help')).toMatchObject({
+    for (const command of ['validate', 'plan', 'apply', 'destroy', 'show', 'run receipt', 'run list', 'run log']) {
+      expect(await me.run(...command.split(' '), '--help')).toMatchObject({
         exit: 0,
         stdout: expect.stringContaining(`Usage: lockkeeper ${command}`),
         stderr: '',

@@ -87,7 +87,7 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
 
       const [pushed] = Object.values(await host.pushed(pull));
       for (const text of [pushed?.log, host.comments()[0]]) expect(text).toMatch(/Run workflow|LOCKKEEPER_COMMAND/);
-      const advised = String(/lockkeeper confirm [^`<\n]+/.exec(String(host.comments()[0]))?.[0]);
+      const advised = String(/lockkeeper run confirm [^`<\n]+/.exec(String(host.comments()[0]))?.[0]);
       logOf((await host.typed(advised, pull)).jobs, 0);
       logOf((await host.typed('recreate migrate --pr 1', pull)).jobs, 0);
       expect(project.ran()).toBe('BB');
