@@ -33,7 +33,7 @@ export interface OneTimeUndoResult {
 export async function undoOneTime(
   context: LedgerContext & { readonly ledger: LedgerLine },
   entry: Entry,
-  mayWrite: (effect: Effect) => boolean = () => true,
+  mayWrite: (effect: Effect) => boolean,
 ): Promise<OneTimeUndoResult> {
   if (entry.manual?.undo !== undefined) return undoStep(context, entry, entry.manual.title, entry.manual.undo);
   const kept = lacksUndo(entry.action)
