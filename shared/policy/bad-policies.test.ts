@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../errors/error.ts';
-import { policyOf } from './policy.ts';
+import { environmentPolicy, policyOf } from './policy.ts';
 import { policyFrom, readPolicy } from './read.ts';
 
 /** An invalid policy file and its single expected problem. */
@@ -373,6 +373,13 @@ const lists: readonly BadPolicy[] = [
   ],
   ['ignores drift without a reason', inProduction('drift: { ignore: [{ line: db }] }'), 4, 23, 'reason` is missing'],
   ['shows an attribute of no type', inProduction('drift: { show: [tags.Name] }'), 4, 21, 'expected `<type>#<path>`'],
+  [
+    'shows a path with an invalid escape',
+    inProduction(String.raw`drift: { show: ['a#b["\q"]'] }`),
+    4,
+    21,
+    'is not a valid path',
+  ],
   ['misspells a key of drift', inProduction('drift: { enable: true }'), 4, 14, 'did you mean `enabled`?'],
   [
     'reads with what it writes with',
@@ -487,4 +494,18 @@ describe('the policy of a run', () => {
     for (const key of ['installation', 'stack'])
       expect(thrown(`version: 1\n${key}: releases\n`)).toMatchObject({ installation: 'releases' });
   });
+});
+
+it('refuses a plaintext variable of the tool that looks like a secret, without showing its value', () => {
+  const { problems } = readPolicy(
+    inProduction('stacks: { env: { REGION: eu, API_TOKEN: CANARY } }'),
+    'lockkeeper.yaml',
+  );
+  expect(problems).toMatchObject([{ message: expect.stringMatching(/API_TOKEN.*put its address under `secrets`/) }]);
+  expect(JSON.stringify(problems)).not.toContain('CANARY');
+});
+
+it('reads an id with a leading zero in a provider rule as text, as the plan does', () => {
+  const policy = policyFrom(inProduction('providers: { vercel: [{ team: 0123, size: 7, on: True }] }'));
+  expect(environmentPolicy(policy, 'production').providers).toEqual({ vercel: [{ team: '0123', size: 7, on: true }] });
 });
