@@ -2,11 +2,19 @@ import { expect, it } from 'vitest';
 import { registry } from '../../../test/simulation/crash/scenarios/redeploy.ts';
 import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
+import { things as thingsOp } from '../../../test/support/ports/example-op.ts';
+import { stackKeys } from '../../../test/support/ports/test-keys.ts';
+import { createRegistry } from '../../adapters/registry.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import { withinSize } from '../../model/ledger/previous-value.ts';
+import type { Op } from '../../model/op/op.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readPlan } from '../../plan/read.ts';
+import { present } from '../../ports/condition.ts';
+import { encryptionKey } from '../../secrets/keys.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { undoRun } from '../../store/runs/undo.ts';
 
@@ -106,4 +114,72 @@ it('leaves a value whose stored copy is damaged, and says so', async () => {
   await damageCiphertexts(harness.memory);
   expect((await undo(harness, second)).lines[0]?.notes?.['unrestored']).toContain('previous value is damaged');
   expect(harness.provider.names()).toEqual(['a=2']);
+});
+
+it('leaves a value whose stored copy has a key that is lost, and says so', async () => {
+  let keys = stackKeys;
+  const harness = createHarness('installation', { overridePorts: () => ({ keys }) });
+  await release(harness, 'one', { a: '1' });
+  const second = await release(harness, 'two', { a: '2' });
+  const next = encryptionKey('another sealing key that is long enough', () => Buffer.alloc(12));
+  keys = { ...keys, sealing: { ...next, retired: [keys.sealing.id] } };
+  expect((await undo(harness, second)).lines[0]?.notes?.['unrestored']).toContain('key of its previous value is lost');
+  expect(harness.provider.names()).toEqual(['a=2']);
+});
+
+it('leaves a value that an earlier version updated without keeping the previous one', async () => {
+  const harness = createHarness();
+  await release(harness, 'one', { a: '1' });
+  const second = await release(harness, 'two', { a: '2' });
+  for (const item of harness.memory.items(({ sk }) => sk === 'LEDGER#app')) {
+    const entries = (item['entries'] as Entry[]).map(({ previous: _previous, ...entry }) => entry);
+    await harness.memory.table.write(item, { set: { entries } }, present);
+  }
+  expect((await undo(harness, second)).lines[0]?.notes?.['unrestored']).toContain('previous value was not kept');
+  expect(harness.provider.names()).toEqual(['a=2']);
+});
+
+it('leaves a value whose claim another scope holds', async () => {
+  const harness = createHarness();
+  await release(harness, 'one', { a: '1' });
+  const second = await release(harness, 'two', { a: '2' });
+  for (const claim of harness.memory.items(({ sk }) => sk === 'CLAIM'))
+    await harness.memory.table.write(claim, { set: { scope: scopeOf(8) } }, present);
+  expect((await undo(harness, second)).lines[0]?.notes?.['unrestored']).toContain('another line manages it now');
+  expect(harness.provider.names()).toEqual(['a=2']);
+});
+
+it('fails if the provider accepts the previous value but keeps the new one', async () => {
+  const ignoring = createRegistry([{ ...(thingsOp as Op), restore: async () => undefined }]);
+  const harness = createHarness('installation', { registry: ignoring });
+  await release(harness, 'one', { a: '1' });
+  const { status, lines } = await undo(harness, await release(harness, 'two', { a: '2' }));
+  expect([status, lines[0]?.notes?.['restored']]).toEqual(['failed', undefined]);
+  expect(lines[0]?.problem?.message).toContain('accepted the previous value but does not show it');
+});
+
+it('builds nothing from values that are only partly restored, and redeploys after the next undo', async () => {
+  const harness = createHarness('installation', { registry });
+  const { provider } = harness;
+  await release(harness, 'one', { a: '1', b: '1' });
+  const second = await release(harness, 'two', { a: '2', b: '2' });
+  const built = provider.builds.length;
+  provider.faults.fail(
+    ({ method, name }) => method === 'PATCH' && name === 'a',
+    new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'refused' }),
+  );
+  expect((await undo(harness, second)).lines[0]?.notes?.['redeploy']).toBe('due: the next run deploys it');
+  expect([provider.names(), provider.builds.length]).toEqual([['a=2', 'b=1'], built]);
+  await undo(harness, second);
+  expect(provider.builds.slice(built)).toMatchObject([{ values: { a: '1', b: '1' } }]);
+});
+
+it('restores the values of a run whose receipt is damaged', async () => {
+  const harness = createHarness();
+  await release(harness, 'one', { a: '1' });
+  const second = await release(harness, 'two', { a: '2' });
+  await release(harness, 'three', { a: '2', b: '1' });
+  harness.bucket.plant(second.progress.report ?? '', 'not JSON');
+  expect(await undo(harness, second)).toMatchObject({ status: 'complete', notUndone: [] });
+  expect(harness.provider.names()).toEqual(['a=1', 'b=1']);
 });
