@@ -213,3 +213,17 @@ describe('drift records', () => {
     expect([look.records.length, look.more, look.records[0]?.status]).toEqual([501, 120, 'drifted']);
   });
 });
+
+it('shows the live value of a drifted attribute as `before`, and the expected one as `after`', () => {
+  const plan = terraform('plan-drift.json');
+  const record = plan.drift.find(({ status }) => status === 'drifted') ?? expect.fail();
+  const attributes = [
+    { path: 'size', before: 1, after: 2 },
+    { path: 'tags', before: null, after: { team: 'web' } },
+  ];
+  const { resources } = scan({ ...plan, changes: [], drift: [{ ...record, attributes }] });
+  expect(resources[0]?.change?.fields).toEqual([
+    { path: 'size', before: { state: 'literal', value: 2 }, after: { state: 'literal', value: 1 } },
+    { path: 'tags', before: { state: 'literal', value: '{"team":"web"}' }, after: { state: 'absent' } },
+  ]);
+});

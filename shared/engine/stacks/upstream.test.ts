@@ -111,6 +111,18 @@ test('an upstream stack that always has changes is applied once, with a warning'
   ]);
 });
 
+test('an upstream stack that always has changes passes on an output that they do not affect', async () => {
+  const self = createStackHarness();
+  self.instead = () => void self.state().live.delete('thing.a');
+  const first = await asked(self, [
+    stackLine('net', { a: '1', id: 'vpc-1' }, { outputs: ['id'] }),
+    stackLine('app', { b: { from: 'net.id' } }, { depends_on: ['net'] }),
+  ]);
+  expect((await answer(self.harness, await answer(self.harness, first))).outcome).toBe('complete');
+  expect(jobsOf(self).filter((job) => job.includes('apply'))).toEqual(['apply net', 'apply app']);
+  expect(self.state('infra/app').live.get('thing.b')).toBe('vpc-1');
+});
+
 test('an approval that covers both plans, as older versions requested, does not apply the dependent one', async () => {
   const self = createStackHarness();
   // While `net` is planned, `app` is given the spec that an older version stored.

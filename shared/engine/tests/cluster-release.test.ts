@@ -294,3 +294,38 @@ test('a destroy names damaged variables at once, and an apply stores them again'
   await apply([app]);
   expect([(await destroy()).status, releases.size]).toEqual(['complete', 0]);
 });
+
+test('a restore that the tool refuses reports its reason, and leaves the failed revision', async () => {
+  const { harness, apply, commit, command, shop } = openScope();
+  await apply([app]);
+  const { tool } = harness.runner;
+  harness.runner.tool = async (work, at) =>
+    work.restores ? { format: 1, toolOutput: '', ...toolFailed('apply-failed') } : tool(work, at);
+  commit([releaseLine({ a: neverReady })], restore);
+  expect(appOf(await command())?.problem).toMatchObject({
+    code: 'ROLLBACK_FAILED',
+    message: expect.stringContaining('The tool says apply-failed.'),
+    hint: expect.stringContaining('revert the commit and apply'),
+  });
+  expect(shop().live).toEqual({ a: neverReady });
+});
+
+test('a plan names the objects that it takes over, by their manager, with the fields that they lose', async () => {
+  const { harness, apply } = openScope();
+  const taken = [
+    { address: 'ConfigMap/web/a', from: 'kubectl', removed: [] },
+    { address: 'ConfigMap/web/b', from: 'argocd', removed: [...'abcdef'].map((name) => `data.${name}`) },
+    { address: 'ConfigMap/web/c', from: 'kubectl', removed: ['data.x', 'data.y'] },
+  ];
+  const { tool } = harness.runner;
+  harness.runner.tool = async (work, at) => {
+    const outcome = await tool(work, at);
+    return typeof outcome === 'object' && outcome.did === 'planned'
+      ? { ...outcome, plan: { ...outcome.plan, taken } }
+      : outcome;
+  };
+  expect(appOf(await apply([releaseLine({ a: '1', b: '1', c: '1' })], { intent: 'plan' }))?.notes).toMatchObject({
+    'takes over':
+      'ConfigMap/web/a, ConfigMap/web/c (removes data.x, data.y) from kubectl; ConfigMap/web/b (removes 6 of the listed fields) from argocd',
+  });
+});

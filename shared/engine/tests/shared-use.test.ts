@@ -219,3 +219,23 @@ describe('a second repository', () => {
     ]);
   });
 });
+
+test('the removal of a deleted repository does not delete what a preview of another repository uses', async () => {
+  const harness = createHarness();
+  await answer(harness, await run(harness, 'one', x, production));
+  const successor = { ...repository, id: '9000' };
+  harness.code.repository = successor;
+  harness.pull(8, 'two', x);
+  await run(harness, 'two', x, { ...ofPull(8), repository: successor });
+  const retired = await run(harness, 'one', undefined, {
+    ...production,
+    intent: 'destroy',
+    purpose: { name: 'retire' },
+  });
+  expect((await lineOf(harness, retired))?.problem).toMatchObject({
+    code: 'DESTROY_FAILED',
+    message: expect.stringContaining('pr-8'),
+    hint: expect.stringContaining('Remove it from those scopes first'),
+  });
+  expect(harness.provider.names()).toEqual(['x=1']);
+});

@@ -62,6 +62,20 @@ test('a later stage of the run plans an applied stack with the files that were a
   ]);
 });
 
+test('a recheck gets no files from a saved plan that was altered, and nothing is applied', async () => {
+  const self = createStackHarness();
+  const { harness, runner } = self;
+  putPolicy(harness, stacksPolicy({}, { recheck: true }));
+  harness.pull(7, 'one', [stackLine('net', { a: '1' }, { setup: 'make' })]);
+  const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+  await harness.quiet();
+  for (const key of harness.bucket.keys().filter((one) => one.startsWith('plans/saved/')))
+    harness.bucket.plant(key, 'altered');
+  expect(await answer(harness, await harness.run(id))).toMatchObject({ outcome: 'failed' });
+  expect(self.jobs()).toEqual(['plan', 'plan', 'apply']);
+  expect([runner.began[1]?.work.generatedBy, self.state().live.size]).toEqual([undefined, 0]);
+});
+
 /** Its cache differs every time. */
 const installLarge =
   'mkdir -p node_modules/.cache; head -c 13000000 /dev/zero > node_modules/large; echo $$ > node_modules/.cache/a';

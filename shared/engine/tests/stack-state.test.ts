@@ -3,7 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
 import { runUntilIdle } from '../../../test/support/harness/fault-sweep.ts';
-import { commitOf } from '../../../test/support/harness/harness.ts';
+import { commitOf, planPath, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import { policyAt, scanned } from '../../../test/support/harness/scans.ts';
 import {
   createStackHarness,
   type StackHarness,
@@ -14,9 +15,12 @@ import { type FakeState, toolFailed } from '../../../test/support/ports/fake-sta
 import type { Problem } from '../../errors/error.ts';
 import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { Entry, StackEntry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent, present } from '../../ports/condition.ts';
+import { encrypt } from '../../secrets/encryption.ts';
+import { startScan } from '../../store/scans/start-scan.ts';
+import { stackInputsContext } from '../stacks/inputs.ts';
 
 type Command = Parameters<StackHarness['harness']['command']>[0];
 const production = { environment: 'production', scope: 'main' };
@@ -48,7 +52,13 @@ function open(where: Partial<Command> = preview) {
   const entries = (): Entry[] => ledger().flatMap((item) => ledgerLineOf(item).entries);
   const destroy = (more: Partial<Command> = {}): Promise<Run> => command({ intent: 'destroy', ...more });
   const live = (key?: string): string[] => [...self.state(key).live.keys()];
-  return { self, harness, command, apply, destroy, problem, ledger, entries, live };
+  async function rewrite(change: (entry: Entry) => Entry): Promise<void> {
+    for (const item of ledger()) {
+      const changed = ledgerLineOf(item).entries.map((entry) => entryCodec.encode(change(entry)));
+      await harness.memory.table.write(item, { set: { entries: changed } }, present);
+    }
+  }
+  return { self, harness, command, apply, destroy, problem, ledger, entries, rewrite, live };
 }
 
 const empty = (lineage: string): FakeState => ({ lineage, serial: 0, recorded: new Map(), live: new Map() });
@@ -380,6 +390,64 @@ describe.each([
     expect(entries()).toHaveLength(1);
   });
 
+  test('a destroy that cannot use its files says that they are those of the last release', async () => {
+    const { self, apply, destroy, problem, entries } = open(where);
+    await apply([net]);
+    self.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('source-unusable') });
+    expect((await problem(await destroy()))?.hint).toMatch(/last released commit.*lockkeeper resource forget net/);
+    expect(entries()).toHaveLength(1);
+  });
+
+  test('a destroy leaves what somebody else put into a state that was empty', async () => {
+    const { self, harness, apply, destroy, entries, live } = open(where);
+    await apply([stackLine('net', {})]);
+    self.states.set('infra/net', filled('other', 'thing.theirs'));
+    expect(await harness.report((await destroy()).id)).toMatchObject({
+      status: 'complete',
+      kept: ['terraform infra/net (its state has resources that Lockkeeper did not create)'],
+    });
+    expect([live(), entries()]).toEqual([['thing.theirs'], []]);
+  });
+
+  test('a destroy leaves a stack whose claim another scope holds', async () => {
+    const { harness, apply, destroy, entries, live } = open(where);
+    const claims = () => harness.memory.items(({ sk }) => sk === 'CLAIM');
+    await apply([net]);
+    for (const claim of claims()) await harness.memory.table.write(claim, { set: { scope: scopeOf(8) } }, present);
+    expect((await destroy()).outcome).toBe('complete');
+    expect([live(), entries(), claims()]).toMatchObject([['thing.a'], [], [{ scope: scopeOf(8) }]]);
+  });
+
+  test('a root that moves twice survives the prune, and is destroyed in the end', async () => {
+    const { self, apply, command, destroy, entries, live } = open(where);
+    for (const id of ['net', 'app', 'web']) {
+      self.states.set(`infra/${id}`, self.state());
+      expect((await apply([stackLine(id, { a: '1' })])).outcome).toBe('complete');
+    }
+    await command(prune);
+    expect([live(), entries()]).toMatchObject([['thing.a'], [{ key: 'infra/web', createdBy: 'lockkeeper' }]]);
+    await destroy();
+    expect(live()).toEqual([]);
+  });
+
+  test.each(['net', 'app'])(
+    'a moved root that an earlier version recorded as adopted by line %s is still destroyed after a prune',
+    async (id) => {
+      const { self, apply, command, destroy, entries, rewrite, live } = open(where);
+      self.states.set('infra/app', self.state());
+      await apply([net]);
+      await apply([{ ...net, id, path: 'infra/app' }]);
+      await rewrite((entry) => {
+        const { succeeds: _succeeds, ...stack } = entry.stack as StackEntry;
+        return entry.key === 'infra/app' ? { ...entry, createdBy: 'adopted', stack } : entry;
+      });
+      expect((await command(prune)).outcome).toBe('complete');
+      expect([live(), entries()]).toMatchObject([['thing.a'], [{ key: 'infra/app', createdBy: 'lockkeeper' }]]);
+      await destroy();
+      expect(live()).toEqual([]);
+    },
+  );
+
   test('a destroy refuses a state that was replaced', async () => {
     const { self, apply, destroy, problem, live } = open(where);
     await apply([net]);
@@ -581,4 +649,64 @@ describe('a first apply asks about its state', () => {
     expect([(await problem(run))?.code, live()]).toEqual(['OWNED_BY_OTHER_SCOPE', ['thing.a']]);
     expect(bucket.keys().filter((key) => key.endsWith('/answer'))).toHaveLength(2);
   });
+});
+
+test('a destroy refuses variables in a form that this version does not know', async () => {
+  const { harness, apply, destroy, problem, rewrite, live } = open();
+  await apply([net]);
+  await rewrite((entry) => {
+    const sealed = encrypt(harness.world().keys.sealing, '{"variables":[]}', stackInputsContext(entry));
+    return { ...entry, stack: { ...(entry.stack as StackEntry), sealed } };
+  });
+  expect(await problem(await destroy())).toMatchObject({
+    code: 'SEAL_UNREADABLE',
+    message: expect.stringContaining('another version of Lockkeeper'),
+  });
+  expect(live()).toEqual(['thing.a']);
+});
+
+test('an apply that is killed at its time limit says what to raise, and that its changes are unknown', async () => {
+  const { self, harness, apply, problem } = open();
+  putPolicy(harness, stacksPolicy({ time_limit: '5m' }));
+  self.runner.deaf = true;
+  self.instead = () => 'works';
+  expect(await problem(await apply([net]))).toMatchObject({
+    code: 'WAIT_TIMEOUT',
+    message: expect.stringMatching(/timed out and was killed.*`stacks.time_limit`.*may have made some changes/),
+  });
+});
+
+test('a scan does not report a state as lost if a release wrote it meanwhile', async () => {
+  const { harness, runner, states, state } = createStackHarness();
+  const policy = { ...scanned, environments: { preview: { ...scanned.environments.preview, stacks: {} } } };
+  function push(commit: string, things: object): Promise<string> {
+    harness.code.history.push(commitOf(commit));
+    policyAt(harness, commit, policy);
+    return harness.push(commit, [stackLine('net', things)]);
+  }
+  await push('one', { a: '1' });
+  await harness.quiet();
+  const { tool } = runner;
+  let read: Awaited<ReturnType<typeof tool>> | undefined;
+  runner.tool = async (work, at) => {
+    if (work.do !== 'plan') return tool(work, at);
+    if (!read) {
+      const saved = state();
+      states.set('infra/net', empty('new'));
+      read = await tool(work, at);
+      states.set('infra/net', saved);
+      await push('two', { a: '1', b: '1' });
+    }
+    return state().live.has('thing.b') ? read : 'works';
+  };
+  const id = await startScan(harness.world(), {
+    repository,
+    plan: { name: 'main', path: planPath },
+    environment: 'preview',
+    commit: commitOf('one'),
+    scan: { by: 'schedule', slot: 'first' },
+  });
+  await harness.quiet();
+  const { result } = (await harness.lines(String(id)))['net'] ?? {};
+  expect([result?.problem, result?.scanned?.looked]).toEqual([undefined, 'busy']);
 });
