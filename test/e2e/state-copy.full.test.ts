@@ -243,7 +243,9 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
     const out = 'state copy --from postgres --to stack:Lockkeeper';
     expect(await team.refusal(out, both())).toMatch(/^KEY_CHANGED The state in the production side/);
     const keyChecks = async () =>
-      (await team.run('doctor', production)).document['checks'].filter(({ check }) => check === 'state key');
+      ((await team.run('doctor', production)).document['checks'] as { check: string }[]).filter(
+        ({ check }) => check === 'state key',
+      );
     expect(await keyChecks()).toMatchObject([{ ok: false, remedy: expect.stringContaining('state copy') }]);
     preview['LOCKKEEPER_STATE_KEY'] = takeKey(team, 'preview');
     production['LOCKKEEPER_STATE_KEY'] = takeKey(team, 'production');

@@ -109,7 +109,8 @@ it('an option before its command is not offered as its own correction', () => {
 describe('a removal in a job', () => {
   const [own, other] = ['a'.repeat(40), 'b'.repeat(40)];
   const onMain = { GITLAB_CI: 'true', CI_COMMIT_BRANCH: 'main', CI_COMMIT_SHA: own };
-  const check = (flags, environment) => checkRemoval('by-ledger', flags, { cwd: tmpdir(), environment });
+  const check = (flags: object, environment: Record<string, string>) =>
+    checkRemoval('by-ledger', flags, { cwd: tmpdir(), environment });
 
   it.each([
     [{ sha: other }, onMain],

@@ -58,7 +58,7 @@ export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): 
 function replacedKeyWarnings({ line, params }: CommandContext): Problem[] {
   const role = line.spec.command?.role;
   const { env } = params;
-  if (role === undefined || !isPlainMap(env) || env['AWS_ACCESS_KEY_ID'] === undefined) return [];
+  if (role === undefined || !isPlainMap(env) || !Object.hasOwn(env, 'AWS_ACCESS_KEY_ID')) return [];
   const message = `The credentials of the policy’s role ${role} replace the AWS key of line ${line.spec.id}.`;
   return [{ code: 'PLAN_DOUBTFUL', message, hint: 'Remove the key from `env`, or pass it under another name.' }];
 }

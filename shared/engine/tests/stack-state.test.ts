@@ -15,7 +15,7 @@ import { type FakeState, toolFailed } from '../../../test/support/ports/fake-sta
 import type { Problem } from '../../errors/error.ts';
 import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
-import type { Entry, StackEntry } from '../../model/ledger/entry.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent, present } from '../../ports/condition.ts';
 import { encrypt } from '../../secrets/encryption.ts';
@@ -438,7 +438,7 @@ describe.each([
       await apply([net]);
       await apply([{ ...net, id, path: 'infra/app' }]);
       await rewrite((entry) => {
-        const { succeeds: _succeeds, ...stack } = entry.stack as StackEntry;
+        const { succeeds: _succeeds, ...stack } = entry.stack as NonNullable<Entry['stack']>;
         return entry.key === 'infra/app' ? { ...entry, createdBy: 'adopted', stack } : entry;
       });
       expect((await command(prune)).outcome).toBe('complete');
@@ -656,7 +656,7 @@ test('a destroy refuses variables in a form that this version does not know', as
   await apply([net]);
   await rewrite((entry) => {
     const sealed = encrypt(harness.world().keys.sealing, '{"variables":[]}', stackInputsContext(entry));
-    return { ...entry, stack: { ...(entry.stack as StackEntry), sealed } };
+    return { ...entry, stack: { ...(entry.stack as NonNullable<Entry['stack']>), sealed } };
   });
   expect(await problem(await destroy())).toMatchObject({
     code: 'SEAL_UNREADABLE',

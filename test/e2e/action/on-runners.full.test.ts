@@ -314,7 +314,7 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     await expect(run('unhold production', gitlabJob('kim'))).rejects.toThrow(/may not lift it/);
   });
 
-  it.for([
+  it.for<[object, RegExp]>([
     [{}, /To lift it, run `lockkeeper env unhold production`/],
     [{ allow_self: false }, /To lift it, 1 approver other than kim/],
   ])('says who must lift a hold under %j', async ([policy, text]) => {

@@ -65,7 +65,7 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
     return jobs;
   }
 
-  it.each([['github', githubActions], ...atNight(['gitlab', gitlabCi])])(
+  it.each([['github', githubActions] as const, ...atNight(['gitlab', gitlabCi] as const)])(
     'on %s takes pull requests from open to closed, and releases production',
     { timeout: 900_000 },
     async (name, open) => {

@@ -25,4 +25,9 @@ steps:
       writes: 0
   - command: plan
     expect:
-      { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, says: [lockkeeper drift accept env], writes: 0 }
+      {
+        exit: 1,
+        lines: { env: { status: blocked, code: DRIFT_CHANGED } },
+        says: [lockkeeper drift accept env],
+        writes: 0,
+      }

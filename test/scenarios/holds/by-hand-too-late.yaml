@@ -32,7 +32,8 @@ steps:
       whisper: [already live in production, stops only later releases, lockkeeper run undo, "!other than kim"]
       holdNotice: [robin stopped the releases after commit, already live, "!stopped commit"]
   - command: status --env production
-    expect: { says: ["Blocked           On hold", already live, merge a revert, lockkeeper run undo, "!stopped commit"] }
+    expect:
+      { says: ["Blocked           On hold", already live, merge a revert, lockkeeper run undo, "!stopped commit"] }
   - command: hold staging --reason errors
     as: kim
     expect: { says: [already live in staging, already live in production] }

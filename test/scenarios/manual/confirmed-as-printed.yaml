@@ -6,4 +6,8 @@ steps:
   - command: approve $digest
     as: robin
     expect:
-      { exit: 2, says: ["When done, run: lockkeeper run confirm invite --env production --branch main --installation lockkeeper"] }
+      {
+        exit: 2,
+        says:
+          ["When done, run: lockkeeper run confirm invite --env production --branch main --installation lockkeeper"],
+      }

@@ -34,6 +34,7 @@ steps:
     expect: { exit: 0 }
   - push: true
     files: { sql/1_a.sql: edited }
-    expect: { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: [lockkeeper drift reconcile env] } } }
+    expect:
+      { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: [lockkeeper drift reconcile env] } } }
   - command: reconcile env
     expect: { status: complete, lines: { db: { notes: { rebuild: "~was edited" } }, env: { status: applied } } }

@@ -28,6 +28,7 @@ steps:
       writes: 0
   - command: runs
     expect:
-      says: ["Approved by", "waiting for the freeze to end", "lockkeeper env unfreeze production", "!lockkeeper approve"]
+      says:
+        ["Approved by", "waiting for the freeze to end", "lockkeeper env unfreeze production", "!lockkeeper approve"]
   - command: unfreeze production
     expect: { exit: 0, status: complete }

@@ -21,7 +21,13 @@ steps:
       exit: 2
       code: FROZEN
       says:
-        ["waiting for the release window", "Thu 2026-02-05 07:00", "lockkeeper run hotfix", "!unfreeze", "!expires first"]
+        [
+          "waiting for the release window",
+          "Thu 2026-02-05 07:00",
+          "lockkeeper run hotfix",
+          "!unfreeze",
+          "!expires first",
+        ]
       check:
         {
           title: "Approved, and waiting for the release window",

@@ -12,11 +12,11 @@ import { openTeam } from '../../../state-copy/team.fixture.ts';
 const own = 'arn:aws:iam::000000000000:role/lockkeeper-stack-write';
 
 const lines = {
-  command: (script, env) => ({ adapter: 'command', op: 'run', run: script, env }),
+  command: (script: string, env?: object) => ({ adapter: 'command', op: 'run', run: script, env }),
   stack: () => ({ adapter: 'terraform', op: 'root', path: 'infra' }),
 };
 
-async function project(kind, role, keys = undefined) {
+async function project(kind: keyof typeof lines, role: string, keys?: { AWS_ACCESS_KEY_ID: string }) {
   const outside = mkdtempSync(join(tmpdir(), 'lockkeeper-target-'));
   const seen = join(outside, 'seen');
   const script = `echo $AWS_SECRET_ACCESS_KEY | tee ${seen}`;
@@ -58,17 +58,17 @@ resource "terraform_data" "work" {
   return { ...team, seen: () => (existsSync(seen) ? readFileSync(seen, 'utf8').trim() : undefined) };
 }
 
-describe.for(['command', 'stack'])('a %s', (kind) => {
+describe.for(['command', 'stack'] as const)('a %s', (kind) => {
   it.skipIf(kind === 'stack' && !isInstalled('terraform'))('gets the role’s key, which is masked', async () => {
     const { run, seen, notes } = await project(kind, own);
     const result = await run('apply --pr 1');
-    expect([result.report.status, seen()]).toEqual(['complete', `secret-of-${own}`]);
+    expect([result.report?.status, seen()]).toEqual(['complete', `secret-of-${own}`]);
     expect(JSON.stringify([result, notes])).not.toMatch(/secret-of-|canary-caller-key/);
   });
 
   it('fails at once if STS cannot be reached', async () => {
     const { apply, seen } = await project(kind, own);
-    const closed = await listenOnLoopback(jsonService({}));
+    const closed = await listenOnLoopback(jsonService({}, roleService()));
     await closed.close();
     expect(await apply('--pr 1', { AWS_ENDPOINT_URL: closed.url })).toEqual({
       work: expect.stringMatching(/STS did not answer: .*ECONNREFUSED/),
