@@ -628,7 +628,7 @@ export const codes = {
   ),
   KEY_CHANGED: run(
     'a key that the stored state was written with is missing or was replaced',
-    'After `lockkeeper state copy`, use the secret that it wrote. Otherwise restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper state keys reset` to see how to continue without it.',
+    'After a state copy, use the secret that it wrote. Otherwise restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper state keys reset` to see how to continue without it.',
   ),
   KEY_INVALID: run(
     'the fingerprint key or the sealing key cannot be used',

@@ -17,7 +17,7 @@ const run = (program: string, ...args: string[]): string =>
 /** What is typed before Tab, and the last word afterwards. */
 const cases: readonly (readonly [string, string])[] = [
   ['--env plan vali', 'validate'],
-  ['drift ', 'ingest'],
+  ['drift ing', 'ingest'],
   ['apply --wait-t', '--wait-timeout'],
   ['drift --read ref', 'refresh'],
   ['drift --read=ref', '--read=refresh'],
@@ -33,7 +33,7 @@ beforeAll(async () => {
   for (const folder of ['bin', 'state', 'functions']) mkdirSync(join(home, folder));
   for (const file of ['my plan.yaml', 'stack.txt']) writeFileSync(join(home, file), '');
   const recordLastWord = 'for last; do :; done; printf "%s\\n" "$last" >>"$HOME/entered"';
-  const script = `#!/bin/sh\ncase $1 in completion|__complete) exec "${process.execPath}" "${main}" "$@";; esac\n${recordLastWord}\n`;
+  const script = `#!/bin/sh\ncase $1 in tools|__complete) exec "${process.execPath}" "${main}" "$@";; esac\n${recordLastWord}\n`;
   writeFileSync(join(home, 'bin', 'lockkeeper'), script, { mode: 0o755 });
 });
 afterAll(() => rmSync(home, { recursive: true }));
