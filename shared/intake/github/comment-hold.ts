@@ -45,7 +45,7 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
   if (environments.length === 0)
     throw usageError(
       'This pull request’s commit is not on its way to any environment. It may be released already.',
-      'To stop later releases, post the comment again with --env. To take a release back, post `/lockkeeper rollback`.',
+      'To stop later releases, post the comment again with --env. To take a release back, post a `rollback` comment with --env.',
     );
   return hold(ports, request, policy, environments, { commit: merged?.commit, reason: request.posted.reason ?? '' });
 }

@@ -139,11 +139,12 @@ function refusals(
   const isEarly = (verb === 'prune' && conditional) || (verb === 'confirm' && about?.kind === 'plan');
   if (isEarly || personal.includes(code ?? '') || (verb === 'absorb' && code === 'CANNOT_ABSORB')) return [];
   if (code !== undefined && conditional && !misdirected.includes(code)) return [];
-  if (code !== undefined)
-    return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.progress.problem)?.message ?? ''}`];
-  // A vote starts no run, so its answer shows that it was heard.
   const reply = fixture.house.sim.stateOf('github').repositories[0]?.comments.at(-1)?.body ?? '';
+  if (code !== undefined)
+    return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.progress.problem)?.message ?? reply}`];
+  // A hold or a vote starts no run, so its answer shows that it was heard.
   if (verb === 'unhold' && /Lifted by|voted to lift it/.test(reply)) return [];
+  if (verb === 'hold' && / is held\b/.test(reply)) return [];
   return seen.outcome.http !== undefined && seen.runs.length === 0 ? ['the comment was ignored'] : [];
 }
 
