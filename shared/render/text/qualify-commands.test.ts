@@ -15,7 +15,10 @@ it.each([
   ['prune db', `resource prune db ${where}`],
   ['forget <line>', `resource forget db ${where}`],
   ['move db --to web', `resource move db --to web ${where}`],
-  ['move db --to data --plan web', 'resource move db --to data --plan web --env staging --pr 4 --installation releases'],
+  [
+    'move db --to data --plan web',
+    'resource move db --to data --plan web --env staging --pr 4 --installation releases',
+  ],
   ['show', `show ${where}`],
   ['show 3f2a9c81e4d0 --full', 'show 3f2a9c81e4d0 --full --installation releases'],
   ['retry', 'run retry 5d41402abc4b --installation releases'],

@@ -279,7 +279,9 @@ describe('the two roles', () => {
       code: 'STATE_ROLE',
       message: expect.stringContaining('preview role has its ledger'),
     });
-    expect((await as('preview', /`lockkeeper (resource forget .*?)`/.exec(refusal?.hint ?? '')?.[1] ?? '')).exit).toBe(0);
+    expect((await as('preview', /`lockkeeper (resource forget .*?)`/.exec(refusal?.hint ?? '')?.[1] ?? '')).exit).toBe(
+      0,
+    );
     expect(await failureOf(as('production', 'apply --env production'))).toMatchObject({ code: 'PROMOTION_PENDING' });
     expect((await as('production', 'apply --env staging')).exit).toBe(0);
     expect(live()).toEqual(['shared', 'test-staging-main']);
