@@ -5,7 +5,7 @@ export const searchSize = ({ short, long }: { readonly short: number; readonly l
 /** Whether a search plays its case number `at`: one in `every` before a merge, and all in `npm run test:searches`. */
 export const isDrawn = (at: number, every: number): boolean => at % searchSize({ short: every, long: 1 }) === 0;
 
-/** One in `every` of the cases before a merge, starting at `first`, and all in `npm run test:searches`. */
+/** Before a merge, every `every`th case from index `first`. In `npm run test:searches`, all cases. */
 export const sample = <T>(cases: readonly T[], every: number, first = 0): T[] =>
   cases.filter((_, at) => isDrawn(at + every - first, every));
 

@@ -9,7 +9,7 @@ export interface Selectors {
   readonly uses: readonly SelectorName[];
   /** The command reads the plan's file, so a plan's name stands for that. Others also find a plan that has left the policy. */
   readonly readsPlanFile?: true;
-  /** The command deletes or forgets, so it stops where a flag leaves its scope in doubt. With `by-commit`, `--sha` affects what. */
+  /** The command deletes or forgets, so it stops where a flag leaves its scope in doubt. `by-commit`: what it removes depends on `--sha`. */
   readonly removes?: 'by-ledger' | 'by-commit';
   /** Ends the warning about the others. */
   readonly because?: string;

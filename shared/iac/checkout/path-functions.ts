@@ -97,7 +97,7 @@ const replace: PathFunction = ([text, search, replacement], { textsOf, report })
   return computed;
 };
 
-/** Also keeps each text as it is, because `./` and `**` stand for texts that the edit may treat differently. */
+/** For a string function such as `lower`. Returns the unedited text too, because `./` and `**` are placeholders, on which the edit may be wrong. */
 const edited =
   (edit: (text: string, argument: string) => string): PathFunction =>
   ([text, argument], evaluator) => {

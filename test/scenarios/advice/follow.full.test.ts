@@ -58,7 +58,7 @@ function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, 
 const followed = new Set<string>();
 const folder = join(import.meta.dirname, '..');
 
-/** Playing all scenarios takes minutes, so by default only those that are the first to name a code, a status or a command, and half of them before a merge. */
+/** Playing all scenarios takes minutes. Selects each that is the first to name a code, a status or a command. A run before a merge plays half of those. */
 function selectFiles(): string[] {
   if (process.env['LOCKKEEPER_ADVICE'] === 'all') return scenarioFiles();
   const names = new RegExp(
