@@ -43,8 +43,7 @@ export function coverageOf(simulator: Simulator): InvariantCoverage {
     I11: runs.length,
     I12: items.filter(({ sk }) => sk.startsWith('QUESTION#')).length,
     I13: simulator.trace.filter(
-      ({ call: { method, about } }) =>
-        method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('"users"'),
+      ({ call }) => call.method === 'write' && call.about.includes('"sk":"CLAIM"') && call.about.includes('"users"'),
     ).length,
   };
 }
