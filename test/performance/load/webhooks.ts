@@ -20,8 +20,10 @@ import { cloudOfAll, fullName, type Place, placeOf, repositories } from './repos
 const pulls = 500;
 
 const minute = 60_000;
-/** Time allowed to finish after the last webhook, ms. */
-const patience = 900_000;
+/** How long no message may be handled before the burst counts as stuck, ms. Longer than a visibility timeout. */
+const patience = 5 * minute;
+/** Ends a livelock. A run takes four messages. */
+const mostMessages = 20 * pulls;
 
 const planOf = (name: string): string => `version: 1
 providers: { neon: { project: ${demo.neonProject} }, clerk: {} }
@@ -153,7 +155,7 @@ async function flooded(harness: EmulatorHarness, tell: (line: string) => void, s
   const sentIn = (Date.now() - begun) / 1000;
   await Promise.all(sending);
   let runs: Run[] = [];
-  while ((runs.length < pulls || !runs.every(isPausedOrDone)) && Date.now() - begun < minute + patience) {
+  while ((runs.length < pulls || !runs.every(isPausedOrDone)) && isProgressing(seen, begun)) {
     await setTimeout(5_000);
     // Listing 500 runs adds load, so wait until the queues are empty.
     if ((await look()) === 0) runs = await allRuns(harness);
@@ -204,6 +206,10 @@ async function flooded(harness: EmulatorHarness, tell: (line: string) => void, s
     withoutBudget('memory of the whole stack, at most', { value: memory, unit: ' MB' }),
   ];
 }
+
+/** The burst has no deadline, because its duration depends on the machine. */
+const isProgressing = ({ last, messages }: Observations, begun: number): boolean =>
+  messages <= mostMessages && Date.now() - Math.max(begun, ...last.values()) < patience;
 
 /** Covers all repositories. */
 async function allRuns(harness: EmulatorHarness): Promise<Run[]> {
