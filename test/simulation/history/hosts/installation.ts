@@ -418,7 +418,9 @@ export async function openInstallation(repositories: readonly Repository[], watc
         .filter(({ item }) => item === 'run')
         .map(decodeRun)
         .sort((a, b) => a.request.startedAt.localeCompare(b.request.startedAt));
-      const behind = [...hosted].flatMap(([{ gates }, place]) => unconverged(place, runs, gates.previews));
+      const withLines = new Set(memory.items(({ sk }) => sk.startsWith('LINE#')).map(({ pk }) => pk));
+      const hadLines = ({ id }: Run): boolean => withLines.has(`RUN#${id}`);
+      const behind = [...hosted].flatMap(([{ gates }, place]) => unconverged(place, runs, gates.previews, hadLines));
       if (behind.length > 0)
         watcher.refused({ code: 'INTERNAL', message: `two sweeps left ${behind.join(', ')} without its run` });
     },

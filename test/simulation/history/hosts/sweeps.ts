@@ -29,11 +29,15 @@ export const directInventory = (hosted: () => readonly HostedRepository[], now: 
   pusher: async () => 'kim',
 });
 
-/** The scopes whose commit has a plan file but no run, and the closed pull requests whose last run is an apply. `runs` is oldest first. */
+/**
+ * The scopes whose commit has a plan file but no run, and the closed pull requests whose last run is an apply. An apply that was refused
+ * before it had lines leaves nothing to destroy. `runs` is oldest first.
+ */
 export function unconverged(
   { id, name, branches, pulls, commits }: HostedRepository,
   runs: readonly Run[],
   hasPreviews: boolean,
+  hadLines: (run: Run) => boolean,
 ): string[] {
   const runsIn = (scope: string): Run[] =>
     runs.filter(
@@ -47,9 +51,9 @@ export function unconverged(
     'release.plan.yaml' in (commits[commit]?.files ?? {}) &&
     (commits[branches['main'] ?? '']?.files['lockkeeper.yaml'] ?? '').match(/[\s"']release\.plan\.yaml/) !== null &&
     !runsIn(scope).some((run) => run.commit === commit);
+  const mayHaveWritten = (run: Run): boolean => run.kind === 'apply' && run.outcome !== 'skipped' && hadLines(run);
   const isLeft = (scope: string): boolean =>
-    runsIn(scope).findLast(({ kind, outcome }) => (kind === 'apply' && outcome !== 'skipped') || kind === 'destroy')
-      ?.kind === 'apply';
+    runsIn(scope).findLast((run) => mayHaveWritten(run) || run.kind === 'destroy')?.kind === 'apply';
   const scopes = pulls
     .filter(({ number, open, head }) => (open ? hasPreviews && lacksRun(`pr-${number}`, head) : isLeft(`pr-${number}`)))
     .map(({ number }) => `pr-${number}`);
