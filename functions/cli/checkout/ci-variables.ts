@@ -114,7 +114,7 @@ export function hostRepositoryId(environment: Environment, remote: string | unde
 
 interface GithubEvent {
   readonly inputs?: Readonly<Record<string, unknown>> | null;
-  readonly workflow_run?: { readonly event?: string };
+  readonly workflow_run?: { readonly event?: string; readonly head_branch?: string };
   readonly number?: number;
   readonly pull_request?: {
     readonly number?: number;

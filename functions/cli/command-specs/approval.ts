@@ -76,12 +76,11 @@ export const approvalCommands = {
     arguments: [environment],
     selectors: {
       uses: ['plan', 'env'],
-      because: 'holds are on the default branch',
       refuses: [
         {
-          names: ['sha'],
-          message: 'env unhold votes on every hold of a plan, whatever its commit.',
-          hint: 'Leave out --sha.',
+          names: ['pr', 'branch', 'sha'],
+          message: 'env unhold votes on every hold of a plan, whatever its scope or commit.',
+          hint: 'Leave out --pr, --branch and --sha.',
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { noSelectors, ofRelease, ofRemoval } from '../selectors/declarations.ts';
+import { noSelectors, ofRecreation, ofRelease, ofRemoval } from '../selectors/declarations.ts';
 import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -75,7 +75,13 @@ export const mainCommands = {
       ...jobOutput,
       digestFile,
     ],
-    selectors: ofRelease,
+    selectors: {
+      ...ofRelease,
+      unless: {
+        given: ({ recreate, replace }) => [recreate, replace].some((one) => Array.isArray(one) && one.length > 0),
+        selectors: ofRecreation,
+      },
+    },
     examples: [
       '--sim',
       '--pr 42 --wait',

@@ -1,4 +1,4 @@
-import { ofLedger, ofNamedRun, ofRelease, ofRemoval } from '../selectors/declarations.ts';
+import { ofLedger, ofNamedRun, ofRecreation, ofRemoval } from '../selectors/declarations.ts';
 import {
   digestFile,
   flag,
@@ -71,7 +71,7 @@ export const recoveryCommands = {
     summary: 'Apply, deleting and recreating the resources of one line',
     details: 'Use it to replace a value that the provider returns only on creation, or to run a command line again.',
     arguments: [line],
-    selectors: { ...ofRelease, removes: 'by-commit' },
+    selectors: ofRecreation,
     examples: ['api-key'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),
   },
@@ -80,7 +80,11 @@ export const recoveryCommands = {
     details: 'Without a line or --all, only lists them. Needs no plan file.',
     arguments: [{ ...line, usage: '[line]', help: 'delete the orphans of this line' }],
     options: [flag('--all', 'delete the orphans of every line')],
-    selectors: { ...ofLedger, removes: 'by-commit' },
+    selectors: {
+      ...ofLedger,
+      removes: 'by-commit',
+      unless: { given: ({ line, all }) => line === undefined && !all, selectors: ofLedger },
+    },
     examples: ['', '--all'],
     load: async () => (await import('../commands/run.ts')).runCommand('prune'),
   },

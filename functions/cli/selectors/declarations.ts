@@ -35,6 +35,8 @@ export const ofLedger: Selectors = { uses: selectorNames };
 
 export const ofRemoval: Selectors = { ...ofLedger, removes: 'by-ledger' };
 
+export const ofRecreation: Selectors = { ...ofRelease, removes: 'by-commit' };
+
 /** Shows the ledger of one plan, environment and scope. */
 export const ofScope: Selectors = { uses: ['plan', 'env', 'pr', 'branch'], because: 'it shows the scope as it is now' };
 

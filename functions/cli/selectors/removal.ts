@@ -1,13 +1,24 @@
 /** Stops a removal that would fall back to the checked-out branch although the user meant another scope. */
 import { usageError } from '../../../shared/errors/error.ts';
-import { ciFacts } from '../checkout/ci-variables.ts';
+import { ciFacts, githubEvent } from '../checkout/ci-variables.ts';
 import { fullSha } from '../checkout/local-git.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import { emptySelectors } from './check.ts';
 import type { Selectors } from './declarations.ts';
 
-const aboutOtherScopes: readonly string[] = ['delete', 'issue_comment', 'workflow_run'];
+const aboutOtherScopes: readonly string[] = ['check_run', 'check_suite', 'delete', 'issue_comment', 'issues', 'status'];
+
+/** GitHub runs these jobs on the default branch, whichever branch or pull request caused them. */
+function mayBeAboutOtherScope(environment: Context['environment'], env: string | undefined): boolean {
+  const event = environment['GITHUB_EVENT_NAME'] ?? '';
+  // Hosts send it for previews, and teams to tear down an environment that they name.
+  if (event === 'repository_dispatch') return (env ?? (environment['LOCKKEEPER_CTX_ENV'] || 'preview')) === 'preview';
+  if (event !== 'workflow_run') return aboutOtherScopes.includes(event);
+  const { event: cause = '', head_branch: head } = githubEvent(environment['GITHUB_EVENT_PATH']).workflow_run ?? {};
+  const isOwn = head !== undefined && head === environment['GITHUB_REF_NAME'];
+  return !isOwn || !['push', 'schedule', 'workflow_dispatch'].includes(cause);
+}
 
 /** @throws LockkeeperError USAGE */
 export async function checkRemoval(
@@ -25,17 +36,16 @@ export async function checkRemoval(
       `--${empty} is empty. Nothing was changed.`,
       'Give it a value, or leave it out to use the default.',
     );
-  if (flags.branch === 'HEAD')
+  if ((flags.branch || branch) === 'HEAD')
     throw usageError('HEAD is no branch. Nothing was changed.', 'Pass the branch’s name, or --pr.');
-  if (removes === 'by-commit' || isNamed) return;
-  const event = environment['GITHUB_EVENT_NAME'] ?? '';
-  if (aboutOtherScopes.includes(event))
+  if (isNamed) return;
+  if (mayBeAboutOtherScope(environment, flags.env))
     throw usageError(
-      `A job for the event ${event} runs on the default branch, not on the one that it is about. Nothing was changed.`,
+      `A job for the event ${environment['GITHUB_EVENT_NAME']} runs on the default branch, not on the one that it is about. Nothing was changed.`,
       'Name the scope with --pr or --branch.',
     );
   const sha = flags.sha ?? ctxSha;
-  if (!sha) return;
+  if (!sha || removes === 'by-commit') return;
   const own = [job.sha, await fullSha(cwd, 'HEAD')].filter((one) => one !== undefined);
   if (own.length > 0 && !own.some((one) => one.startsWith(sha.toLowerCase())))
     throw usageError(

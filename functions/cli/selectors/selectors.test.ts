@@ -1,10 +1,13 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { describe, expect, it } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseCommandLine, parseInvocation } from '../command-line.ts';
 import { type CommandName, commandTable } from '../command-table.ts';
 import { newRepository } from '../first-use.fixture.ts';
-import { unusedSelectorNote } from './check.ts';
+import { selectorsFor, unusedSelectorNote } from './check.ts';
 import { checkRemoval } from './removal.ts';
+import { resolveSelectors } from './resolve.ts';
 
 const parse = (line: string) => parseInvocation(line.split(' '), '1');
 
@@ -39,12 +42,16 @@ describe('a selector that a command does not use', () => {
     expect(noteOf(line)).toBeUndefined();
   });
 
-  it.each(['env clean-up --pr 1', 'env clean-up --plan web', 'aws retire 12 --env preview', 'env unhold qa --sha abc'])(
-    'is refused if the command would change more: %s',
-    (line) => {
-      expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'USAGE' }));
-    },
-  );
+  it.each([
+    'env clean-up --pr 1',
+    'env clean-up --plan web',
+    'aws retire 12 --env preview',
+    'env unhold qa --sha abc',
+    'env unhold qa --pr 3',
+    'env unhold qa --branch fix',
+  ])('is refused if the command would change more: %s', (line) => {
+    expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'USAGE' }));
+  });
 
   it('is left out of its help', () => {
     const { text } = parseCommandLine(['status', '--help'], '1') as { text: string };
@@ -116,6 +123,7 @@ describe('a removal in a job', () => {
     [{ sha: other }, onMain],
     [{ branch: '' }, onMain],
     [{ branch: 'HEAD' }, onMain],
+    [{}, { LOCKKEEPER_CTX_BRANCH: 'HEAD' }],
     [{}, { GITHUB_ACTIONS: 'true', GITHUB_EVENT_NAME: 'delete', GITHUB_REF: 'refs/heads/main' }],
     [{}, { ...onMain, LOCKKEEPER_CTX_SHA: other }],
   ])('is refused if only the job’s branch gives its scope: %j', async (flags, environment) => {
@@ -131,5 +139,43 @@ describe('a removal in a job', () => {
     ],
   ])('runs for its own commit or a named scope: %j', async (flags, environment) => {
     await expect(check(flags, environment)).resolves.toBeUndefined();
+  });
+});
+
+describe('a GitHub job that runs on the default branch', () => {
+  function resolve(line: string, event: string, payload = {}) {
+    const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-event-'));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    writeFileSync(join(cwd, 'event.json'), JSON.stringify(payload));
+    const job = { GITHUB_ACTIONS: 'true', GITHUB_REF_NAME: 'main', GITHUB_EVENT_PATH: join(cwd, 'event.json') };
+    const flags = parse(line);
+    const selectors = selectorsFor(commandTable[flags.command as CommandName].selectors, flags);
+    return resolveSelectors(selectors, flags, { cwd, environment: { ...job, GITHUB_EVENT_NAME: event } });
+  }
+  const causedBy = (event: string, branch: string) => ({ workflow_run: { event, head_branch: branch } });
+
+  it.each<[string, string, object?]>([
+    ['resource recreate db', 'issue_comment'],
+    ['resource prune --all', 'issue_comment'],
+    ['resource prune db', 'delete'],
+    ['resource move db --to api', 'issues'],
+    ['apply --recreate db', 'check_suite'],
+    ['apply --only app --replace aws_instance.web', 'status'],
+    ['destroy', 'repository_dispatch'],
+    ['destroy', 'workflow_run', causedBy('push', 'feature')],
+    ['destroy', 'workflow_run', causedBy('pull_request', 'main')],
+  ])('may not run `%s` for %s %j', async (...given) => {
+    await expect(resolve(...given)).rejects.toThrow('runs on the default branch');
+  });
+
+  it.each<[string, string, object?]>([
+    ['apply', 'issue_comment'],
+    ['resource prune', 'issue_comment'],
+    ['resource recreate db --pr 7', 'issue_comment'],
+    ['destroy --env staging', 'repository_dispatch'],
+    ['resource prune --all', 'workflow_run', causedBy('push', 'main')],
+    ['resource prune --all', 'schedule'],
+  ])('may run `%s` for %s %j', async (...given) => {
+    await expect(resolve(...given)).resolves.toBeDefined();
   });
 });
