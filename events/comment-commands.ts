@@ -15,6 +15,8 @@ export interface ParsedComment {
   readonly command: CommentCommand;
   /** The words after the arguments, on the same line. */
   readonly trailing?: readonly string[];
+  /** For a hold: the first word of its reason, if it stands where the command line takes the environment. */
+  readonly maybeEnvironment?: string;
   /** The reason for a rejection, a hotfix or a hold, unmasked. */
   readonly reason?: string;
   /** Whether the comment asks for more than this command. */
@@ -170,12 +172,16 @@ function parseHotfix({ words, flags }: Arguments): ParsedComment {
 }
 
 /** The other words, and the lines below, are the reason. The controller reports a missing one. */
-function parseHold(rest: string, { below, more }: CommandLine): ParsedComment {
+function parseHold(rest: string, { text, below, more }: CommandLine): ParsedComment {
   if (/^--help(?!\S)/i.test(rest)) return unclear('help');
   const given = splitFlags('hold', rest);
   if (!given) return unclear('flag', 'hold');
-  const reason = [given.flags['reason'] ?? [], given.words, below].flat().join(' ').trim();
-  return { command: { hold: { verb: 'hold' }, ...selection(given.flags) }, reason, more };
+  // As in `env hold staging it fails`, `hold staging --reason flaky`, or `hold staging` with the reason below.
+  const [, first] = (/^\s*env\s/i.test(text) ? /^(\w\S*)/ : /^(\w\S*)(?:\s+(?:--|[—–])[a-z]|$)/i).exec(rest) ?? [];
+  const others = given.words.slice(first === undefined ? 0 : 1);
+  const reason = [first ?? [], given.flags['reason'] ?? [], others, below].flat().join(' ').trim();
+  const command = { hold: { verb: 'hold' }, ...selection(given.flags) } as const;
+  return { command, reason, more, ...(first !== undefined && { maybeEnvironment: first }) };
 }
 
 /** A word could be meant as the environment, as on the command line, and ignoring it would lift other holds. */

@@ -62,7 +62,7 @@ export async function whyPruneWaits({ table }: Pick<Ports, 'table'>, run: Run): 
     hold && {
       code: 'ENV_HELD',
       message: `${holdText(hold)} Nothing is pruned during that hold, because either commit may need it.`,
-      hint: `Release the fix first, or lift the hold with \`${unholdCommand(run.environment)}\`.`,
+      hint: `Release the fix first, or lift the hold with \`${unholdCommand(hold)}\`.`,
     }
   );
 }

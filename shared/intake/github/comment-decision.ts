@@ -117,7 +117,7 @@ async function checkCommentTime(
   const from = isRepeated ? askedAt + timing.skew : Math.floor(askedAt / second) * second;
   if (posted >= from) return undefined;
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  const message = `The comment was written before run ${short} requested approval of plan ${plan} at ${formatUtc(askedAt)}.`;
+  const message = `The comment was written ${posted < askedAt ? 'before' : 'too soon after'} run ${short} requested approval of plan ${plan} at ${formatUtc(askedAt)}.`;
   return { code: 'QUESTION_UNKNOWN', message, hint: 'Review the current plan and post the comment again.' };
 }
 

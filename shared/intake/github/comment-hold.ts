@@ -28,8 +28,8 @@ const personOf = ({ event }: CommentRequest) =>
   ({ name: event.sender.login, through: 'github', via: 'comment' }) as const;
 
 export async function handleHoldComment(ports: Ports, request: CommentRequest): Promise<string> {
-  const { env } = request.event.comment.only ?? {};
   const policy = await loadPolicy(ports, request.repository);
+  const { env, reason } = holdArguments(request, policy);
   const merged = await mergedCommit(ports, request);
   if (env === undefined && !merged)
     throw usageError(
@@ -47,7 +47,16 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
       'This pull request’s commit is not on its way to any environment. It may be released already.',
       'To stop later releases, post the comment again with --env. To take a release back, post a `rollback` comment with --env.',
     );
-  return hold(ports, request, policy, environments, { commit: merged?.commit, reason: request.posted.reason ?? '' });
+  return hold(ports, request, policy, environments, { commit: merged?.commit, reason });
+}
+
+/** The environment may be an argument, as on the command line. Read as the reason, it would hold another one. */
+function holdArguments({ event, posted }: CommentRequest, policy: Policy): { env: string | undefined; reason: string } {
+  const [env, { maybeEnvironment: word = '', reason = '' }] = [event.comment.only?.env, posted];
+  const named = environmentsIn(policy).find((name) => name === word.replace(/[:,]$/, '').toLowerCase());
+  return named === undefined || (env ?? named) !== named
+    ? { env, reason }
+    : { env: named, reason: reason.slice(word.length).trim() };
 }
 
 /** Turns a `reject` without a digest into a hold. Returns undefined if the commit has a request, or is going nowhere. */

@@ -93,7 +93,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     return [
       `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${holdEffectText(policy, name)}`,
       ...liveTexts(policy, own),
-      `To lift the hold, ${votersText(missingOf(own[0]), authors)} must ${howToLift(policy, name)}.`,
+      `To lift the hold, ${votersText(missingOf(own[0]), authors)} must ${howToLift(policy, own[0])}.`,
     ];
   });
   return {

@@ -65,7 +65,7 @@ export async function recordUnhold(ports: HoldCommandPorts, place: HeldPlace, vo
       ),
     ),
     ...byCause(newer, ({ id }) => id).map((same) =>
-      about(place, same, `This vote does not cover it. To vote on it too, ${howToLift(policy, environment)}.`),
+      about(place, same, `This vote does not cover it. To vote on it too, ${howToLift(policy, same[0])}.`),
     ),
   ];
   const name = vote.plan === undefined ? environment : `Plan ${vote.plan} in ${environment}`;
@@ -156,5 +156,5 @@ function outcomeText(policy: Policy, outcome: Outcome): string {
   if ('refusal' in outcome) return `This vote does not count. ${outcome.refusal.message}`;
   const { hold, by, missing, barred } = outcome;
   if (missing === 0) return `Lifted${by.length > 0 ? ` by ${by.join(', ')}` : ''}.`;
-  return `${by.join(', ')} voted to lift it. ${votersText(missing, barred, true)} must ${howToLift(policy, hold.environment)}.`;
+  return `${by.join(', ')} voted to lift it. ${votersText(missing, barred, true)} must ${howToLift(policy, hold)}.`;
 }

@@ -87,6 +87,29 @@ describe('setting a hold', () => {
     await expect(command(harness, 'kim', 'hold preview')).rejects.toThrow(/does not stop previews/);
   });
 
+  it('advises a vote that lifts no hold of another plan', async () => {
+    configure(harness, {}, { plans: ['web', 'db'].map((name) => ({ name, path: `${name}.yaml` })) });
+    const advice = async (more = {}) => (await command(harness, 'kim', 'hold production', more)).texts.at(-1);
+    expect(await advice({ plan: 'db.yaml' })).toContain('`lockkeeper env unhold production --plan db`');
+    expect(await advice()).toContain('`lockkeeper env unhold production`');
+    expect(await comment('kim', '/lockkeeper hold --env production --plan web slow')).toContain(
+      '`/lockkeeper unhold --env production --plan web`',
+    );
+  });
+
+  it.each([
+    ['/lockkeeper env hold staging --reason flaky tests', 'flaky tests'],
+    ['/lockkeeper env hold staging flaky tests', 'flaky tests'],
+    ['/lockkeeper hold Staging --plan main flaky', 'flaky'],
+    ['/lockkeeper hold staging\nflaky tests', 'flaky tests'],
+    ['/lockkeeper hold production --env staging', 'production'],
+    ['/lockkeeper hold staging is slow --env staging', 'staging is slow'],
+  ])('reads the environment of %j as the command line does', async (body, reason) => {
+    configure(harness, {}, { plans: [{ name: 'main', path: planPath, events: { push: ['staging', 'production'] } }] });
+    await comment('kim', body);
+    expect([await holdsOf(harness, 'staging'), await states()]).toMatchObject([[{ cause: { reason } }], []]);
+  });
+
   it('stores and shows no secret, markup, mention or control code of its reason [SEC-631]', async () => {
     const ports = harness.world();
     ports.redactor.register('canary-hold-secret-0001');

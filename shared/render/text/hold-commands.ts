@@ -6,7 +6,16 @@ import { channelsOf, isProtected, quorumOf } from '../../policy/policy.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { count } from './labels.ts';
 
-export const unholdCommand = (environment: string): string => `lockkeeper env unhold ${shellQuote(environment)}`;
+type HeldPlan = Pick<Hold, 'environment' | 'plan' | 'cause'>;
+
+/** Without `--plan`, a vote would also lift the holds of other plans. Without a policy, there may be some. */
+function planFlag({ plan, cause }: HeldPlan, policy?: Policy): string {
+  const coversAll = (cause.is === 'person' && cause.everyPlan) || policy?.plans.every(({ name }) => name === plan);
+  return coversAll ? '' : ` --plan ${shellQuote(plan)}`;
+}
+
+export const unholdCommand = (hold: HeldPlan, policy?: Policy): string =>
+  `lockkeeper env unhold ${shellQuote(hold.environment)}${planFlag(hold, policy)}`;
 
 export const holdEffectText = (policy: Policy, environment: string): string =>
   isProtected(policy, environment)
@@ -14,13 +23,14 @@ export const holdEffectText = (policy: Policy, environment: string): string =>
     : 'The default branch needs a new approval there. Previews of pull requests and other branches are not held.';
 
 /** What approvers must do. Votes need a channel with commands, and `approval_channels` may allow none. */
-export function howToLift(policy: Policy, environment: string): string {
+export function howToLift(policy: Policy, hold: HeldPlan): string {
+  const { environment } = hold;
   const channels = channelsOf(policy, [environment]);
   const other =
     (channels?.includes('aws') ?? true)
-      ? `run \`${unholdCommand(environment)}\``
+      ? `run \`${unholdCommand(hold, policy)}\``
       : channels?.includes('comment')
-        ? `comment \`/lockkeeper unhold --env ${shellQuote(environment)}\` on a pull request`
+        ? `comment \`/lockkeeper unhold --env ${shellQuote(environment)}${planFlag(hold, policy)}\` on a pull request`
         : channels?.includes('slack') && 'press Lift hold in Slack';
   const ways = [channels?.includes('console') && 'press Lift hold in the console', other].filter(Boolean);
   return ways.join(' or ') || 'approve the next release that changes something';
@@ -43,7 +53,7 @@ export const barredAuthors = (policy: Policy, { environment, authors }: Hold): r
 export function liftingText(policy: Policy, one: Hold): string {
   const voters = votersOf(one);
   const missing = Math.max(1, quorumOf(policy, [one.environment]).required - voters.length);
-  const needed = `${votersText(missing, barredAuthors(policy, one), voters.length > 0)} must ${howToLift(policy, one.environment)}.`;
+  const needed = `${votersText(missing, barredAuthors(policy, one), voters.length > 0)} must ${howToLift(policy, one)}.`;
   return voters.length > 0 ? `${voters.join(', ')} voted to lift it. ${needed}` : `To lift it, ${needed}`;
 }
 

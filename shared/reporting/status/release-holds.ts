@@ -60,7 +60,7 @@ function asOfNow(one: Hold, status: EnvironmentStatus): Hold {
 }
 
 function releaseHoldOf(policy: Policy, one: Hold, status: EnvironmentStatus, liftsAlone: boolean): ReleaseHold {
-  const lifting = liftsAlone ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
+  const lifting = liftsAlone ? `To lift it, run \`${unholdCommand(one, policy)}\`.` : liftingText(policy, one);
   const live = liveText(policy, asOfNow(one, status));
   return {
     id: one.id,

@@ -60,7 +60,7 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
       ...(await promotionWarnings(ports, run, loaded)),
       ...rules.warnings,
       ...(freeze ? [freezeWarning(freeze)] : []),
-      ...holds.slice(0, maxHoldWarnings).map(holdWarning),
+      ...holds.slice(0, maxHoldWarnings).map((hold) => holdWarning(hold, loaded)),
     ],
     settings: {
       ...before,
@@ -78,10 +78,10 @@ const freezeWarning = (freeze: Freeze): Problem => ({
 
 const maxHoldWarnings = 3;
 
-const holdWarning = (hold: Hold): Problem => ({
+const holdWarning = (hold: Hold, { policy }: LoadedPlan): Problem => ({
   code: 'ENV_HELD',
   message: holdText(hold),
-  hint: `An apply needs a new approval, whatever the rules allow. To vote to lift the hold, run \`${unholdCommand(hold.environment)}\`.`,
+  hint: `An apply needs a new approval, whatever the rules allow. To vote to lift the hold, run \`${unholdCommand(hold, policy)}\`.`,
 });
 
 async function staleWarnings(ports: Ports, run: Run): Promise<Problem[]> {
