@@ -1,12 +1,14 @@
 /** Transfers entries between the run's plan and another plan of its scope, under both leases (P11). */
 
 import { together } from '../../async/together.ts';
+import { codes } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import type { PurposeOf } from '../../model/run/purpose.ts';
+import { type PurposeOf, purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -89,18 +91,22 @@ async function recordInOtherPlan(
     name: address.plan,
     path: listedPath ?? (await readLatestReceipt(ports.objects, path))?.plan.path ?? run.plan.path,
   };
+  // An apply must not count as a release of the other plan.
+  const status = purposeIf(run, 'move')?.to.plan.name === plan.name ? 'complete' : 'superseded';
   const problem: Problem = {
     code: 'SUPERSEDED',
     message: `Resources moved between this plan and plan ${run.plan.name}.`,
+    hint: codes.SUPERSEDED.hint,
   };
   const finishedAt = isoNow(ports.clock);
   const report = buildReport(
     { ...run, plan, progress: { ...run.progress, warnings: [] } },
-    { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem },
+    { status, lines: [], managed: countManaged(ledger), finishedAt, problem },
   );
   const snapshot = ledgerForReceipt(ledger);
+  const { triggeredBy, options } = run.request;
   const receipt = {
-    ...ports.redactor.maskJson(report),
+    ...ports.redactor.maskJson({ ...report, ...definedFields({ triggeredBy, localUser: options.localUser }) }),
     fence: lease.fence,
     ledger: snapshot,
     history: head.history,

@@ -286,6 +286,8 @@ function pruneOutcome(report: RunReport): Outcome {
 }
 
 function handoverOutcome(report: RunReport): Outcome {
+  if (report.movesTo === report.plan.name && report.lines.length === 0)
+    return { glyph: '✅', title: 'Resources moved here from another plan' };
   const lines = tally(report, 'destroyed');
   const where = report.movesTo === undefined ? '' : ` to plan ${plain(report.movesTo, 60)}`;
   return {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { painter } from '../../../../shared/render/terminal/paint.ts';
 import type { CommandResult } from '../../model/result.ts';
 import { localProject, planOf, policyOf } from './project.fixture.ts';
 
@@ -109,6 +110,9 @@ it('moves and forgets a line without touching the provider, even when retried', 
     movesTo: 'billing',
   });
   expect((await managed('--plan billing')).sort()).toEqual(['basket', 'invoice']);
+  const received = await run('receipt --plan billing');
+  expect(received.document).toMatchObject({ receipt: { status: 'complete', localUser: expect.any(String) } });
+  expect(received.text({ paint: painter(false), colour: false, width: 100 })).toContain('Resources moved here');
   const { report } = await run('forget --all --plan shop');
   await run(`apply --plan ${billing}`);
   expect((await run(`retry ${report?.run}`)).report).toMatchObject({ forgets: true });
