@@ -156,6 +156,7 @@ export async function prepareLines(
       ...coverage,
       ...definedFields({ added: loaded.past?.added && ports.redactor.maskJson(loaded.past.added) }),
       ...protectedByPolicy(loaded.policy),
+      ...(loaded.policy.plans.length > 1 && { amongPlans: true }),
       ...(lease && deploymentSetting(ports, run, loaded.policy, lease.fence)),
       ...notifySettings(loaded.policy, run.environment),
       ...signingRoles(loaded.policy, run, [...inspected, ...entries]),

@@ -71,6 +71,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     reviewsOnce: flag,
     previewed: z.object({}),
     protectedEnvironments: texts,
+    amongPlans: flag,
     leaseTtlMs: number,
     awsRoles: z.object({ plan: text.optional(), apply: text.optional() }),
     rollback: text,

@@ -25,6 +25,8 @@ export interface RunSettings {
   readonly previewed?: { readonly tree?: string; readonly onFailure?: 'continue' };
   /** All environments that policy protects, other than production. */
   readonly protectedEnvironments?: readonly string[];
+  /** The policy lists several plans, so a suggested comment must name this one. */
+  readonly amongPlans?: true;
   readonly leaseTtlMs?: number;
   /** Only if a line or a ledger entry signs requests to AWS. */
   readonly awsRoles?: AwsRoles;

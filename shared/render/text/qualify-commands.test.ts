@@ -39,11 +39,19 @@ it('quotes a line id for the shell, and offers no comment for it', () => {
 });
 
 it.each<[string, Place['comments'], string | undefined]>([
-  ['accept db --until 7d --reason "why"', 'all', '/lockkeeper accept db until 7d why'],
+  [
+    'accept db --until 7d --reason "why"',
+    'all',
+    '/lockkeeper accept db until 7d why --env staging --plan data/plan.yaml',
+  ],
   ['recreate db', 'merged', '/lockkeeper recreate db --env staging --plan data/plan.yaml'],
-  ['apply --recreate a --recreate b', 'all', '/lockkeeper apply --recreate a --recreate b'],
+  [
+    'apply --recreate a --recreate b',
+    'all',
+    '/lockkeeper apply --recreate a --recreate b --env staging --plan data/plan.yaml',
+  ],
   ['apply --recreate a --reconcile', 'all', undefined],
-  ['confirm db', 'all', '/lockkeeper confirm db'],
+  ['confirm db', 'all', '/lockkeeper confirm db --env staging --plan data/plan.yaml'],
   ['retry <run>', 'run', '/lockkeeper retry 5d41402abc4b'],
   ['undo <run> --restore', 'run', '/lockkeeper undo 5d41402abc4b --restore'],
   ['retry <run>', undefined, undefined],

@@ -1,4 +1,5 @@
 /** Adapts suggested commands to GitHub and Slack, whose readers are on some other branch. */
+import { defaultPlanPath } from '../../model/config/plan.ts';
 import {
   byName,
   type CommandContext,
@@ -13,6 +14,7 @@ import type { ShownReport } from './shown-report.ts';
 export interface Place extends CommandContext {
   /** The comment commands that work there: those that name a run or a digest, which any pull request accepts, or also those that name a line. */
   readonly comments?: ShownReport['comments'];
+  readonly amongPlans?: ShownReport['amongPlans'];
 }
 
 /** These name a run or a digest. */
@@ -25,6 +27,7 @@ export const placeOf = (report: ShownReport): Place => ({
   ...report.state,
   installation: report.installation,
   comments: report.comments,
+  amongPlans: report.amongPlans,
 });
 
 /** Completes every command in a report. Only an apply shows that its pull request is open, or merged if it has none. @param onPullRequest whether the reader can comment there. */
@@ -48,7 +51,7 @@ function holdComment(command: string): string | undefined {
   return /^\/[^'<]+$/.test(comment) ? comment.replace(/ --reason "([^"]*)"/, ' $1') : undefined;
 }
 
-/** A command about another scope or plan has no equivalent. The default branch has several environments, so its comments keep `--env` and `--plan`. */
+/** A command about another scope or plan has no equivalent. A comment that names a line acts wherever that line is, so it keeps `--env` and `--plan`. */
 function commentFor(suggested: string, place: Place): string | undefined {
   const command = byName(suggested);
   const [, verb = ''] = command.split(' ');
@@ -62,9 +65,14 @@ function commentFor(suggested: string, place: Place): string | undefined {
     ? place.comments !== undefined
     : namesLines && (place.comments === 'all' || place.comments === 'merged');
   if (!isAccepted || completeCommand(bare, place) !== suggested || /['<]/.test(bare)) return undefined;
-  const flags =
-    place.comments === 'merged' && namesLines ? (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('') : '';
+  const flags = namesLines ? narrowingFlags(command, place) : '';
   return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}${flags}`;
+}
+
+/** On the command line, no `--plan` means the default plan. In a comment it means all. */
+function narrowingFlags(command: string, { amongPlans, plan }: Place): string {
+  const flags = (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('');
+  return amongPlans && plan === defaultPlanPath ? `${flags} --plan ${plan}` : flags;
 }
 
 /**

@@ -10,6 +10,8 @@ export interface ShownReport extends RunReport {
   readonly consoleUrl?: string;
   /** Set for a run without an installation: the flags that select its state, for suggested commands. */
   readonly state?: Pick<CommandContext, 'sim' | 'local' | 'stateDir'>;
+  /** The repository has other plans, on which a comment without `--plan` would act too. */
+  readonly amongPlans?: true;
   /** Where the commit is in its chain now. */
   readonly outlook?: Outlook;
   /** The report of an approval request whose plan is now being applied. */

@@ -32,6 +32,6 @@ export async function showPreviewDenial(ports: Ports, run: Run, report: RunRepor
   const note = isDenied
     ? `This is a preview. ${deniedAfterMerge}`
     : 'This is a preview of the release after the merge. No rule denies it any more.';
-  const section = renderPlanSection('result', withInstallationName(ports, report), note);
+  const section = renderPlanSection('result', withInstallationName(ports, run, report), note);
   return tryPublish(ports, run, () => showDenial(ports, run, section, originOfReport(run, report), isDenied));
 }

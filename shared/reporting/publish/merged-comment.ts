@@ -73,7 +73,7 @@ async function comment(
         latest?.commit === successor.commit ? latest.pullRequest : undefined,
       )
     : orphansNote(report);
-  const section = renderPlanSection('merge', withInstallationName(ports, report), note);
+  const section = renderPlanSection('merge', withInstallationName(ports, run, report), note);
   const place = { repository: run.repository, pullRequest, topic: 'merge', environment: run.environment } as const;
   await logRefusal(ports, run, await showSection(ports, place, section, originOfReport(run, report)));
 }

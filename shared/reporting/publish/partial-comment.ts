@@ -16,7 +16,7 @@ export function showPartialComment(ports: Ports, run: Run, report: RunReport): P
   return tryPublish(ports, run, async () => {
     const pullRequest = await pullRequestOfOwnComment(ports, run);
     if (pullRequest === undefined) return;
-    const comment = renderComment(withInstallationName(ports, report), { marker: partialCommentMarker(run.id) });
+    const comment = renderComment(withInstallationName(ports, run, report), { marker: partialCommentMarker(run.id) });
     await postComment(ports, run.repository, pullRequest, comment, run.id);
   });
 }

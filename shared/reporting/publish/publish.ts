@@ -120,7 +120,7 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
     // A plan that a pull request does not concern only corrects what it said before.
     const isUnconcerned = report.status === 'skipped' && isSkippedForPaths(report.previewState);
     if (isUnconcerned && !(await readSection(ports, placeOf(run, pullRequest, topic), run.plan.name))) return;
-    const section = renderPlanSection(topic, withInstallationName(ports, report));
+    const section = renderPlanSection(topic, withInstallationName(ports, run, report));
     const origin = originOfReport(run, report);
     const former = formerPlans(ports, run.repository);
     const isFormer = async (plan: string): Promise<boolean> =>

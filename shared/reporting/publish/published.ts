@@ -86,8 +86,9 @@ export async function unlessSlackIsOff(
 export const withChainState = async (ports: StatusPorts, run: Run, report: RunReport): Promise<ShownReport> =>
   withCurrentProblem(await withOutlook(ports, run, report));
 
-/** Adds what messages need of the installation: its name for commands, and its console for links. */
+/** Adds what messages need besides the report: the installation's name and other plans for commands, and its console for links. */
 export const withInstallationName = (
   { installation, consoleUrl }: Pick<Ports, 'installation' | 'consoleUrl'>,
+  { settings: { amongPlans } }: Run,
   report: RunReport,
-): ShownReport => ({ ...report, ...definedFields({ installation, consoleUrl }) });
+): ShownReport => ({ ...report, ...definedFields({ installation, consoleUrl, amongPlans }) });

@@ -139,8 +139,8 @@ function checkNameOf({ plan, environment, request }: Run): string {
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
 function checkOfReport(ports: Pick<Ports, 'installation'>, run: Run, report: RunReport, note: string): ShownCheck {
   if (traitsOf(run).hasReadOnlyAccess)
-    return { ...renderAfterMerge(withInstallationName(ports, report), note), status: 'completed' };
-  const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
+    return { ...renderAfterMerge(withInstallationName(ports, run, report), note), status: 'completed' };
+  const { conclusion, ...shown } = renderCheck(withInstallationName(ports, run, report), note);
   if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run))
     return { ...shown, status: 'in_progress' };
   // The commit can still be the pull request's head, or become it again.

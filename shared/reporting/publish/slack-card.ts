@@ -46,7 +46,11 @@ export async function showCard(ports: Ports, run: RunWithRequest): Promise<void>
   if (!chat || !slack) return;
   const { isNews } = await tryCard(ports, run, async () => {
     const { q, digest } = run.approval.request;
-    const report = withInstallationName(ports, await withChainState(ports, run, await readCurrentReport(ports, run)));
+    const report = withInstallationName(
+      ports,
+      run,
+      await withChainState(ports, run, await readCurrentReport(ports, run)),
+    );
     const buttonValue = { repository: run.repository.id, run: run.id, q, digest };
     const facts = {
       ...(await loadCardFacts(ports, run)),
@@ -65,7 +69,7 @@ export async function showCard(ports: Ports, run: RunWithRequest): Promise<void>
 export async function showApproved(ports: Ports, run: Run, approvedBy: readonly string[]): Promise<void> {
   if (!run.settings.slack) return;
   await change(ports, run, async (facts) =>
-    approvedCard(withInstallationName(ports, await readCurrentReport(ports, run)), { ...facts, approvedBy }),
+    approvedCard(withInstallationName(ports, run, await readCurrentReport(ports, run)), { ...facts, approvedBy }),
   );
 }
 
@@ -82,7 +86,7 @@ export async function showResultOnCard(ports: Ports, run: Run, report: RunReport
   const { chat } = ports;
   if (!chat || report.status === 'awaiting' || !mayHaveCard(run, report)) return true;
   const render = async (facts: CardContext) =>
-    endedCard(withInstallationName(ports, await withChainState(ports, run, report)), facts);
+    endedCard(withInstallationName(ports, run, await withChainState(ports, run, report)), facts);
   const known = await readPosted(ports, run, cardPurpose);
   if (!hasFailed(report) || known?.ts !== undefined || !(known || isRelease(ports, run)))
     return change(ports, run, render);
