@@ -4,6 +4,7 @@ import type { ScanRequest } from '../backends/backend.ts';
 import { findPullRequest, namesScope } from '../backends/find-pull-request.ts';
 import { declaredEnvironments, readPlanFile } from '../checkout/plan-file.ts';
 import { driftOfAllPlans } from '../drift/all-plans.ts';
+import { isInstallationScan, onDefaultBranch } from '../drift/installation-scan.ts';
 import { documentOfLedger } from '../drift/ledger-document.ts';
 import { resolveMember } from '../drift/member.ts';
 import { checkOutputFlags } from '../drift/output-flags.ts';
@@ -25,8 +26,9 @@ import type { CommandContext } from './command.ts';
  * error, with exit code 1.
  * @throws Interrupted; LockkeeperError USAGE
  */
-export async function driftCommand(input: DriftInput, context: CommandContext): Promise<CommandResult> {
-  checkOutputFlags(input, context.cwd);
+export async function driftCommand(typed: DriftInput, context: CommandContext): Promise<CommandResult> {
+  checkOutputFlags(typed, context.cwd);
+  const input = isInstallationScan(typed) ? await onDefaultBranch(typed, context) : typed;
   if (input.allPlans) return driftOfAllPlans(input, context, (one) => readDrift(one, context));
   checkShowFlag(input, context);
   return driftResult(await readDrift(input, context), input, context);

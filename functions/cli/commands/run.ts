@@ -2,6 +2,7 @@ import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { PlanChoice } from '../backends/backend.ts';
+import { namesScope } from '../backends/find-pull-request.ts';
 import {
   buildLineCommand,
   type Input,
@@ -12,8 +13,9 @@ import {
   selectionOptions,
   worksFromLedger,
 } from '../model/input.ts';
-import { problemWithFlags } from '../output/next-command.ts';
+import { problemWithFlags, withFlags } from '../output/next-command.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
+import { leftByDestroy } from '../queries/left-by-destroy.ts';
 import type { CommandHandler } from './command.ts';
 import { forEachPlan } from './each-plan.ts';
 
@@ -55,6 +57,11 @@ export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest)
     return forEachPlan(input, plans, async (selected) => {
       const outcome = await backend.run({ ...selected, ...target, intent, options, lineCommand });
       const { report, facts, timeout, removals = [] } = outcome;
+      // Without these flags, a local command has asked `gh` and named the other scopes.
+      if (intent === 'destroy' && (input.installation !== undefined || namesScope(input, context))) {
+        const left = await backend.read((state) => leftByDestroy(state, selected, report)).catch(() => []);
+        for (const note of left) context.reporter.note(withFlags(note, selected, report));
+      }
       const result = { ...runResult(report, selected, facts), ...(removals.length > 0 && { removals }) };
       return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
     });

@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { codedError, LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
+import { mainScope } from '../../../shared/plan/scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { readHead } from '../../../shared/store/ledger/head.ts';
@@ -12,13 +13,14 @@ import { inCi } from '../checkout/ci-variables.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import { defaultPlanName } from '../checkout/plan-name.ts';
-import { resolveCheckout } from '../checkout/release.ts';
+import { locateScope, resolveCheckout } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import { type HintFlags, problemWithFlags } from '../output/next-command.ts';
 import { errorText } from '../output/problem-text.ts';
+import { isInstallationScan } from './installation-scan.ts';
 import { type DriftOutcome, driftResult } from './result.ts';
 
 type PlanContext = Context & { readonly backend: Backend };
@@ -111,9 +113,13 @@ async function whySkipped(
   const { declared } = declaredEnvironments(cwd, input.plan);
   if (declared && !declared.includes(input.env)) return `It has no environment ${input.env}.`;
   return backend
-    .readScope(input, async ({ store }, { key, scope }) =>
-      (await readHead(store.table, key)) ? undefined : `It was never applied in ${input.env}, scope ${scope}.`,
-    )
+    .readScope(input, async ({ store }, located) => {
+      // A pull request's job would select its own scope.
+      const { key, scope } = isInstallationScan(input)
+        ? locateScope({ ...located, scope: mainScope }, located.plan)
+        : located;
+      return (await readHead(store.table, key)) ? undefined : `It was never applied in ${input.env}, scope ${scope}.`;
+    })
     .catch(() => undefined);
 }
 

@@ -1,10 +1,11 @@
 import { STSClient } from '@aws-sdk/client-sts';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { editPull } from '../../../../shared/intake/tests/previews.fixture.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { painter } from '../../../../shared/render/terminal/paint.ts';
 import { principalOf, putPolicy } from '../../../../test/support/harness/approvals.ts';
 import { postAs, stackAs } from '../../../../test/support/harness/cli-api.ts';
-import { commitOf, createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
+import { commitOf, createHarness, type Harness, planOf, repository } from '../../../../test/support/harness/harness.ts';
 import { cloned } from '../../checkout/clone.fixture.ts';
 import { execute } from '../../execute.ts';
 import type { Context } from '../../model/context.ts';
@@ -106,4 +107,100 @@ it.each([
   const { report } = await execute('apply', input, context);
   expect([report?.status, harness.provider.names()]).toEqual([status, ['x=2']]);
   expect(context.reporter.note).toHaveBeenCalledWith(expect.stringContaining('applies again after its removal'));
+});
+
+describe('with two plans that have a line of the same name', () => {
+  const target = { installation: 'lockkeeper', sim: false, local: false, stateDir: '.lockkeeper' };
+  const input = { ...target, plan: 'release.plan.yaml' };
+  const screen = { paint: painter(false), colour: false, width: 400 };
+
+  /** Both are applied in staging and in pull request 7, whose branch is checked out. */
+  async function shop() {
+    const harness = createHarness('installation');
+    harness.code.repository = repository;
+    const events = { push: ['staging'], pull_request: ['preview'] };
+    const policy = JSON.stringify({
+      version: 1,
+      plans: [
+        { name: 'main', path: 'release.plan.yaml', events },
+        { name: 'api', path: 'api.yaml', events },
+      ],
+      environments: { staging: {}, production: { approvers: [{ github: 'eve', aws: principalOf('eve') }] } },
+    });
+    const both = { environments: ['preview', 'staging'] };
+    const lines = (name: string) => [{ id: 'a', things: { [name]: '1' } }];
+    for (const commit of ['tip', 'head']) {
+      harness.code.commit(commitOf(commit), 'lockkeeper.yaml', policy);
+      harness.code.commit(commitOf(commit), 'api.yaml', planOf(lines(`api-${commit}`), both));
+    }
+    await harness.push('tip', lines('web-tip'), both);
+    await harness.quiet();
+    harness.pull(7, 'head', lines('web-head'));
+    await harness.event('opened', 7, 'head');
+    await harness.quiet();
+    const clone = cloned({
+      'lockkeeper.yaml': policy,
+      'release.plan.yaml': planOf([], both),
+      'api.yaml': planOf([], both),
+    });
+    onTestFinished(clone.remove);
+    clone.git('switch', '--create', 'feat-7');
+    expect(harness.provider.names()).toHaveLength(4);
+    return { harness, clone, context: () => contextOf(harness, clone.folder, 'eve') };
+  }
+
+  it('a scan covers the default branch from any checkout, and so does its advice', async () => {
+    const { harness, clone, context } = await shop();
+    harness.provider.edit('api-tip', 'edited');
+    const scan = { ...input, env: 'staging', allPlans: true, failOnDrift: true };
+    const inJob = { GITLAB_CI: 'true', CI_MERGE_REQUEST_IID: '7', CI_COMMIT_REF_NAME: 'feat-7' };
+    const results = [
+      await execute('drift', scan, context()),
+      await execute('drift', scan, { ...context(), environment: inJob }),
+    ];
+    clone.git('switch', '--detach');
+    for (const result of [...results, await execute('drift', scan, context())]) {
+      expect(result.problem?.code).toBe('DRIFT_FOUND');
+      expect(result.problem?.hint).toContain('--env staging --branch main --plan api.yaml');
+      expect(result.text(screen)).toContain('Checked 2 plans');
+    }
+  });
+
+  it.each([
+    [{ pr: 7 }, 'lockkeeper plan --env preview --pr 7'],
+    [{ branch: 'feat-7' }, 'lockkeeper plan --env preview --branch feat-7'],
+  ])('a scan refuses %j, whose drift it would not see', async (flags, advice) => {
+    const { context } = await shop();
+    await expect(execute('drift', { ...input, env: 'preview', ...flags }, context())).rejects.toMatchObject({
+      problem: { code: 'USAGE', hint: expect.stringContaining(advice) },
+    });
+  });
+
+  it('a suggested comment names its plan, also the default one', async () => {
+    const { harness } = await shop();
+    for (const name of ['web-head', 'api-head']) harness.provider.edit(name, 'edited');
+    await harness.event('reopened', 7, 'head');
+    await harness.quiet();
+    const advised = [...harness.code.comments.values()].join().match(/\/lockkeeper reconcile[^`]*/g);
+    expect([...new Set(advised)].sort()).toEqual([
+      '/lockkeeper reconcile a --plan api.yaml',
+      '/lockkeeper reconcile a --plan release.plan.yaml',
+    ]);
+  });
+
+  it('a destroy names the pull request and the plan that it leaves', async () => {
+    const { harness, context } = await shop();
+    const notes = async (flags: object) => {
+      const own = context();
+      await execute('destroy', { ...input, ...flags }, own);
+      return vi.mocked(own.reporter.note).mock.calls.join();
+    };
+    expect(await notes({ branch: 'feat-7' })).toContain(
+      '`lockkeeper destroy --env preview --pr 7 --installation lockkeeper`',
+    );
+    expect(await notes({ pr: 7 })).toContain(
+      '`lockkeeper destroy --env preview --pr 7 --plan api --installation lockkeeper`',
+    );
+    expect(harness.provider.names()).toEqual(['api-head=1', 'api-tip=1', 'web-tip=1']);
+  });
 });

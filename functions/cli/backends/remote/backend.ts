@@ -112,10 +112,11 @@ export function createRemoteBackend(name: string, context: Context): Backend {
       }),
     scan: ({ line, ...selector }) =>
       call(async () => {
-        const sha = await namedCommit(selector, context);
-        const release = await resolveRelease({ ...selector, ...(sha && { sha }) }, environment, cwd);
+        const { environment: env } = await resolveScope(selector, environment, cwd);
         const { remote } = await identifyCaller(name, context);
-        const source = requestFields(remote, release, pathInRepository(remote.root, cwd, selector.plan));
+        // The installation reads the default branch's tip itself.
+        const tip = { environment: env, branch: anyCheckout.branch, sha: anyCheckout.commit };
+        const source = requestFields(remote, tip, pathInRepository(remote.root, cwd, selector.plan));
         const { installation, run } = await start(
           { ...source, intent: 'drift', ...definedFields({ only: line }) },
           polling,

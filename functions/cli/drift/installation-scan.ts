@@ -1,0 +1,37 @@
+/** An installation scans the default branch, whatever is checked out. */
+import { usageError } from '../../../shared/errors/error.ts';
+import { mainScope } from '../../../shared/plan/scope.ts';
+import { shellQuote } from '../../../shared/text/shell-quote.ts';
+import type { Backend } from '../backends/backend.ts';
+import { resolveCheckout, resolveScope } from '../checkout/release.ts';
+import type { Context } from '../model/context.ts';
+import type { DriftInput } from '../model/input.ts';
+import { filterOf } from '../selectors/filter.ts';
+
+/** `--read state` reads the ledger of any scope. */
+export const isInstallationScan = ({ installation, read }: DriftInput): boolean =>
+  installation !== undefined && read !== 'state';
+
+/**
+ * Names the default branch unless it is checked out, so that suggested commands act on what was scanned.
+ * @throws LockkeeperError USAGE if the flags select another scope, whose drift the scan would not see.
+ */
+export async function onDefaultBranch(
+  input: DriftInput,
+  { backend, cwd, environment, reporter }: Context & { readonly backend: Backend },
+): Promise<DriftInput> {
+  const place = await resolveScope(input, environment, cwd).catch(() => undefined);
+  if (input.sha) reporter.note('--sha has no effect on drift: an installation scans the tip of the default branch.');
+  if (place?.scope === mainScope) return input;
+  // The scan itself reports an installation that cannot be read.
+  const { defaultBranch } = await backend
+    .read(async ({ repository }) => repository)
+    .catch(async () => (await resolveCheckout(cwd, environment)).repository);
+  const { scope = mainScope, branch } = filterOf(input, defaultBranch);
+  if (scope === mainScope) return { ...input, branch: defaultBranch };
+  const selector = branch === undefined ? `--pr ${scope.replace('pr-', '')}` : `--branch ${shellQuote(branch)}`;
+  throw usageError(
+    `An installation scans only the default branch, not scope ${scope}.`,
+    `To see the drift of that scope, run \`lockkeeper plan --env ${shellQuote(input.env ?? 'preview')} ${selector}\`.`,
+  );
+}
