@@ -1,11 +1,11 @@
 /** An installation scans the default branch, whatever is checked out. */
 import { usageError } from '../../../shared/errors/error.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
-import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import type { Backend } from '../backends/backend.ts';
 import { resolveCheckout, resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
+import { withFlags } from '../output/next-command.ts';
 import { filterOf } from '../selectors/filter.ts';
 
 /** `--read state` reads the ledger of any scope. */
@@ -27,11 +27,10 @@ export async function onDefaultBranch(
   const { defaultBranch } = await backend
     .read(async ({ repository }) => repository)
     .catch(async () => (await resolveCheckout(cwd, environment)).repository);
-  const { scope = mainScope, branch } = filterOf(input, defaultBranch);
+  const { scope = mainScope } = filterOf(input, defaultBranch);
   if (scope === mainScope) return { ...input, branch: defaultBranch };
-  const selector = branch === undefined ? `--pr ${scope.replace('pr-', '')}` : `--branch ${shellQuote(branch)}`;
   throw usageError(
     `An installation scans only the default branch, not scope ${scope}.`,
-    `To see the drift of that scope, run \`lockkeeper plan --env ${shellQuote(input.env ?? 'preview')} ${selector}\`.`,
+    withFlags('To see the drift of that scope, run `lockkeeper plan`.', input),
   );
 }

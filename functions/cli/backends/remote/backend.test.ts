@@ -167,8 +167,8 @@ describe('with two plans that have a line of the same name', () => {
   });
 
   it.each([
-    [{ pr: 7 }, 'lockkeeper plan --env preview --pr 7'],
-    [{ branch: 'feat-7' }, 'lockkeeper plan --env preview --branch feat-7'],
+    [{ pr: 7 }, 'lockkeeper plan --pr 7'],
+    [{ branch: 'feat-7' }, 'lockkeeper plan --branch feat-7'],
   ])('a scan refuses %j, whose drift it would not see', async (flags, advice) => {
     const { context } = await shop();
     await expect(execute('drift', { ...input, env: 'preview', ...flags }, context())).rejects.toMatchObject({
