@@ -1,8 +1,9 @@
 /** What only a merged pull request is told about its release. */
 import type { Problem } from '../../errors/error.ts';
-import type { RunReport } from '../../model/run/report.ts';
+import { commentFlags } from '../text/comment-flags.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
+import type { ShownReport } from '../text/shown-report.ts';
 import type { Comment } from './comment.ts';
 import { renderInvalidPolicy } from './policy-check.ts';
 
@@ -21,11 +22,12 @@ export function replacedNote(
 }
 
 /** A release never deletes, so a revert that removes a resource from the plan is green and changes nothing. */
-export function orphansNote({ status, drift }: RunReport): string {
+export function orphansNote({ status, drift, environment, plan, amongPlans }: ShownReport): string {
   const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
   if (status !== 'complete' || orphans === 0) return '';
   const [are, them] = orphans === 1 ? ['is', 'it'] : ['are', 'them'];
-  return `**${count(orphans, 'resource')} ${are} no longer in the plan but may still be live**, as listed under Drift. To remove ${them}, comment ${code('/lockkeeper prune --all')} here, unless that list names another step.`;
+  const flags = commentFlags({ environment, plan: plan.path, amongPlans: amongPlans === true });
+  return `**${count(orphans, 'resource')} ${are} no longer in the plan but may still be live**, as listed under Drift. To remove ${them}, comment ${code(`/lockkeeper prune --all${flags}`, 1000)} here, unless that list names another step.`;
 }
 
 export function renderInvalidPolicyComment(commit: string, problem: Problem): Comment {

@@ -3,7 +3,7 @@ import type { ManualTodo } from '../../model/run/report.ts';
 import { code, plain, preformatted, prose } from './escape.ts';
 import { count } from './labels.ts';
 import { acceptsConfirmation } from './outcome.ts';
-import { placeOf } from './qualify-commands.ts';
+import { flagsOfLineComment, placeOf } from './qualify-commands.ts';
 import type { Block } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
 
@@ -38,11 +38,10 @@ function todoText(line: string, manual: ManualTodo, report: ShownReport): string
   if (report.status === 'awaiting') return `${head}${body}\nOnce the plan is approved, the run waits for this step.`;
   if (!acceptsConfirmation(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
   const isMerged = report.comments === 'merged';
-  const flag = isMerged ? ` --env ${report.environment}` : '';
   const comment =
     report.state || (report.pullRequest === undefined && !isMerged)
       ? ''
-      : `, or comment ${code(`/lockkeeper confirm ${line}${flag}`)}`;
+      : `, or comment ${code(`/lockkeeper confirm ${line}${flagsOfLineComment(placeOf(report))}`, 1000)}`;
   const seen = manual.observable ? ' Each run also checks automatically whether the step is done.' : '';
   const typed = completeCommand(manual.confirm ?? 'lockkeeper run confirm <line>', { ...placeOf(report), line });
   return `${head}${body}\nWhen the step is done, run ${code(typed, 1000)}${comment}.${seen}`;

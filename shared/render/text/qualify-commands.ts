@@ -1,5 +1,4 @@
 /** Adapts suggested commands to GitHub and Slack, whose readers are on some other branch. */
-import { defaultPlanPath } from '../../model/config/plan.ts';
 import {
   byName,
   type CommandContext,
@@ -7,6 +6,7 @@ import {
   completeCommand,
   completeCommands,
 } from '../../model/run/complete-commands.ts';
+import { commentFlags } from './comment-flags.ts';
 import { completeReport, contextOfReport } from './complete-report.ts';
 import type { ShownReport } from './shown-report.ts';
 
@@ -51,7 +51,7 @@ function holdComment(command: string): string | undefined {
   return /^\/[^'<]+$/.test(comment) ? comment.replace(/ --reason "([^"]*)"/, ' $1') : undefined;
 }
 
-/** A command about another scope or plan has no equivalent. A comment that names a line acts wherever that line is, so it keeps `--env` and `--plan`. */
+/** A command about another scope or plan has no equivalent. */
 function commentFor(suggested: string, place: Place): string | undefined {
   const command = byName(suggested);
   const [, verb = ''] = command.split(' ');
@@ -65,15 +65,18 @@ function commentFor(suggested: string, place: Place): string | undefined {
     ? place.comments !== undefined
     : namesLines && (place.comments === 'all' || place.comments === 'merged');
   if (!isAccepted || completeCommand(bare, place) !== suggested || /['<]/.test(bare)) return undefined;
-  const flags = namesLines ? narrowingFlags(command, place) : '';
+  const flags = namesLines ? flagsOfLineComment(place) : '';
   return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}${flags}`;
 }
 
-/** On the command line, no `--plan` means the default plan. In a comment it means all. */
-function narrowingFlags(command: string, { amongPlans, plan }: Place): string {
-  const flags = (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('');
-  return amongPlans && plan === defaultPlanPath ? `${flags} --plan ${plan}` : flags;
-}
+/** For a comment that names a line. An open pull request's `preview` goes without saying. */
+export const flagsOfLineComment = ({ environment, plan, amongPlans, comments }: Place): string =>
+  commentFlags({
+    environment: comments === 'all' && environment === 'preview' ? undefined : environment,
+    plan,
+    // A removal does not know whether there are other plans.
+    amongPlans: amongPlans === true || comments === 'run',
+  });
 
 /**
  * The next step after an approval request expired, unless the run's problem gives one, or after a rejection that every later commit would

@@ -1,6 +1,7 @@
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
+import { commentFlags } from '../../render/text/comment-flags.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { postComment } from './outbox-comment.ts';
 import { tryPublish } from './published.ts';
@@ -17,7 +18,7 @@ export async function showDroppedCommand(ports: Ports, run: Run, report: RunRepo
   const problem = {
     code: 'SUPERSEDED',
     message: report.problem?.message ?? 'A newer run came first.',
-    hint: `Comment \`/lockkeeper ${asked}\` again if you still need it.`,
+    hint: `Comment \`/lockkeeper ${asked}${commentFlags({ environment, plan: plan.path, amongPlans: true })}\` again if you still need it.`,
   } as const;
   const text = refusedCommandText({ author: request.triggeredBy, asked, problem, place: { plan, environment } }, true);
   const marker = `<!-- lockkeeper dropped command: ${run.id} -->`;

@@ -66,14 +66,15 @@ async function comment(
   const url = ports.codeHost.channels?.repositoryUrl(run.repository) ?? '';
   const ancestry = successor && (await ports.codeHost.ancestry(run.repository, run.commit, successor.commit));
   const isRemoved = ancestry === 'ahead' || ancestry === 'diverged';
+  const shown = withInstallationName(ports, run, report);
   const note = successor
     ? replacedNote(
         url,
         { commit: successor.commit, isIncluded: !isRemoved },
         latest?.commit === successor.commit ? latest.pullRequest : undefined,
       )
-    : orphansNote(report);
-  const section = renderPlanSection('merge', withInstallationName(ports, run, report), note);
+    : orphansNote(shown);
+  const section = renderPlanSection('merge', shown, note);
   const place = { repository: run.repository, pullRequest, topic: 'merge', environment: run.environment } as const;
   await logRefusal(ports, run, await showSection(ports, place, section, originOfReport(run, report)));
 }
