@@ -116,7 +116,9 @@ it.each([
   ['/lockkeeper hold --sha abc why', { command: { unclear: { why: 'flag' } } }],
   ['Please /lockkeeper hold this one', { command: { unclear: { why: 'place' } } }],
   ['/lockkeeper unhold --env eu', { command: { hold: { verb: 'unhold' }, only: { env: 'eu' } } }],
-  ['/lockkeeper unhold staging', { command: { unclear: { why: 'text' } } }],
+  ['/lockkeeper env unhold eu --plan web', { command: { hold: { verb: 'unhold' }, only: { env: 'eu', plan: 'web' } } }],
+  ['/lockkeeper unhold staging only', { command: { unclear: { why: 'text' } } }],
+  ['/lockkeeper unhold staging --env eu', { command: { unclear: { why: 'text' } } }],
   ['Fine now.\n/lockkeeper unhold', { command: { unclear: { why: 'place' } } }],
   ['/lockkeeper reject wrong region', { command: { answered: { verdict: 'reject' } }, reason: 'wrong region' }],
 ])('reads the hold in %j', (body, parsed) => {

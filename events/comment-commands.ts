@@ -15,8 +15,8 @@ export interface ParsedComment {
   readonly command: CommentCommand;
   /** The words after the arguments, on the same line. */
   readonly trailing?: readonly string[];
-  /** For a hold: the first word of its reason, if it stands where the command line takes the environment. */
-  readonly maybeEnvironment?: string;
+  /** For a hold: a word that stands alone, and the reason without it. */
+  readonly ifEnvironment?: { readonly word: string; readonly reason: string };
   /** The reason for a rejection, a hotfix or a hold, unmasked. */
   readonly reason?: string;
   /** Whether the comment asks for more than this command. */
@@ -176,17 +176,33 @@ function parseHold(rest: string, { text, below, more }: CommandLine): ParsedComm
   if (/^--help(?!\S)/i.test(rest)) return unclear('help');
   const given = splitFlags('hold', rest);
   if (!given) return unclear('flag', 'hold');
-  // As in `env hold staging it fails`, `hold staging --reason flaky`, or `hold staging` with the reason below.
-  const [, first] = (/^\s*env\s/i.test(text) ? /^(\w\S*)/ : /^(\w\S*)(?:\s+(?:--|[—–])[a-z]|$)/i).exec(rest) ?? [];
-  const others = given.words.slice(first === undefined ? 0 : 1);
-  const reason = [first ?? [], given.flags['reason'] ?? [], others, below].flat().join(' ').trim();
-  const command = { hold: { verb: 'hold' }, ...selection(given.flags) } as const;
-  return { command, reason, more, ...(first !== undefined && { maybeEnvironment: first }) };
+  const { words, flags } = given;
+  const hold = { verb: 'hold' } as const;
+  const reasonOf = (others: readonly string[]): string =>
+    [flags['reason'] ?? [], others, below].flat().join(' ').trim();
+  // The command line's forms: `env hold staging it fails`, and `hold staging --reason flaky`.
+  if (words[0] !== undefined && (/^\s*env\s/i.test(text) || /^\w\S*\s+(?:--|[—–])reason\b/i.test(rest))) {
+    const only = withEnvironment(words[0], flags);
+    return only ? { command: { hold, ...only }, reason: reasonOf(words.slice(1)), more } : unclear('text', 'hold');
+  }
+  const standsAlone = words.length === 1 || /^\w\S*\s+(?:--|[—–])[a-z]/i.test(rest);
+  const alternative = standsAlone && {
+    ifEnvironment: { word: bare(words[0] ?? ''), reason: reasonOf(words.slice(1)) },
+  };
+  return { command: { hold, ...selection(flags) }, reason: reasonOf(words), more, ...alternative };
 }
 
-/** A word could be meant as the environment, as on the command line, and ignoring it would lift other holds. */
-const parseUnhold = ({ words, flags }: Arguments): ParsedComment =>
-  words.length > 0 ? unclear('text', 'unhold') : { command: { hold: { verb: 'unhold' }, ...selection(flags) } };
+/** A single word is the environment, as on the command line. Ignoring it would lift other holds. */
+function parseUnhold({ words: [word, ...others], flags }: Arguments): ParsedComment {
+  const only = word === undefined ? selection(flags) : withEnvironment(word, flags);
+  return only && others.length === 0 ? { command: { hold: { verb: 'unhold' }, ...only } } : unclear('text', 'unhold');
+}
+
+/** Undefined if the word can be no environment, or `--env` names another. */
+function withEnvironment(word: string, flags: Arguments['flags']): Pick<CommentCommand, 'only'> | undefined {
+  const env = bare(word);
+  return /^\w[\w.-]{0,63}$/.test(env) && (flags['env'] ?? env) === env ? selection({ ...flags, env }) : undefined;
+}
 
 /** The line, unless `--all` takes its place, and the words after it. */
 function splitLine({ words, flags }: Arguments): {

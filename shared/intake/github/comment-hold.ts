@@ -50,13 +50,13 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
   return hold(ports, request, policy, environments, { commit: merged?.commit, reason });
 }
 
-/** The environment may be an argument, as on the command line. Read as the reason, it would hold another one. */
+/** A word that names an environment selects it. Read as the reason, it would hold another one. @throws LockkeeperError USAGE */
 function holdArguments({ event, posted }: CommentRequest, policy: Policy): { env: string | undefined; reason: string } {
-  const [env, { maybeEnvironment: word = '', reason = '' }] = [event.comment.only?.env, posted];
-  const named = environmentsIn(policy).find((name) => name === word.replace(/[:,]$/, '').toLowerCase());
-  return named === undefined || (env ?? named) !== named
-    ? { env, reason }
-    : { env: named, reason: reason.slice(word.length).trim() };
+  const [env, { ifEnvironment, reason = '' }] = [event.comment.only?.env, posted];
+  const named = environmentsIn(policy).find((name) => name.toLowerCase() === ifEnvironment?.word.toLowerCase());
+  if (!ifEnvironment || named === undefined) return { env, reason };
+  if ((env ?? named) === named) return { env: named, reason: ifEnvironment.reason };
+  throw usageError(`The comment names ${named}, and another environment in --env.`, 'Post one comment for each.');
 }
 
 /** Turns a `reject` without a digest into a hold. Returns undefined if the commit has a request, or is going nowhere. */

@@ -102,12 +102,24 @@ describe('setting a hold', () => {
     ['/lockkeeper env hold staging flaky tests', 'flaky tests'],
     ['/lockkeeper hold Staging --plan main flaky', 'flaky'],
     ['/lockkeeper hold staging\nflaky tests', 'flaky tests'],
-    ['/lockkeeper hold production --env staging', 'production'],
+    ['/lockkeeper env hold --reason "disk full" staging', 'disk full'],
+    ['/lockkeeper hold --plan main staging --reason order', 'order'],
+    ['/lockkeeper hold flaky --env staging', 'flaky'],
     ['/lockkeeper hold staging is slow --env staging', 'staging is slow'],
   ])('reads the environment of %j as the command line does', async (body, reason) => {
     configure(harness, {}, { plans: [{ name: 'main', path: planPath, events: { push: ['staging', 'production'] } }] });
     await comment('kim', body);
     expect([await holdsOf(harness, 'staging'), await states()]).toMatchObject([[{ cause: { reason } }], []]);
+  });
+
+  it.each([
+    ['/lockkeeper env hold stagin --reason flaky', 'ENV_UNKNOWN'],
+    ['/lockkeeper hold stagin --reason flaky', 'ENV_UNKNOWN'],
+    ['/lockkeeper env hold staging --env production --reason both', 'could change its meaning'],
+    ['/lockkeeper hold staging --env production', 'another environment'],
+  ])('holds nothing for %j', async (body, reply) => {
+    expect(await comment('kim', body)).toContain(reply);
+    expect([await states('staging'), await states()]).toEqual([[], []]);
   });
 
   it('stores and shows no secret, markup, mention or control code of its reason [SEC-631]', async () => {

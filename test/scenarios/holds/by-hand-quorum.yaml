@@ -41,7 +41,7 @@ steps:
   - command: status
     expect: { says: [Blocked, Wrong region, robin voted to lift it] }
   - minutes: 1
-  - comment: /lockkeeper unhold production
+  - comment: /lockkeeper unhold production soon
     as: alex
     expect: { comment: [was not accepted] }
   - comment: /lockkeeper unhold
