@@ -30,9 +30,16 @@ function clone(): Clone {
   installFakeGh(made, 'exit 4');
   return made;
 }
-const absorb = (made: Clone, text: string) =>
+const absorb = (made: Clone, text: string, more = {}) =>
   pushAbsorbBranch(
-    { line: 'db/1', path: 'release.plan.yaml', body: Buffer.from(text), absorbed },
+    {
+      line: 'db/1',
+      path: 'release.plan.yaml',
+      source: 'production, scope main',
+      body: Buffer.from(text),
+      absorbed,
+      ...more,
+    },
     { cwd: made.folder, reporter: console },
   );
 
@@ -68,6 +75,19 @@ test('updates the same branch on a second absorb', async () => {
   expect(made.git('show', 'origin/lockkeeper/absorb-db-1-0f5cc9:release.plan.yaml')).toBe('parent: hotfix');
   expect(made.git('rev-list', '--count', 'main..origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('1');
 });
+
+test.each([{ path: 'api.yaml' }, { source: 'staging, scope main' }])(
+  'keeps the branch when absorbing from %j',
+  async (other) => {
+    const made = clone();
+    const first = await absorb(made, 'parent: release\n');
+    const second = await absorb(made, 'parent: draft\n', other);
+    expect((await absorb(made, 'parent: hotfix\n', other)).branch).toBe(second.branch);
+    made.git('fetch', '--quiet', 'origin');
+    expect(made.git('show', `origin/${first.branch}:release.plan.yaml`)).toBe('parent: release');
+    expect(made.git('show', `origin/${second.branch}:${other.path ?? 'release.plan.yaml'}`)).toBe('parent: hotfix');
+  },
+);
 
 test('reports git’s error if the push is refused', async () => {
   const made = clone();

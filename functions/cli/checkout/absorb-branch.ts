@@ -14,6 +14,8 @@ export interface PlanFileChange {
   readonly line: string;
   /** Relative to the working directory. */
   readonly path: string;
+  /** The environment and scope whose values were read, such as `production, scope main`. */
+  readonly source: string;
   readonly body: Buffer;
   readonly absorbed: readonly AbsorbedValue[];
   /** The parent commit. Defaults to HEAD. */
@@ -33,7 +35,7 @@ const titleOf = ({ line }: PlanFileChange): string => `Absorb live changes into 
 const bodyOf = ({ absorbed }: PlanFileChange): string =>
   absorbed.map(({ label, path }) => `- ${path} of ${label}`).join('\n');
 
-/** Each line has one branch. An id with unsafe characters gets a hash suffix to stay unique. */
+/** An id with unsafe characters gets a hash suffix to stay unique. */
 function branchOf(line: string): string {
   const safe = line.replace(/[^A-Za-z0-9_-]/g, '-');
   return `lockkeeper/absorb-${safe === line ? safe : `${safe}-${sha256(line).slice(0, 6)}`}`;
@@ -50,11 +52,10 @@ export async function pushAbsorbBranch(
   { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>,
 ): Promise<PushedBranch> {
   const remote = await findRemote(cwd);
-  const branch = branchOf(change.line);
+  const path = pathInRepository(remote.root, cwd, change.path);
+  const { branch, before } = await chooseBranch(remote, branchOf(change.line), originOf(path, change));
   reporter.progress.show(`Pushing ${branch}`);
-  const before = await remoteTip(remote, branch);
-  if (before !== undefined) await assertBranchUnedited(remote, branch, before);
-  const commit = await createCommit(remote, pathInRepository(remote.root, cwd, change.path), change);
+  const commit = await createCommit(remote, path, change);
   const lease = `--force-with-lease=refs/heads/${branch}:${before ?? ''}`;
   await stdoutOf(git(remote.root, 'push', '--quiet', lease, remote.remote, `${commit}:refs/heads/${branch}`));
   const { owner, name } = remote;
@@ -66,12 +67,29 @@ export async function pushAbsorbBranch(
   return { branch, remote: remote.remote, url, opened: opened !== undefined };
 }
 
-async function assertBranchUnedited({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
+const originLabel = 'From plan';
+const originOf = (path: string, { source }: PlanFileChange): string => `${originLabel} ${path} in ${source}.`;
+
+/** If the line's branch holds the values of another plan, environment or scope, these get a branch of their own. */
+async function chooseBranch(
+  remote: Remote,
+  first: string,
+  origin: string,
+): Promise<{ readonly branch: string; readonly before: string | undefined }> {
+  const own = `${first}-${sha256(origin).slice(0, 6)}`;
+  const [ownTip, firstTip] = await Promise.all([remoteTip(remote, own), remoteTip(remote, first)]);
+  const [branch, before] = ownTip === undefined ? [first, firstTip] : [own, ownTip];
+  const message = before === undefined ? [] : (await uneditedMessage(remote, branch, before)).split('\n');
+  const isOthers = message.some((row) => row.startsWith(originLabel) && row !== origin);
+  return isOthers ? { branch: own, before: undefined } : { branch, before };
+}
+
+async function uneditedMessage({ root, remote }: Remote, branch: string, tip: string): Promise<string> {
   await stdoutOf(gitFetch(root, remote, `refs/heads/${branch}`));
   const [tree = '', parents = '', message = ''] = (
     await stdoutOf(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))
   ).split('\0');
-  if (isAbsorbCommit(tree, parents, message)) return;
+  if (isAbsorbCommit(tree, parents, message)) return message;
   throw branchEditedError(remote, branch);
 }
 
@@ -101,7 +119,7 @@ async function createCommit({ root }: Remote, path: string, change: PlanFileChan
     await stdoutOf(inIndex(root, 'update-index', '--add', '--cacheinfo', `100644,${blob},${path}`));
     const tree = await stdoutOf(inIndex(root, 'write-tree'));
     const parent = await stdoutOf(git(root, 'rev-parse', '--verify', `${change.base ?? 'HEAD'}^{commit}`));
-    const text = `${titleOf(change)}\n\n${bodyOf(change)}`;
+    const text = `${titleOf(change)}\n\n${originOf(path, change)}\n${bodyOf(change)}`;
     return await stdoutOf(
       git(root, 'commit-tree', tree, '-p', parent, '-m', `${text}\n\n${trailer}: ${checksum(tree, parent, text)}`),
     );

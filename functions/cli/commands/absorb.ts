@@ -42,7 +42,8 @@ export async function absorbCommand(input: Input<'line'>, context: CommandContex
     writing(plan, () => replaceFile(resolve(context.cwd, plan), body));
     return absorbResult(input, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
   }
-  const pushed = await pushAbsorbBranch({ line, path: plan, body, absorbed, ...(base && { base }) }, context);
+  const source = `${planned.report?.environment}, scope ${planned.report?.scope}`;
+  const pushed = await pushAbsorbBranch({ line, path: plan, source, body, absorbed, ...(base && { base }) }, context);
   const next = `Pushed branch ${pushed.branch} to ${pushed.remote}. ${pushed.opened ? 'Review the' : 'Open a'} pull request: ${pushed.url}`;
   return absorbResult(input, { absorbed, left }, next, pushed);
 }
