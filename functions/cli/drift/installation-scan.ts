@@ -28,6 +28,9 @@ export async function onDefaultBranch(
     .read(async ({ repository }) => repository)
     .catch(async () => (await resolveCheckout(cwd, environment)).repository);
   const { scope = mainScope } = filterOf(input, defaultBranch);
+  // A job sets these for all of its commands, so they are no error.
+  if (scope === mainScope && place && (environment['LOCKKEEPER_CTX_PR'] || environment['LOCKKEEPER_CTX_BRANCH']))
+    reporter.note(`An installation scans only the default branch. Drift in scope ${place.scope} is not checked.`);
   if (scope === mainScope) return { ...input, branch: defaultBranch };
   throw usageError(
     `An installation scans only the default branch, not scope ${scope}.`,

@@ -176,6 +176,12 @@ describe('with two plans that have a line of the same name', () => {
     });
   });
 
+  it('a scan warns if a variable selects a preview', async () => {
+    const own = { ...(await shop()).context(), environment: { LOCKKEEPER_CTX_PR: '7' } };
+    await execute('drift', { ...input, env: 'staging' }, own);
+    expect(own.reporter.note).toHaveBeenCalledWith(expect.stringContaining('scope pr-7 is not checked'));
+  });
+
   it('a suggested comment names its plan, also the default one', async () => {
     const { harness } = await shop();
     for (const name of ['web-head', 'api-head']) harness.provider.edit(name, 'edited');
