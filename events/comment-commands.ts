@@ -180,9 +180,11 @@ function parseHold(rest: string, { text, below, more }: CommandLine): ParsedComm
   const hold = { verb: 'hold' } as const;
   const reasonOf = (others: readonly string[]): string =>
     [flags['reason'] ?? [], others, below].flat().join(' ').trim();
-  // The command line's forms: `env hold staging it fails`, and `hold staging --reason flaky`.
-  if (words[0] !== undefined && (/^\s*env\s/i.test(text) || /^\w\S*\s+(?:--|[—–])reason\b/i.test(rest))) {
-    const only = withEnvironment(words[0], flags);
+  // The command line's forms: `hold staging --reason flaky`, and `env hold staging it fails`.
+  const leading =
+    'reason' in flags ? (splitFlags('hold', rest.split(/(?:--?|[—–])reason\b/i)[0] ?? '')?.words ?? []) : [];
+  if (words[0] !== undefined && (leading.length > 0 || (/^\s*env\s/i.test(text) && !('env' in flags)))) {
+    const only = leading.length > 1 ? undefined : withEnvironment(words[0], flags);
     return only ? { command: { hold, ...only }, reason: reasonOf(words.slice(1)), more } : unclear('text', 'hold');
   }
   const standsAlone = words.length === 1 || /^\w\S*\s+(?:--|[—–])[a-z]/i.test(rest);

@@ -78,7 +78,7 @@ async function nothingWaits(ports: Ports, policy: Policy, { event, repository }:
       `run ${run.id.slice(0, 12)} (${traitsOf(run).word} in ${run.environment}, commit ${run.commit.slice(0, 7)})`,
   );
   return usageError(
-    `No release of this pull request’s commit is waiting. A hotfix can cover ${names.join(' or ')}.`,
+    `The newest run of this pull request’s commit is not waiting. A hotfix can cover ${names.join(' or ')}.`,
     `Name the run before the reason, as in \`/lockkeeper hotfix ${first.id.slice(0, 12)} why\`.`,
   );
 }

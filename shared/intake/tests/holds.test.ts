@@ -105,6 +105,7 @@ describe('setting a hold', () => {
     ['/lockkeeper env hold --reason "disk full" staging', 'disk full'],
     ['/lockkeeper hold --plan main staging --reason order', 'order'],
     ['/lockkeeper hold flaky --env staging', 'flaky'],
+    ['/lockkeeper env hold --env staging error rate is up', 'error rate is up'],
     ['/lockkeeper hold staging is slow --env staging', 'staging is slow'],
   ])('reads the environment of %j as the command line does', async (body, reason) => {
     configure(harness, {}, { plans: [{ name: 'main', path: planPath, events: { push: ['staging', 'production'] } }] });
@@ -114,7 +115,8 @@ describe('setting a hold', () => {
 
   it.each([
     ['/lockkeeper env hold stagin --reason flaky', 'ENV_UNKNOWN'],
-    ['/lockkeeper hold stagin --reason flaky', 'ENV_UNKNOWN'],
+    ['/lockkeeper hold --plan main stagin --reason flaky', 'ENV_UNKNOWN'],
+    ['/lockkeeper env hold staging production --reason both', 'could change its meaning'],
     ['/lockkeeper env hold staging --env production --reason both', 'could change its meaning'],
     ['/lockkeeper hold staging --env production', 'another environment'],
   ])('holds nothing for %j', async (body, reply) => {
