@@ -28,12 +28,15 @@ export async function onDefaultBranch(
     .read(async ({ repository }) => repository)
     .catch(async () => (await resolveCheckout(cwd, environment)).repository);
   const { scope = mainScope } = filterOf(input, defaultBranch);
-  // A job sets these for all of its commands, so they are no error.
-  if (scope === mainScope && place && (environment['LOCKKEEPER_CTX_PR'] || environment['LOCKKEEPER_CTX_BRANCH']))
+  // A job's variables select the scope for all of its commands, so they are no error.
+  if (scope === mainScope && place && (place.pullRequest !== undefined || environment['LOCKKEEPER_CTX_BRANCH']))
     reporter.note(`An installation scans only the default branch. Drift in scope ${place.scope} is not checked.`);
   if (scope === mainScope) return { ...input, branch: defaultBranch };
   throw usageError(
     `An installation scans only the default branch, not scope ${scope}.`,
-    withFlags('To see the drift of that scope, run `lockkeeper plan`.', input),
+    withFlags(
+      `To see the drift of that scope, run \`lockkeeper plan\`${input.allPlans ? ' once for each plan, with --plan' : ''}.`,
+      { ...input, plan: input.member ?? input.plan },
+    ),
   );
 }

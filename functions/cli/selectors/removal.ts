@@ -42,7 +42,7 @@ export async function checkRemoval(
   if (mayBeAboutOtherScope(environment, flags.env))
     throw usageError(
       `A job for the event ${environment['GITHUB_EVENT_NAME']} runs on the default branch, not on the one that it is about. Nothing was changed.`,
-      'Name the scope with --pr or --branch.',
+      `Name the scope with --pr or --branch${removes === 'by-commit' ? ', and its latest commit with --sha' : ''}.`,
     );
   const sha = flags.sha ?? ctxSha;
   if (!sha || removes === 'by-commit') return;

@@ -168,6 +168,8 @@ describe('with two plans that have a line of the same name', () => {
 
   it.each([
     [{ pr: 7 }, 'lockkeeper plan --pr 7'],
+    [{ pr: 7, member: 'api' }, 'lockkeeper plan --pr 7 --plan api'],
+    [{ pr: 7, allPlans: true }, 'once for each plan'],
     [{ branch: 'feat-7' }, 'lockkeeper plan --branch feat-7'],
   ])('a scan refuses %j, whose drift it would not see', async (flags, advice) => {
     const { context } = await shop();
@@ -176,11 +178,14 @@ describe('with two plans that have a line of the same name', () => {
     });
   });
 
-  it('a scan warns if a variable selects a preview', async () => {
-    const own = { ...(await shop()).context(), environment: { LOCKKEEPER_CTX_PR: '7' } };
-    await execute('drift', { ...input, env: 'staging' }, own);
-    expect(own.reporter.note).toHaveBeenCalledWith(expect.stringContaining('scope pr-7 is not checked'));
-  });
+  it.each([{ LOCKKEEPER_CTX_PR: '7' }, { GITLAB_CI: 'true', CI_MERGE_REQUEST_IID: '7' }])(
+    'a scan warns if %j selects a preview',
+    async (environment) => {
+      const own = { ...(await shop()).context(), environment };
+      await execute('drift', { ...input, env: 'staging' }, own);
+      expect(own.reporter.note).toHaveBeenCalledWith(expect.stringContaining('scope pr-7 is not checked'));
+    },
+  );
 
   it('a suggested comment names its plan, also the default one', async () => {
     const { harness } = await shop();
