@@ -1,5 +1,4 @@
 /** An installation scans the default branch, whatever is checked out. */
-import { usageError } from '../../../shared/errors/error.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import type { Backend } from '../backends/backend.ts';
 import { resolveCheckout, resolveScope } from '../checkout/release.ts';
@@ -12,10 +11,7 @@ import { filterOf } from '../selectors/filter.ts';
 export const isInstallationScan = ({ installation, read }: DriftInput): boolean =>
   installation !== undefined && read !== 'state';
 
-/**
- * Names the default branch unless it is checked out, so that suggested commands act on what was scanned.
- * @throws LockkeeperError USAGE if the flags select another scope, whose drift the scan would not see.
- */
+/** Names the default branch unless it is checked out, so that suggested commands act on what was scanned. Warns if another scope was selected. */
 export async function onDefaultBranch(
   input: DriftInput,
   { backend, cwd, environment, reporter }: Context & { readonly backend: Backend },
@@ -28,15 +24,14 @@ export async function onDefaultBranch(
     .read(async ({ repository }) => repository)
     .catch(async () => (await resolveCheckout(cwd, environment)).repository);
   const { scope = mainScope } = filterOf(input, defaultBranch);
-  // A job's variables select the scope for all of its commands, so they are no error.
-  if (scope === mainScope && place && (place.pullRequest !== undefined || environment['LOCKKEEPER_CTX_BRANCH']))
-    reporter.note(`An installation scans only the default branch. Drift in scope ${place.scope} is not checked.`);
-  if (scope === mainScope) return { ...input, branch: defaultBranch };
-  throw usageError(
-    `An installation scans only the default branch, not scope ${scope}.`,
-    withFlags(
-      `To see the drift of that scope, run \`lockkeeper plan\`${input.allPlans ? ' once for each plan, with --plan' : ''}.`,
-      { ...input, plan: input.member ?? input.plan },
-    ),
-  );
+  if (scope !== mainScope) {
+    const advice = `To see it, run \`lockkeeper plan\`${input.allPlans ? ' once for each plan, with --plan' : ''}.`;
+    reporter.note(`${notChecked(scope)} ${withFlags(advice, { ...input, plan: input.member ?? input.plan })}`);
+  } else if (place && (place.pullRequest !== undefined || environment['LOCKKEEPER_CTX_BRANCH']))
+    reporter.note(notChecked(place.scope));
+  const { pr: _ignored, ...others } = input;
+  return { ...others, branch: defaultBranch };
 }
+
+const notChecked = (scope: string): string =>
+  `An installation scans only the default branch. Drift in scope ${scope} is not checked.`;

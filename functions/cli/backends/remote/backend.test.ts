@@ -167,15 +167,21 @@ describe('with two plans that have a line of the same name', () => {
   });
 
   it.each([
-    [{ pr: 7 }, 'lockkeeper plan --pr 7'],
-    [{ pr: 7, member: 'api' }, 'lockkeeper plan --pr 7 --plan api'],
+    [{ pr: 7 }, 'lockkeeper plan --env staging --pr 7'],
+    [{ pr: 7, member: 'api' }, 'lockkeeper plan --env staging --pr 7 --plan api'],
     [{ pr: 7, allPlans: true }, 'once for each plan'],
-    [{ branch: 'feat-7' }, 'lockkeeper plan --branch feat-7'],
-  ])('a scan refuses %j, whose drift it would not see', async (flags, advice) => {
-    const { context } = await shop();
-    await expect(execute('drift', { ...input, env: 'preview', ...flags }, context())).rejects.toMatchObject({
-      problem: { code: 'USAGE', hint: expect.stringContaining(advice) },
-    });
+    [{ branch: 'feat-7' }, 'lockkeeper plan --env staging --branch feat-7'],
+  ])('a scan warns that it does not see the drift of %j, and scans the default branch', async (flags, advice) => {
+    const { harness, context } = await shop();
+    for (const name of ['web-tip', 'api-tip']) harness.provider.edit(name, 'edited');
+    const own = context();
+    const { problem } = await execute('drift', { ...input, env: 'staging', failOnDrift: true, ...flags }, own);
+    const notes = vi.mocked(own.reporter.note).mock.calls.join();
+    expect(notes).toMatch(/Drift in scope (pr-7|branch-feat-7) is not checked/);
+    expect(notes).toContain(advice);
+    expect(problem?.code).toBe('DRIFT_FOUND');
+    expect(problem?.hint).toContain('--env staging --branch main');
+    expect(problem?.hint).not.toContain('--pr');
   });
 
   it.each([{ LOCKKEEPER_CTX_PR: '7' }, { GITLAB_CI: 'true', CI_MERGE_REQUEST_IID: '7' }])(
