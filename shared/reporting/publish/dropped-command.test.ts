@@ -19,5 +19,9 @@ test.each([
   for (let next = harness.queues.take(); next; next = harness.queues.take()) await harness.deliver(next);
   await (isOvertaken ? harness.release(7, 'two', lines) : harness.quiet());
   const answers = [...harness.code.comments.values()].filter((text) => text.includes('was not accepted'));
-  expect(answers).toEqual(isOvertaken ? [expect.stringContaining(`Comment \`/lockkeeper ${verb} db\` again`)] : []);
+  expect(answers).toEqual(
+    isOvertaken
+      ? [expect.stringContaining(`Comment \`/lockkeeper ${verb} db --env preview --plan release.plan.yaml\` again`)]
+      : [],
+  );
 });
