@@ -6,6 +6,7 @@ import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Position, Progress, Turn } from '../../model/promotion/position.ts';
 import type { CurrentRelease, NextRun, Wait, WaitReason } from '../../model/run/environment-status.ts';
 import { isOwnUndo } from '../../model/run/own-hold.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import { isAutomatic, type Link, positionOf, progressIn, successorOf } from '../../store/promotion/position.ts';
@@ -89,7 +90,7 @@ export function chainWaitsOf(link: Link, run: Run, given: readonly Wait[]): Pick
   const own = isVoid ? [{ reason: 'approval', text: 'Needs a new approval: no earlier one counts.' } as const] : given;
   const held = own.some(({ reason }) => reason === 'approval') ? holdWaits(link) : [];
   const position = positionOf({ ...link, runs: [run] }, run.commit);
-  if (position.is !== 'open' || position.isHotfix) return { waits: [...own, ...held] };
+  if (position.is !== 'open' || position.isHotfix || traitsOf(run).appliesReleased) return { waits: [...own, ...held] };
   const { obstacle } = position;
   const successor = successorOf(link, run);
   return {

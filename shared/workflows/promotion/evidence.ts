@@ -2,14 +2,18 @@ import type { Problem } from '../../errors/error.ts';
 import { advanceStage } from '../../lifecycle/promotion/advance.ts';
 import type { AfterPolicy } from '../../model/config/policy.ts';
 import { covers, type Evidence, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { progressOf } from '../../store/promotion/position.ts';
 import { readStage, type Stage, updateStage } from '../../store/promotion/stage.ts';
 import { waitText } from '../../store/promotion/waiting.ts';
+import { receiptsOf } from '../../store/receipts/chain.ts';
+import { scopePath } from '../../table/keys.ts';
 
 /** `verifying`: the run is listed as a waiter, and is woken with the result. */
 type Finding =
@@ -108,10 +112,30 @@ export async function isReleasedHere(ports: Ports, run: Run, hash: string): Prom
   const last = head?.history.at(-1);
   // mutation-point: promotion.released-here
   if (last?.sha !== run.commit || last.partial || head?.tombstone) return false;
+  if (last.live && last.live.commit !== run.commit) return false;
   const receipt = head?.receipt === undefined ? undefined : await ports.objects.get(head.receipt);
   const report = receipt && reportOfJson(receipt.body);
-  // A hotfix ends with its run, so one that failed does not let the commit in.
-  if (report?.status !== 'complete' && report?.hotfixes?.some(({ skipped }) => skipped.includes('order'))) return false;
+  const isRelease = !report || (appliesPlan(report.kind) && report.commit === run.commit);
+  if (isRelease ? isFailedHotfix(report) : !(await releaseStands(ports, run))) return false;
   // An uncommitted plan file can differ at the same commit.
   return run.plan.object === undefined || report?.plan.hash === hash;
+}
+
+/** A hotfix ends with its run, so one that failed does not let the commit in. */
+const isFailedHotfix = (report: RunReport | undefined): boolean =>
+  report?.status !== 'complete' && report?.hotfixes?.some(({ skipped }) => skipped.includes('order')) === true;
+
+const maxReceiptsRead = 25;
+
+/** Looks past prunes and undos for the commit's last apply that was not undone. */
+async function releaseStands({ objects }: Ports, run: Run): Promise<boolean> {
+  const undone = new Set<string>();
+  let read = 0;
+  for await (const receipt of receiptsOf(objects, scopePath(runAddress(run)))) {
+    if (receipt.undoes !== undefined) undone.add(receipt.undoes);
+    else if (appliesPlan(receipt.kind) && receipt.commit === run.commit && !undone.has(receipt.run))
+      return !isFailedHotfix(receipt);
+    if (++read === maxReceiptsRead) break;
+  }
+  return undone.size === 0;
 }
