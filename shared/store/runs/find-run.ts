@@ -5,7 +5,7 @@ import { parseRun } from '../../model/run/run-codec.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { isText } from '../../table/damaged.ts';
 import { runKey } from '../../table/keys.ts';
-import { damagedRuns, latestRuns, latestScans } from './latest-runs.ts';
+import { damagedRuns, latestRuns, latestScans, maxListedRuns, maxRunsSearched } from './latest-runs.ts';
 import { readRun } from './run-store.ts';
 
 /** Finds a run by id, or a recent run by id prefix. @throws LockkeeperError NOT_FOUND; USAGE if the prefix is ambiguous. */
@@ -15,7 +15,9 @@ export async function findRun(store: Pick<BasePorts, 'table'>, repository: strin
   const owner = isPlainMap(exact?.['repository']) ? exact['repository']['id'] : undefined;
   if (exact?.['item'] === 'run' && (owner === repository || !isText(owner))) return parseRun(exact);
   const listed = [...(await latestRuns(store, repository)), ...(await latestScans(store, repository))];
-  const found = listed.filter((run) => run.id.startsWith(wanted));
+  const matches = ({ id }: Run): boolean => id.startsWith(wanted);
+  // Filtered lists and a release history print the ids of older runs.
+  const found = listed.some(matches) ? listed.filter(matches) : await latestRuns(store, repository, matches);
   const [run, another] = found;
   if (run && !another) return run;
   // Throws if the prefix is that of a damaged run.
@@ -32,7 +34,8 @@ function runNotFound(wanted: string, runs: readonly Run[]): LockkeeperError {
     wanted.length >= 12
       ? runs.find(({ approval }) => approval.request?.digest.startsWith(wanted.toLowerCase()))
       : undefined;
-  if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message });
+  const hint = `Run \`lockkeeper run list\` to list recorded runs. A run before the last ${maxRunsSearched} needs its whole id, which --json prints.`;
+  if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message, ...(runs.length >= maxListedRuns && { hint }) });
   return new LockkeeperError({
     code: 'NOT_FOUND',
     message: `${message} That is the plan digest of run ${owner.id.slice(0, 12)}.`,

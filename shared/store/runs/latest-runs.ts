@@ -5,8 +5,7 @@ import type { Item, Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { readIntactRun } from './run-store.ts';
 
-/** Also limits the search by id prefix. */
-const maxListedRuns = 50;
+export const maxListedRuns = 50;
 
 /** Narrows a list, which then reaches further back. */
 export type RunTest = (run: Run) => boolean;
@@ -19,7 +18,8 @@ export const latestRuns = (store: Pick<BasePorts, 'table'>, repository: string, 
 export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string, isWanted?: RunTest): Promise<Run[]> =>
   listedRuns(store, repository, 'scan#', isWanted);
 
-const maxRunsSearched = 500;
+/** Also limits the search by id prefix. */
+export const maxRunsSearched = 500;
 
 /** A repository's latest runs, newest first, from an index that may lag. */
 export const recentRuns = async (table: Table, repository: string, limit = maxRunsSearched): Promise<Run[]> =>
