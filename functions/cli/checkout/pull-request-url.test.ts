@@ -32,3 +32,16 @@ it.each([
   await check('destroy', other);
   expect(reporter.note).toHaveBeenCalledTimes(3);
 });
+
+it('on an installation, a mirror’s path names the repository', async () => {
+  const cwd = scratchFolder();
+  git(cwd, 'init', '-q');
+  git(cwd, 'remote', 'add', 'origin', 'file:///srv/git/acme/shop.git');
+  const context = { cwd, reporter: { note: vi.fn(), progress: { show() {}, clear() {} } }, environment: {} };
+  const destroy = (name: string) => {
+    const flags = ['--installation', 'lockkeeper', '--pr', `https://github.com/acme/${name}/pull/4`];
+    return checkPullRequestUrl('destroy', parseInvocation(['destroy', ...flags], 'test'), context);
+  };
+  await expect(destroy('shop')).resolves.toBeUndefined();
+  await expect(destroy('blog')).rejects.toThrow('but this repository is acme/shop');
+});

@@ -4,15 +4,13 @@ import type { Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import { localGit, remoteUrls } from './local-git.ts';
 import { parsePullRequest, withoutQuery } from './ref-forms.ts';
-import { hostedAddress } from './repository.ts';
+import { hostedAddress, remoteAddress } from './repository.ts';
 
 /** Leaves out the host, which may be an SSH alias, and the `repos` in Bitbucket Data Center's web addresses. */
 const ownerAndName = (url: string): string | undefined =>
-  hostedAddress(url)
-    ?.replace(/\/(?:projects|users)\/([^/]+)\/repos\//, '/$1/')
-    .split('/')
-    .slice(-2)
-    .join('/');
+  lastTwo(hostedAddress(url)?.replace(/\/(?:projects|users)\/([^/]+)\/repos\//, '/$1/'));
+
+const lastTwo = (address: string | undefined): string | undefined => address?.split('/').slice(-2).join('/');
 
 const deletes = (command: string, flags: Partial<Invocation>): boolean =>
   (['destroy', 'prune', 'recreate'].includes(command) || Boolean(flags.recreate?.length)) &&
@@ -32,9 +30,13 @@ export async function checkPullRequestUrl(
   const prUrl = (source === '--pr' ? flags.prUrl : environment[source])?.trim() ?? '';
   const pr = parsePullRequest(prUrl);
   if (!pr || !prUrl.includes('://')) return;
-  const own = ownerAndName((await localGit(cwd))?.remote ?? '');
+  const remote = (await localGit(cwd))?.remote ?? '';
+  // An installation takes the owner and name from a mirror's path too.
+  const ownOf = (url: string): string | undefined =>
+    ownerAndName(url) ?? (flags.installation && url ? lastTwo(remoteAddress(url).toLowerCase()) : undefined);
+  const own = ownOf(remote);
   const named = ownerAndName(withoutQuery(prUrl).replace(/(?:\/-)?\/[^/]+\/\d+(?:\/[a-z]*)?$/i, ''));
-  if (own === undefined || (await remoteUrls(cwd)).some((url) => ownerAndName(url) === named)) return;
+  if (own === undefined || (await remoteUrls(cwd)).some((url) => ownOf(url) === named)) return;
   const mismatch = `${source} names a pull request of ${named}, but this repository is ${own}.`;
   if (deletes(command, flags))
     throw usageError(
