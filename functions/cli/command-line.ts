@@ -78,7 +78,7 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
   if (spec.arguments?.[0]?.field === 'env' && (positional.env ?? flags.env) === undefined)
     throw usageError("Missing required argument 'environment'.", `Run \`lockkeeper ${spelled(name)} --help\`.`);
   const given =
-    flags.plan === 'release.plan.yaml' && command.getOptionValueSourceWithGlobals('plan') === 'cli'
+    /^release\.plan\.ya?ml$/.test(flags.plan) && command.getOptionValueSourceWithGlobals('plan') === 'cli'
       ? { planGiven: true as const }
       : {};
   return {

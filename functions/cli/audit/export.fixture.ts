@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { type Harness, repository } from '../../../test/support/harness/harness.ts';
+import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandContext } from '../commands/command.ts';
@@ -24,7 +25,14 @@ export async function receipt(
   const pieces: string[] = [];
   const backend: Pick<Backend, 'read'> = { read: (use) => use({ store: harness.world(), repository }) };
   const stdout = { write: (text: string) => pieces.push(text), failed: new Promise(() => undefined) };
-  const context = { backend, redactor, stdout, signal: new AbortController().signal };
+  const context = {
+    backend,
+    redactor,
+    stdout,
+    cwd: scratchFolder(),
+    environment: {},
+    signal: new AbortController().signal,
+  };
   const result = await receiptCommand(invocation, context as unknown as CommandContext);
   return { ...result, stdout: pieces.join(''), notes: result.diagnostics?.({} as Screen).notes ?? [] };
 }

@@ -10,7 +10,8 @@ import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { maskedJson } from '../output/console.ts';
 import { inertWriter } from '../output/inert-text.ts';
-import { type Filter, filterOf, filterText, isCommitOf, isPlanOf } from '../selectors/filter.ts';
+import { type Filter, filterText, isCommitOf, isPlanOf } from '../selectors/filter.ts';
+import { resolveFilter } from '../selectors/resolve.ts';
 import { columns } from './columns.ts';
 import { csvRow } from './csv.ts';
 import { gateRecord } from './gate-record.ts';
@@ -30,12 +31,13 @@ type ExportInput = Input<'export', 'since' | 'until'>;
 export async function exportTrail(
   { store, repository }: State,
   input: ExportInput,
-  { stdout, redactor, signal }: Pick<Context, 'stdout' | 'redactor' | 'signal'>,
+  context: Pick<Context, 'stdout' | 'redactor' | 'signal' | 'cwd' | 'environment'>,
 ): Promise<CommandResult> {
+  const { stdout, redactor, signal } = context;
   if (!stdout)
     throw usageError('--export works only on the command line.', 'Run `lockkeeper run receipt --export csv`.');
   const period = parsePeriod(input, store.clock.now());
-  const filter = filterOf(input, repository.defaultBranch);
+  const filter = await resolveFilter(input, repository.defaultBranch, context);
   const query = queryOf(filter, repository.id, period);
   const runs = await findTrail(store, query);
   const gates = await findGateTrail(store, query, [...runs.environments, input.env ?? alwaysProtected]);

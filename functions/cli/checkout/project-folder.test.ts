@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { CommandName } from '../command-table.ts';
+import { chosenPlan } from '../model/chosen-plan.ts';
 import { resolveProjectFolder } from './project-folder.ts';
 
 let top: string;
@@ -40,6 +41,19 @@ it('resolves explicit paths from the starting folder', () => {
     cwd: top,
     invocation: { plan: 'apps/other.yaml', stateDir: join(top, 'apps', 'state') },
   });
+});
+
+it.each([
+  ['apps', 'apps/release.plan.yaml'],
+  ['apps', './release.plan.yaml'],
+  ['apps/web', '../release.plan.yaml'],
+  ['apps/web', 'absolute'],
+])('in %s, --plan %s counts as given', (folder, typed) => {
+  const file = join(top, 'apps', 'release.plan.yaml');
+  writeFileSync(file, '');
+  const { cwd, invocation } = resolveFrom(folder, { plan: typed === 'absolute' ? file : typed });
+  expect(join(cwd, chosenPlan(invocation) ?? 'none')).toBe(file);
+  expect(chosenPlan(resolveFrom(folder).invocation)).toBeUndefined();
 });
 
 it('runs a first init in the starting folder', () => {

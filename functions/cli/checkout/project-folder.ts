@@ -20,17 +20,18 @@ export interface ProjectInvocation<I> {
  */
 export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 'stateDir' | 'command' | FileField>>(
   startFolder: string,
-  invocation: I,
+  typed: I,
 ): ProjectInvocation<I> {
   const folders = foldersUpToRoot(startFolder);
   const nearestWith = (...names: string[]): string | undefined =>
     folders.find((folder) => names.some((name) => existsSync(join(folder, name))));
-  const top = invocation.command === 'init' ? undefined : folders.at(-1);
+  const top = typed.command === 'init' ? undefined : folders.at(-1);
   const cwd =
     nearestWith(...planSpellings(defaults.plan)) ??
-    (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ??
+    (typed.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ??
     top ??
     startFolder;
+  const invocation = top === undefined || cwd === top ? typed : { ...typed, inSubproject: true };
   const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
   // Suggested commands name a plan file from the repository root.
   const baseOf = (path: string): string =>
@@ -44,7 +45,16 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 
   const [plan, to] = [rebased(invocation.plan), invocation.to === undefined ? {} : { to: rebased(invocation.to) }];
   const stateDir =
     invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
-  const adjusted = { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) };
+  // A typed path may lead to the project folder's own plan, and must not then count as left out.
+  const isTyped = invocation.plan !== defaults.plan && planSpellings(defaults.plan).includes(plan);
+  const adjusted = {
+    ...invocation,
+    plan: spelled(plan),
+    ...(isTyped && { planGiven: true }),
+    ...to,
+    stateDir,
+    ...resolveFiles(invocation, startFolder),
+  };
   return { cwd, invocation: adjusted };
 }
 

@@ -21,7 +21,8 @@ import { asSuccess, type CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { type HintFlags, problemWithFlags } from '../output/next-command.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
-import { filterOf, mismatchNote } from '../selectors/filter.ts';
+import { mismatchNote } from '../selectors/filter.ts';
+import { resolveFilter } from '../selectors/resolve.ts';
 import type { CommandHandler } from './command.ts';
 
 type Verdict = Decision['verdict'];
@@ -35,6 +36,7 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
     return backend.write('decide', async (writer) => {
       const person = ci ? await ci.prepareDecision(verdict, input, writer, context) : writer.user;
       // A user who approved this plan may now be rejecting it, so its run must not resume yet.
+      const filter = await resolveFilter(input, writer.repository.defaultBranch, context);
       await writer.resumeRuns(input.digest);
       const { run, q, digest } = await recordOrFindDecision(
         writer.store,
@@ -44,7 +46,7 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
         reporter.note,
         writer.decide,
       );
-      const unmatched = mismatchNote(filterOf(input, writer.repository.defaultBranch), run);
+      const unmatched = mismatchNote(filter, run);
       if (unmatched) reporter.note(unmatched);
       const request = { run: run.id, q, digest };
       const decided = await writer.waitForDecision(request);

@@ -19,21 +19,27 @@ import { issueKey } from '../../../shared/table/keys.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { approvalSections, type ListedApproval, toListedApproval } from '../output/approval-list.ts';
+import { approvalSections, type ListedApproval, placeText, toListedApproval } from '../output/approval-list.ts';
 import { freezeRows, listFreezes } from '../output/freeze-list.ts';
 import { type HintFlags, reportWithFlags } from '../output/next-command.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
-import { type Filter, filterOf, filterText, isFiltering, mismatches } from '../selectors/filter.ts';
+import { type Filter, filterText, isFiltering, mismatches } from '../selectors/filter.ts';
+import { resolveFilter } from '../selectors/resolve.ts';
 import { type CommandHandler, readCommand } from './command.ts';
 
 export const runsCommand: CommandHandler<Input> = (input, context) =>
-  readCommand<Input>((view) => runs(view, filterOf(input, view.repository.defaultBranch)))(input, context);
+  readCommand<Input>(async (view) => runs(view, await resolveFilter(input, view.repository.defaultBranch, context)))(
+    input,
+    context,
+  );
 
 /** A row of `runs`. `status` is null while the run is in progress. */
 export interface ListedRun {
   readonly run: string;
   readonly kind: string;
+  /** The plan's name. */
+  readonly plan: string;
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;
@@ -70,6 +76,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   ...(request.purpose.name === 'move' && { movesTo: request.purpose.to.plan.name }),
   ...(request.purpose.name === 'exec' && { exec: true }),
   ...(isVerification({ request }) && { verifies: true }),
+  plan: run.plan.name,
   environment: run.environment,
   scope: run.scope,
   commit: run.commit,
@@ -140,7 +147,7 @@ export const damagedRows = (ids: readonly string[]): string[] =>
 const rowsOf = (listed: readonly ListedRun[], filter: Filter | undefined): string[] =>
   listed.length === 0
     ? [filter ? `No recent run matches ${plain(filterText(filter))}.` : 'No runs yet.']
-    : ['Recent runs (start in UTC, run, kind, status, scope, commit, plan):', ...runRows(listed)];
+    : ['Recent runs (start in UTC, run, kind, status, scope, commit, digest):', ...runRows(listed)];
 
 /** Adds the blocking freeze, if any, to each pending approval. */
 export const listApprovals = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedApproval[]> =>
@@ -172,7 +179,7 @@ function waitReason({ manual, waitingFor, waitingOn }: LineReport): string {
 const minKindWidth = 7;
 
 function commandOf(
-  run: Omit<ListedRun, 'run' | 'environment' | 'scope' | 'commit' | 'phase' | 'status' | 'startedAt'>,
+  run: Omit<ListedRun, 'run' | 'plan' | 'environment' | 'scope' | 'commit' | 'phase' | 'status' | 'startedAt'>,
 ): string {
   const { kind, undoes, forgets, movesTo, exec, selection, verifies } = run;
   if (run.rollsBack) return 'rollback';
@@ -184,12 +191,12 @@ function commandOf(
 
 /** Formats runs as aligned rows: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
 export function runRows(runs: readonly ListedRun[]): string[] {
-  const rows = runs.map(({ run, environment, scope, commit, phase, status, startedAt, digest, ...what }) => [
+  const rows = runs.map(({ run, plan, environment, scope, commit, phase, status, startedAt, digest, ...what }) => [
     startedAt.slice(0, 16).replace('T', ' '),
     run.slice(0, 12),
     commandOf(what),
     (phase === 'done' || phase === 'waiting' ? status : undefined) ?? phase,
-    `${plain(environment)}/${plain(scope)}`,
+    placeText({ plan, environment, scope }, runs),
     commit.slice(0, 7),
     ...(digest === undefined ? [] : [digest.slice(0, 12)]),
   ]);

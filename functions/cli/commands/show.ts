@@ -77,6 +77,7 @@ export async function show(
   const waiting = paused.filter((run) => run !== undefined);
   const waits = await waitingRows(store, waiting, flags);
   const inScope = (run: Run) =>
+    run.plan.name === located.plan &&
     run.environment === located.environment &&
     run.scope === located.scope &&
     run.repository.id === located.repository.id;

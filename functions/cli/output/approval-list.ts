@@ -7,6 +7,7 @@ import { formatUtc } from '../../../shared/render/text/labels.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
 import { freezeText, hotfixCommand } from '../../../shared/store/freezes/active-freeze.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
+import { defaultPlanName } from '../checkout/plan-name.ts';
 import type { Screen } from '../model/result.ts';
 import { type HintFlags, withFlags } from './next-command.ts';
 
@@ -17,6 +18,8 @@ export interface ListedApproval {
   readonly run: string;
   /** `apply`, `destroy`, `prune` or `undo`. */
   readonly kind: string;
+  /** The plan's name. */
+  readonly plan: string;
   readonly environment: string;
   readonly scope: string;
   /** Set if more than one approval is required. */
@@ -32,6 +35,7 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
   expiresAt: isoTime(expiresAt),
   run: run.id,
   kind: runKindOf(run),
+  plan: run.plan.name,
   environment: run.environment,
   scope: run.scope,
   ...approvalsOf(run),
@@ -56,10 +60,22 @@ export function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, '
   };
 }
 
+type Place = Pick<ListedApproval, 'plan' | 'environment' | 'scope'>;
+
+/** For example `production/main`, or `production/main (billing)` if the list has a plan with its own name. */
+export function placeText({ plan, environment, scope }: Place, listed: readonly Place[]): string {
+  const namesPlan = listed.some((one) => one.plan !== defaultPlanName);
+  return `${plain(environment)}/${plain(scope)}${namesPlan ? ` (${plain(plan)})` : ''}`;
+}
+
 /** Formats `? 3f2a9c81e4d0  apply    production/main  until 2026-01-06 09:00 UTC  run 5d41402abc4b`, followed by the next commands. */
-function approvalRows(request: ListedApproval, { paint }: Pick<Screen, 'paint'>, flags: HintFlags): string[] {
-  const { digest, expiresAt, run, kind, environment, scope, approvals, approved, frozen } = request;
-  const place = `${plain(environment)}/${plain(scope)}`;
+function approvalRows(
+  request: ListedApproval,
+  place: string,
+  { paint }: Pick<Screen, 'paint'>,
+  flags: HintFlags,
+): string[] {
+  const { digest, expiresAt, run, kind, approvals, approved, frozen } = request;
   const row = `  ${paint('open', '?')} ${digest.slice(0, 12)}  ${kind.padEnd(7)}  ${place}  until ${formatUtc(expiresAt)}  run ${run.slice(0, 12)}`;
   const command = (args: string): string => `      ${withFlags(`\`lockkeeper ${args}\``, flags).slice(1, -1)}`;
   const short = digest.slice(0, 12);
@@ -92,7 +108,9 @@ export function approvalSections(
   flags: HintFlags,
 ): string[] {
   const rows = (title: string, listed: readonly ListedApproval[]) =>
-    listed.length === 0 ? [] : [title, ...listed.flatMap((one) => approvalRows(one, screen, flags)), ''];
+    listed.length === 0
+      ? []
+      : [title, ...listed.flatMap((one) => approvalRows(one, placeText(one, requests), screen, flags)), ''];
   const { waiting = [], approved = [] } = Object.groupBy(requests, (one) => (one.approved ? 'approved' : 'waiting'));
   return [...rows('Waiting for approval:', waiting), ...rows('Approved:', approved)];
 }

@@ -21,7 +21,12 @@ import type { Envelope } from './envelope.ts';
 
 /** The flags that a suggested command must repeat to act on the same state, and the arguments that fill its placeholders. */
 export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'installation' | 'local'> &
-  Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest' | 'unmanaged'>> & {
+  Partial<
+    Pick<
+      Invocation,
+      'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest' | 'unmanaged' | 'inSubproject'
+    >
+  > & {
     /** Set if the state is in PostgreSQL: the command runs in a CI job, where another job approves, or elsewhere. */
     readonly sharing?: 'job' | 'terminal' | undefined;
   };
@@ -62,8 +67,18 @@ function contextOf(given: HintFlags, report?: RunReport): CommandContext {
   if (!report) return typed;
   const namesRun = run !== undefined || digest !== undefined || given.command === 'runs';
   const isPlanTyped = plan !== undefined && plan !== defaultPlanPath && !namesRun;
-  return { ...typed, line: undefined, ...contextOfReport(report), ...(isPlanTyped && { plan }) };
+  return {
+    ...typed,
+    line: undefined,
+    ...contextOfReport(report),
+    ...planNameOf(given, report),
+    ...(isPlanTyped && { plan }),
+  };
 }
+
+/** Shared state also has the runs of other folders' plans. */
+const planNameOf = ({ inSubproject, installation, sharing }: HintFlags, { plan }: Pick<Run, 'plan'>): CommandContext =>
+  inSubproject && (installation ?? sharing) !== undefined ? { planName: plan.name } : {};
 
 /** Completes each backquoted `lockkeeper` command in a text, so that it can be pasted. @param report the run that the text is about. */
 export function withFlags(text: string, given: HintFlags, report?: RunReport): string {
@@ -87,7 +102,11 @@ export function problemWithFlags(problem: Problem, given: HintFlags, report?: Ru
 
 /** Completes the commands of a problem that a run logged. */
 export const problemOfRunWithFlags = (problem: Problem, given: HintFlags, run: Run): Problem =>
-  completeProblem(problem, { ...contextOf(given), ...contextOfRun(run) }, isDashboardRun(run));
+  completeProblem(
+    problem,
+    { ...contextOf(given), ...contextOfRun(run), ...planNameOf(given, run) },
+    isDashboardRun(run),
+  );
 
 /** Completes every command in a report. */
 export const reportWithFlags = (report: RunReport, given: HintFlags): RunReport =>

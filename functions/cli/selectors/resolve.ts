@@ -1,15 +1,18 @@
 /** Gives `--plan` and `--sha` the same meaning in every command. `checkout/release.ts` fills in what the flags leave out. */
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
-import { planSpellings } from '../../../shared/plan/plan-path.ts';
+import { planSpellings, planWithPath } from '../../../shared/plan/plan-path.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { fullSha } from '../checkout/local-git.ts';
-import { defaultPlanName, isFile, isPlanName } from '../checkout/plan-name.ts';
+import { defaultPlanName, isFile, isPlanName, planReference } from '../checkout/plan-name.ts';
+import { repositoryRoot } from '../checkout/project-folder.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
-import type { Selector } from '../model/input.ts';
+import type { Selector, Target } from '../model/input.ts';
 import type { Selectors } from './declarations.ts';
+import { type Filter, filterOf } from './filter.ts';
 
 type Place = Pick<Context, 'cwd' | 'environment'>;
 
@@ -29,6 +32,26 @@ export async function resolveSelectors<I extends Partial<Selector>>(
   const resolved = { ...input, ...(plan && { plan, planGiven: true }), ...(sha && { sha }) };
   if (removes) await (await import('./removal.ts')).checkRemoval(removes, resolved, place);
   return resolved;
+}
+
+/**
+ * The flags as a filter of runs. An installation records a plan's path from the repository root. A local run records it from its own
+ * project folder, so there only the plan's name identifies it.
+ * @throws LockkeeperError USAGE for a plan file outside the repository.
+ */
+export async function resolveFilter(
+  input: Selector & Pick<Target, 'installation'>,
+  defaultBranch: string,
+  { cwd, environment }: Place,
+): Promise<Filter> {
+  const filter = filterOf(input, defaultBranch);
+  if (filter.plan === undefined) return filter;
+  const root = repositoryRoot(cwd);
+  if (input.installation !== undefined) return { ...filter, plan: planReference(root, cwd, filter.plan) };
+  const path = orUndefined(() => planReference(root, cwd, filter.plan ?? ''));
+  if (path === undefined || path === filter.plan) return filter;
+  const { plans } = await listedPlans(await resolveCheckout(cwd, environment));
+  return { ...filter, plan: planWithPath(plans, path)?.name ?? filter.plan };
 }
 
 async function fileOfPlan(name: string, { cwd, environment }: Place): Promise<string | undefined> {

@@ -218,7 +218,8 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
     ? `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, so only a rollback can apply it.`
     : older;
   const wasHere = head.history.some(({ sha }) => sha === run.commit);
-  const hint = `To go back, run \`${rollbackCommand(run, wasHere ? run.commit : undefined)}\`.`;
+  // The policy is not loaded yet, and with several plans a rollback must name one.
+  const hint = `To go back, run \`${rollbackCommand(run, wasHere ? run.commit : undefined, { plan: run.plan.name })}\`.`;
   return { is: 'stale', why, problem: { code: 'STALE', message: why, hint } };
 }
 

@@ -12,6 +12,8 @@ export interface CommandContext {
   readonly branch?: string | undefined;
   /** The value of `--plan`. */
   readonly plan?: string | undefined;
+  /** Set if the reader may be in another plan's folder, where the default path means that plan. */
+  readonly planName?: string | undefined;
   readonly run?: string | undefined;
   readonly line?: string | undefined;
   readonly digest?: string | undefined;
@@ -21,8 +23,9 @@ export interface CommandContext {
   readonly stateDir?: string | undefined;
 }
 
-export function contextOfRun({ id, environment, pullRequest, branch, plan, approval }: Run): CommandContext {
-  return { environment, pullRequest, branch, plan: plan.path, run: id, digest: approval.request?.digest };
+export function contextOfRun({ id, environment, pullRequest, branch, plan, approval, settings }: Run): CommandContext {
+  const name = settings.amongPlans && { planName: plan.name };
+  return { environment, pullRequest, branch, plan: plan.path, ...name, run: id, digest: approval.request?.digest };
 }
 
 const verbs = (names: string): ReadonlySet<string> => new Set(names.split(' '));
@@ -104,7 +107,8 @@ function scopeFlags({ environment, pullRequest, branch }: CommandContext, verb: 
   return env + (pullRequest === undefined ? flag('branch', branch) : flag('pr', String(pullRequest)));
 }
 
-const planFlag = ({ plan }: CommandContext): string => (plan === defaultPlanPath ? '' : flag('plan', plan));
+const planFlag = ({ plan, planName }: CommandContext): string =>
+  flag('plan', plan === defaultPlanPath ? planName : plan);
 
 /** The flags that select the installation, the simulator or the state folder, each after a space. */
 export const stateFlags = ({ sim, local, stateDir, installation }: CommandContext): string =>

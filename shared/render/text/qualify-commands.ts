@@ -28,6 +28,7 @@ export const placeOf = (report: ShownReport): Place => ({
   installation: report.installation,
   comments: report.comments,
   amongPlans: report.amongPlans,
+  planName: report.amongPlans && report.plan.name,
 });
 
 /** Completes every command in a report. Only an apply shows that its pull request is open, or merged if it has none. @param onPullRequest whether the reader can comment there. */

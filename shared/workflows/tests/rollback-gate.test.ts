@@ -231,7 +231,7 @@ describe('afterwards', () => {
 
     expect([status, problem?.hint]).toEqual([
       'stale',
-      expect.stringContaining('lockkeeper rollback --env staging --to'),
+      expect.stringContaining('lockkeeper rollback --env staging --plan main --to'),
     ]);
   });
 

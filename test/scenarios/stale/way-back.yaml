@@ -13,5 +13,5 @@ steps:
     expect:
       exit: 0
       status: stale
-      says: [lockkeeper rollback --env production --to, "!No action needed", "!as the tip"]
+      says: [lockkeeper rollback --env production --plan main --to, "!No action needed", "!as the tip"]
       vercel: { MODE@production: bad }

@@ -1,8 +1,11 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { STSClient } from '@aws-sdk/client-sts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { editPull } from '../../../../shared/intake/tests/previews.fixture.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { principalOf, putPolicy } from '../../../../test/support/harness/approvals.ts';
 import { postAs, stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { commitOf, createHarness, type Harness, planOf, repository } from '../../../../test/support/harness/harness.ts';
@@ -203,6 +206,54 @@ describe('with two plans that have a line of the same name', () => {
       '/lockkeeper reconcile a --plan api.yaml',
       '/lockkeeper reconcile a --plan release.plan.yaml',
     ]);
+  });
+
+  it('a suggested command names the default plan to a reader who may be in another plan’s folder', async () => {
+    const { harness, context } = await shop();
+    harness.provider.edit('web-head', 'edited');
+    harness.clock.advance(1_000);
+    await harness.event('reopened', 7, 'head');
+    await harness.quiet();
+    const advice = 'lockkeeper drift reconcile a --pr 7 --plan main';
+    expect([...harness.code.comments.values()].join()).toContain(advice);
+
+    const { document } = await execute('runs', { ...input, plan: 'main', pr: 7 }, context());
+    const [{ run } = { run: '' }] = document['runs'] as { run: string }[];
+    const receipt = async (flags: object) =>
+      (await execute('receipt', { ...input, run, ...flags }, context())).text(screen);
+    expect(await receipt({ inSubproject: true })).toContain(advice);
+    expect(await receipt({})).not.toContain('--plan');
+  });
+
+  it.each([
+    ['../api.yaml', ['api']],
+    ['../release.plan.yaml', ['main']],
+    ['main', ['main']],
+    ['./release.plan.yaml', []],
+  ])('in a subfolder, a list with --plan %s has the runs of %j', async (plan, names) => {
+    const { clone, context } = await shop();
+    const cwd = join(clone.folder, 'web');
+    mkdirSync(cwd);
+    const { document } = await execute('runs', { ...input, plan }, { ...context(), cwd });
+    expect([...new Set((document['runs'] as { plan: string }[]).map((run) => run.plan))]).toEqual(names);
+  });
+
+  it('a list names each request’s plan, and a scope shows only its own', async () => {
+    const { harness, context } = await shop();
+    const production = { ...input, env: 'production', branch: 'main' };
+    const plan = planOf([{ id: 'a', things: { live: '1' } }], { environments: ['production'] });
+    const [{ commit } = { commit: '' }] = await latestRuns(
+      harness.world(),
+      repository.id,
+      (run) => run.scope === 'main',
+    );
+    harness.code.commit(commit, 'api.yaml', plan);
+    await execute('apply', { ...production, plan: 'api', sha: commit }, context());
+
+    const shown = async (name: string) => (await execute('show', { ...production, plan: name }, context())).document;
+    expect(await shown('api')).toMatchObject({ approvalRequests: [{ plan: 'api' }] });
+    expect(await shown('main')).toMatchObject({ approvalRequests: [], openRuns: [] });
+    expect((await execute('runs', input, context())).text(screen)).toContain('production/main (api)  until');
   });
 
   it('a destroy names the pull request and the plan that it leaves', async () => {
