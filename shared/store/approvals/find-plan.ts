@@ -3,7 +3,7 @@ import { findPlanDocument, type PlanDocument } from '../../model/approval/plan-d
 import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { latestRuns } from '../runs/latest-runs.ts';
+import { latestRuns, recentRuns } from '../runs/latest-runs.ts';
 import { readIntactRun } from '../runs/run-store.ts';
 import { type ApprovalRequest, findOpenApprovalRequests, listRequestsForPlan } from './approval-request.ts';
 import { digestPrefix } from './find-request.ts';
@@ -62,7 +62,7 @@ const notFound = (prefix: string): LockkeeperError =>
   new LockkeeperError({
     code: 'NOT_FOUND',
     message: `No plan with a digest starting with ${prefix} was found in this repository.`,
-    hint: 'Run `lockkeeper run list` to see the latest plan of each run, or `lockkeeper run log <run>` for all plans of one run.',
+    hint: 'Run `lockkeeper run list` to see the latest plan of each run, or `lockkeeper run log <run>` for all plans of one run. An old plan needs its whole digest, which --json prints.',
   });
 
 async function digestsWith(reads: Reads, repository: string, prefix: string): Promise<string[]> {
@@ -77,7 +77,11 @@ async function digestsWith(reads: Reads, repository: string, prefix: string): Pr
   );
   const found = [...open, ...runDigests.flat()].filter((digest) => digest?.startsWith(prefix));
   const previews = found.length > 0 ? [] : await findReviewRequests(reads.table, repository, prefix);
-  return [...new Set([...found, ...previews.map((item) => item['digest'])])] as string[];
+  const recent = [...new Set([...found, ...previews.map((item) => item['digest'])])] as string[];
+  if (recent.length > 0) return recent;
+  // A filtered list prints the digests of older runs.
+  const older = (await recentRuns(reads.table, repository)).flatMap(({ approval }) => approval.request?.digest ?? []);
+  return [...new Set(older.filter((digest) => digest.startsWith(prefix)))];
 }
 
 async function readRequestReport(

@@ -8,6 +8,9 @@ import { runKey } from '../../table/keys.ts';
 import { damagedRuns, latestRuns, latestScans, maxListedRuns, maxRunsSearched } from './latest-runs.ts';
 import { readRun } from './run-store.ts';
 
+/** Fewer digits can match several runs by chance. */
+const printedLength = 12;
+
 /** Finds a run by id, or a recent run by id prefix. @throws LockkeeperError NOT_FOUND; USAGE if the prefix is ambiguous. */
 export async function findRun(store: Pick<BasePorts, 'table'>, repository: string, wanted: string): Promise<Run> {
   // Another repository's run is not parsed, so that not even its damage shows that it exists.
@@ -17,7 +20,9 @@ export async function findRun(store: Pick<BasePorts, 'table'>, repository: strin
   const listed = [...(await latestRuns(store, repository)), ...(await latestScans(store, repository))];
   const matches = ({ id }: Run): boolean => id.startsWith(wanted);
   // Filtered lists and a release history print the ids of older runs.
-  const found = listed.some(matches) ? listed.filter(matches) : await latestRuns(store, repository, matches);
+  const older =
+    wanted.length < printedLength || !listed.some(matches) ? await latestRuns(store, repository, matches) : [];
+  const found = [...new Map([...listed.filter(matches), ...older].map((one) => [one.id, one])).values()];
   const [run, another] = found;
   if (run && !another) return run;
   // Throws if the prefix is that of a damaged run.
