@@ -98,5 +98,8 @@ function nothingToRetry(runs: readonly Run[]): Error {
   const hint = runs.every(hasEnded)
     ? 'To repeat a run that succeeded, use Re-run on its check.'
     : 'See the checks of that commit.';
-  return usageError(`No run of commit ${runs[0]?.commit.slice(0, 7)} has failed: ${states.join(', ')}.`, hint);
+  return usageError(
+    `No release of commit ${runs[0]?.commit.slice(0, 7)} has failed: ${states.join(', ')}.`,
+    `${hint} To retry any other run, add its id to the comment.`,
+  );
 }

@@ -132,11 +132,11 @@ function namedLines(
   });
 }
 
-const refusal = ({ environment }: RollbackCommand, message: string): LockkeeperError =>
+const refusal = ({ environment, plan }: RollbackCommand, message: string): LockkeeperError =>
   codedError(
     'ROLLBACK_REFUSED',
     message,
-    `Run \`lockkeeper status --history --env ${shellQuote(environment)}\`, and name a complete release with --to.`,
+    `Run \`lockkeeper status --history --env ${shellQuote(environment)} --plan ${shellQuote(plan.name)}\`, and name a complete release with --to.`,
   );
 
 /** `skipped` is the last commit that changed something, if the default target lies before it only because later ones did not. */
@@ -171,7 +171,7 @@ async function findTarget(
     command,
     read.some(({ receipt }) => isNamed(receipt, to))
       ? `${to.slice(0, 12)} was released to ${environment} only in part.`
-      : `${to.slice(0, 12)} is not a commit or run that was released to ${environment} in its last ${maxReceiptsSearched} runs.`,
+      : `${to.slice(0, 12)} is not a commit or run that plan ${plan.name} released to ${environment} in its last ${maxReceiptsSearched} runs.`,
   );
 }
 

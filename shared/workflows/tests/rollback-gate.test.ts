@@ -69,7 +69,7 @@ describe('the target', () => {
 
   test.each([
     [{ to: 'main~1' }, 'is not a commit'],
-    [{ to: commitOf('elsewhere') }, 'is not a commit or run that was released'],
+    [{ to: commitOf('elsewhere') }, 'is not a commit or run that plan main released'],
     [{ to: commitOf('2') }, 'already has'],
     [{ environment: 'staging' }, 'has no release in staging'],
     [{ include: ['price'], exclude: ['price'] }, 'both included and excluded'],
