@@ -3,7 +3,7 @@ import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { orUndefined } from '../../shared/errors/or-undefined.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
-import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
+import { repositoryRoot, resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
 import { stateUrlOf, unwrapStateVariables } from './checkout/state-variables.ts';
 import { isSharedJob } from './ci/shared-job.ts';
 import { parseCommandLine, toComplete } from './command-line.ts';
@@ -82,7 +82,11 @@ async function run(argv: readonly string[], console: Console, context: Context):
   const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
   followProxyVariables(context.environment, console.note);
   const start = resolveStartFolder(context.cwd, parsed.invocation);
-  const { invocation, cwd } = resolveProjectFolder(start, parsed.invocation);
+  const { invocation: located, cwd } = resolveProjectFolder(start, parsed.invocation);
+  const invocation =
+    located.installation === undefined && start === repositoryRoot(start)
+      ? located
+      : await (await import('./selectors/plan-words.ts')).withPlanWords(located, start, { ...context, cwd });
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   const unused = unusedSelectorNote(name, commandTable[name].selectors, parsed.invocation);
   if (unused) console.note(unused);

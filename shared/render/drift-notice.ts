@@ -82,7 +82,7 @@ export function driftSummary(findings: Findings, lines: readonly LineFinding[]):
 }
 
 /** The installation and the plan file, for suggested commands. */
-type NoticeTarget = Pick<CommandContext, 'installation' | 'plan'>;
+type NoticeTarget = Pick<CommandContext, 'installation' | 'plan' | 'planName'>;
 
 /** Suggests absorb or accept, which both refuse a missing resource. A stack's drift has to be absorbed in its own source files. */
 function keepStepsText(

@@ -20,18 +20,17 @@ export interface ProjectInvocation<I> {
  */
 export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 'stateDir' | 'command' | FileField>>(
   startFolder: string,
-  typed: I,
+  invocation: I,
 ): ProjectInvocation<I> {
   const folders = foldersUpToRoot(startFolder);
   const nearestWith = (...names: string[]): string | undefined =>
     folders.find((folder) => names.some((name) => existsSync(join(folder, name))));
-  const top = typed.command === 'init' ? undefined : folders.at(-1);
+  const top = invocation.command === 'init' ? undefined : folders.at(-1);
   const cwd =
     nearestWith(...planSpellings(defaults.plan)) ??
-    (typed.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ??
+    (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ??
     top ??
     startFolder;
-  const invocation = top === undefined || cwd === top ? typed : { ...typed, inSubproject: true };
   const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
   // Suggested commands name a plan file from the repository root.
   const baseOf = (path: string): string =>

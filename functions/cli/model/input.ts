@@ -60,8 +60,8 @@ export interface Invocation extends SetupFlags {
   readonly plan: string;
   /** `plan` was chosen, although it may equal the default. */
   readonly planGiven?: true;
-  /** The project folder is below the repository root, so the default plan there is not the root's. */
-  readonly inSubproject?: true;
+  /** The value of `--plan` in suggested commands, by the path that `plan` would have. */
+  readonly planWords?: ReadonlyMap<string, string>;
   /** For `move`: the receiving plan, given like `plan`, and the line's id there. For `rollback`: a commit or run. */
   readonly to?: string;
   readonly as?: string;

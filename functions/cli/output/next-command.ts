@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { spelled } from '../../../events/command-spelling.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
@@ -24,7 +25,7 @@ export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'installation' | '
   Partial<
     Pick<
       Invocation,
-      'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest' | 'unmanaged' | 'inSubproject'
+      'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest' | 'unmanaged' | 'planWords'
     >
   > & {
     /** Set if the state is in PostgreSQL: the command runs in a CI job, where another job approves, or elsewhere. */
@@ -63,7 +64,8 @@ export function afterFreezeText(
 function contextOf(given: HintFlags, report?: RunReport): CommandContext {
   const { sim, local, stateDir, installation, env, pr, branch, plan, run, line, digest } = given;
   const state = { sim, local, stateDir, installation };
-  const typed = { ...state, environment: env, pullRequest: pr, branch, plan, run, line, digest };
+  const typedPlan = { plan: plan && (given.planWords?.get(posix.normalize(plan)) ?? plan) };
+  const typed = { ...state, environment: env, pullRequest: pr, branch, ...typedPlan, run, line, digest };
   if (!report) return typed;
   const namesRun = run !== undefined || digest !== undefined || given.command === 'runs';
   const isPlanTyped = plan !== undefined && plan !== defaultPlanPath && !namesRun;
@@ -71,14 +73,13 @@ function contextOf(given: HintFlags, report?: RunReport): CommandContext {
     ...typed,
     line: undefined,
     ...contextOfReport(report),
-    ...planNameOf(given, report),
-    ...(isPlanTyped && { plan }),
+    ...(isPlanTyped ? typedPlan : planOfRun(given, report)),
   };
 }
 
-/** Shared state also has the runs of other folders' plans. */
-const planNameOf = ({ inSubproject, installation, sharing }: HintFlags, { plan }: Pick<Run, 'plan'>): CommandContext =>
-  inSubproject && (installation ?? sharing) !== undefined ? { planName: plan.name } : {};
+/** A run's path is from the repository root or from its own project folder, so only its name holds everywhere. */
+const planOfRun = ({ planWords }: HintFlags, { plan }: Pick<Run, 'plan'>): CommandContext =>
+  planWords && [...planWords.values()].includes(plan.name) ? { plan: plan.name } : {};
 
 /** Completes each backquoted `lockkeeper` command in a text, so that it can be pasted. @param report the run that the text is about. */
 export function withFlags(text: string, given: HintFlags, report?: RunReport): string {
@@ -104,7 +105,7 @@ export function problemWithFlags(problem: Problem, given: HintFlags, report?: Ru
 export const problemOfRunWithFlags = (problem: Problem, given: HintFlags, run: Run): Problem =>
   completeProblem(
     problem,
-    { ...contextOf(given), ...contextOfRun(run), ...planNameOf(given, run) },
+    { ...contextOf(given), ...contextOfRun(run), ...planOfRun(given, run) },
     isDashboardRun(run),
   );
 

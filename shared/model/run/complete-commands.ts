@@ -4,6 +4,7 @@ import { named, spelled } from '../../../events/command-spelling.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { defaultPlanPath } from '../config/plan.ts';
 import type { Run } from './run.ts';
+import { isRemoval } from './run-kind.ts';
 
 /** What a message is about. Unknown parts are left as the message wrote them. */
 export interface CommandContext {
@@ -23,8 +24,21 @@ export interface CommandContext {
   readonly stateDir?: string | undefined;
 }
 
-export function contextOfRun({ id, environment, pullRequest, branch, plan, approval, settings }: Run): CommandContext {
-  const name = settings.amongPlans && { planName: plan.name };
+/** A removal does not know whether there are other plans. */
+export const mayBeAmongPlans = (kind: Run['kind'], amongPlans: true | undefined): boolean =>
+  amongPlans ?? isRemoval(kind);
+
+export function contextOfRun({
+  id,
+  kind,
+  environment,
+  pullRequest,
+  branch,
+  plan,
+  approval,
+  settings,
+}: Run): CommandContext {
+  const name = mayBeAmongPlans(kind, settings.amongPlans) && { planName: plan.name };
   return { environment, pullRequest, branch, plan: plan.path, ...name, run: id, digest: approval.request?.digest };
 }
 
@@ -82,7 +96,9 @@ function completeNamed(written: string, context: CommandContext): string {
   if (installationCommands.has(verb))
     return command + unless('installation|sim', flag('installation', context.installation));
   const isScoped = scopeCommands.has(verb) || (scopeCommandsIfBare.has(verb) && argument.startsWith('--'));
-  const where = isScoped ? unless('env|branch|pr', scopeFlags(context, verb)) + unless('plan', planFlag(context)) : '';
+  const where = isScoped
+    ? unless('env|branch|pr', scopeFlags(context, verb)) + unless('plan|all-plans', planFlag(context))
+    : '';
   return command + where + unless('sim|local|installation|state-dir', stateFlags(context));
 }
 

@@ -60,7 +60,14 @@ export function contextOfRow(
   { branch, installation, plans }: CommandTarget,
 ): CommandContext {
   const path = plans && (plans.find(({ name }) => name === plan)?.path ?? plan);
-  return { environment, branch, installation, line, plan: path };
+  return {
+    environment,
+    branch,
+    installation,
+    line,
+    plan: path,
+    planName: plans && plans.length > 1 ? plan : undefined,
+  };
 }
 
 /** Notes shown under a row's name, such as a failed run or orphans. */

@@ -5,6 +5,7 @@ import {
   commandSpan,
   completeCommand,
   completeCommands,
+  mayBeAmongPlans,
 } from '../../model/run/complete-commands.ts';
 import { commentFlags } from './comment-flags.ts';
 import { completeReport, contextOfReport } from './complete-report.ts';
@@ -28,7 +29,7 @@ export const placeOf = (report: ShownReport): Place => ({
   installation: report.installation,
   comments: report.comments,
   amongPlans: report.amongPlans,
-  planName: report.amongPlans && report.plan.name,
+  planName: mayBeAmongPlans(report.kind, report.amongPlans) ? report.plan.name : undefined,
 });
 
 /** Completes every command in a report. Only an apply shows that its pull request is open, or merged if it has none. @param onPullRequest whether the reader can comment there. */

@@ -1,5 +1,6 @@
 import { problemOf } from '../../errors/error.ts';
 import { leadingItems } from '../../json/leading-items.ts';
+import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
@@ -96,7 +97,7 @@ async function notifyUsers(
 ): Promise<boolean | undefined> {
   const { chat } = ports;
   const channel = run.settings.slack?.channel;
-  const at = { installation: ports.installation, plan: run.plan.path };
+  const at = { installation: ports.installation, plan: run.plan.path, planName: contextOfRun(run).planName };
   let sent = false;
   if (chat && channel !== undefined) {
     await tryPublish(ports, run, async () => {

@@ -4,6 +4,7 @@ import { STSClient } from '@aws-sdk/client-sts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { editPull } from '../../../../shared/intake/tests/previews.fixture.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { renderComment } from '../../../../shared/render/github/comment.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { principalOf, putPolicy } from '../../../../test/support/harness/approvals.ts';
@@ -149,7 +150,7 @@ describe('with two plans that have a line of the same name', () => {
     onTestFinished(clone.remove);
     clone.git('switch', '--create', 'feat-7');
     expect(harness.provider.names()).toHaveLength(4);
-    return { harness, clone, context: () => contextOf(harness, clone.folder, 'eve') };
+    return { harness, clone, policy, context: () => contextOf(harness, clone.folder, 'eve') };
   }
 
   it('a scan covers the default branch from any checkout, and so does its advice', async () => {
@@ -221,8 +222,17 @@ describe('with two plans that have a line of the same name', () => {
     const [{ run } = { run: '' }] = document['runs'] as { run: string }[];
     const receipt = async (flags: object) =>
       (await execute('receipt', { ...input, run, ...flags }, context())).text(screen);
-    expect(await receipt({ inSubproject: true })).toContain(advice);
+    expect(await receipt({ planWords: new Map([['../release.plan.yaml', 'main']]) })).toContain(advice);
     expect(await receipt({})).not.toContain('--plan');
+  });
+
+  it('the answer to a prune names the default plan too', async () => {
+    const { harness, context, policy } = await shop();
+    harness.pull(7, 'later', []);
+    harness.code.commit(commitOf('later'), 'lockkeeper.yaml', policy);
+    await execute('apply', { ...input, pr: 7, sha: commitOf('later') }, context());
+    const { report } = await execute('prune', { ...input, pr: 7, sha: commitOf('later') }, context());
+    expect(report && renderComment(report).body).toContain('lockkeeper resource prune a --pr 7 --plan main');
   });
 
   it.each([
