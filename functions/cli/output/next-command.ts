@@ -73,13 +73,14 @@ function contextOf(given: HintFlags, report?: RunReport): CommandContext {
     ...typed,
     line: undefined,
     ...contextOfReport(report),
-    ...(isPlanTyped ? typedPlan : planOfRun(given, report)),
+    ...(isPlanTyped && typedPlan),
+    ...planOfRun(given, report),
   };
 }
 
 /** A run's path is from the repository root or from its own project folder, so only its name holds everywhere. */
 const planOfRun = ({ planWords }: HintFlags, { plan }: Pick<Run, 'plan'>): CommandContext =>
-  planWords && [...planWords.values()].includes(plan.name) ? { plan: plan.name } : {};
+  planWords && [...planWords.values()].includes(plan.name) ? { plan: plan.path, planName: plan.name } : {};
 
 /** Completes each backquoted `lockkeeper` command in a text, so that it can be pasted. @param report the run that the text is about. */
 export function withFlags(text: string, given: HintFlags, report?: RunReport): string {

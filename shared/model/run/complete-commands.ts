@@ -13,7 +13,7 @@ export interface CommandContext {
   readonly branch?: string | undefined;
   /** The value of `--plan`. */
   readonly plan?: string | undefined;
-  /** Set if the reader may be in another plan's folder, where the default path means that plan. */
+  /** Stands for `plan` if the reader may be in a folder where that path means another plan. */
   readonly planName?: string | undefined;
   readonly run?: string | undefined;
   readonly line?: string | undefined;
@@ -24,22 +24,29 @@ export interface CommandContext {
   readonly stateDir?: string | undefined;
 }
 
-/** A removal does not know whether there are other plans. */
-export const mayBeAmongPlans = (kind: Run['kind'], amongPlans: true | undefined): boolean =>
-  amongPlans ?? isRemoval(kind);
+/** A removal does not know whether there are other plans. Locally, `main` may be the name of any file. */
+export function nameInCommands(
+  { kind, plan }: Pick<Run, 'kind' | 'plan'>,
+  { amongPlans, isLocal }: { readonly amongPlans: true | undefined; readonly isLocal: boolean },
+): string | undefined {
+  return amongPlans || (isRemoval(kind) && (!isLocal || plan.path === defaultPlanPath)) ? plan.name : undefined;
+}
 
-export function contextOfRun({
-  id,
-  kind,
-  environment,
-  pullRequest,
-  branch,
-  plan,
-  approval,
-  settings,
-}: Run): CommandContext {
-  const name = mayBeAmongPlans(kind, settings.amongPlans) && { planName: plan.name };
-  return { environment, pullRequest, branch, plan: plan.path, ...name, run: id, digest: approval.request?.digest };
+export function contextOfRun(run: Run): CommandContext {
+  const { id, environment, pullRequest, branch, plan, approval, settings, request } = run;
+  const planName = nameInCommands(run, {
+    amongPlans: settings.amongPlans,
+    isLocal: request.options.localUser !== undefined,
+  });
+  return {
+    environment,
+    pullRequest,
+    branch,
+    plan: plan.path,
+    ...(planName && { planName }),
+    run: id,
+    digest: approval.request?.digest,
+  };
 }
 
 const verbs = (names: string): ReadonlySet<string> => new Set(names.split(' '));
@@ -84,7 +91,7 @@ function completeNamed(written: string, context: CommandContext): string {
   // What follows `--` belongs to the program of `exec`.
   const [, own, program] = /^(lockkeeper exec.*?)( -- .*)$/.exec(written) ?? [];
   if (own) return completeNamed(own, context) + program;
-  const command = fillPlaceholders(written, context);
+  const command = withPlanName(fillPlaceholders(written, context), context);
   const [, verb = '', argument = '--'] = command.split(' ');
   // A flag's name inside a quoted value is not a flag.
   const unquoted = command.replace(/'[^']*'|"[^"]*"/g, '');
@@ -100,6 +107,14 @@ function completeNamed(written: string, context: CommandContext): string {
     ? unless('env|branch|pr', scopeFlags(context, verb)) + unless('plan|all-plans', planFlag(context))
     : '';
   return command + where + unless('sim|local|installation|state-dir', stateFlags(context));
+}
+
+/** Messages are written with the plan's path. */
+function withPlanName(command: string, { plan, planName }: CommandContext): string {
+  if (plan === undefined || planName === undefined) return command;
+  return command.replace(/ --plan (?:'[^']*'|\S+)|'[^']*'|"[^"]*"/g, (part) =>
+    part === flag('plan', plan) ? flag('plan', planName) : part,
+  );
 }
 
 function fillPlaceholders(command: string, { run, line, digest, environment, installation }: CommandContext): string {
@@ -124,7 +139,7 @@ function scopeFlags({ environment, pullRequest, branch }: CommandContext, verb: 
 }
 
 const planFlag = ({ plan, planName }: CommandContext): string =>
-  flag('plan', plan === defaultPlanPath ? planName : plan);
+  flag('plan', planName ?? (plan === defaultPlanPath ? undefined : plan));
 
 /** The flags that select the installation, the simulator or the state folder, each after a space. */
 export const stateFlags = ({ sim, local, stateDir, installation }: CommandContext): string =>

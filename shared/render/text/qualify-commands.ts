@@ -5,7 +5,7 @@ import {
   commandSpan,
   completeCommand,
   completeCommands,
-  mayBeAmongPlans,
+  nameInCommands,
 } from '../../model/run/complete-commands.ts';
 import { commentFlags } from './comment-flags.ts';
 import { completeReport, contextOfReport } from './complete-report.ts';
@@ -29,7 +29,7 @@ export const placeOf = (report: ShownReport): Place => ({
   installation: report.installation,
   comments: report.comments,
   amongPlans: report.amongPlans,
-  planName: mayBeAmongPlans(report.kind, report.amongPlans) ? report.plan.name : undefined,
+  planName: nameInCommands(report, { amongPlans: report.amongPlans, isLocal: report.state !== undefined }),
 });
 
 /** Completes every command in a report. Only an apply shows that its pull request is open, or merged if it has none. @param onPullRequest whether the reader can comment there. */

@@ -207,6 +207,10 @@ describe('with two plans that have a line of the same name', () => {
       '/lockkeeper reconcile a --plan api.yaml',
       '/lockkeeper reconcile a --plan release.plan.yaml',
     ]);
+    const typed = [...harness.code.comments.values()]
+      .join()
+      .match(/`lockkeeper drift reconcile a --pr 7 --plan [^ `]+/g);
+    expect([...new Set(typed?.map((command) => command.split(' ').at(-1)))].sort()).toEqual(['api', 'main']);
   });
 
   it('a suggested command names the default plan to a reader who may be in another plan’s folder', async () => {
