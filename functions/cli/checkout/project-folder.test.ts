@@ -56,6 +56,14 @@ it.each([
   expect(chosenPlan(resolveFrom(folder).invocation)).toBeUndefined();
 });
 
+it('takes the default file’s other spelling from the project folder too', () => {
+  writeFileSync(join(top, 'apps', 'release.plan.yml'), '');
+  expect(resolveFrom('apps/web', { plan: 'release.plan.yml' })).toMatchObject({
+    cwd: join(top, 'apps'),
+    invocation: { plan: 'release.plan.yml' },
+  });
+});
+
 it('runs a first init in the starting folder', () => {
   expect(resolveFrom('apps/web', { command: 'init' }).cwd).toBe(join(top, 'apps', 'web'));
 });

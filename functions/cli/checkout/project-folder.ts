@@ -40,7 +40,7 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 
   const isName = (word: string): boolean =>
     !/[./\\]/.test(word) && !statSync(resolve(startFolder, word), { throwIfNoEntry: false })?.isFile();
   const rebased = (path: string): string =>
-    path === defaults.plan || isName(path) ? path : relative(cwd, resolve(baseOf(path), path));
+    planSpellings(defaults.plan).includes(path) || isName(path) ? path : relative(cwd, resolve(baseOf(path), path));
   const [plan, to] = [rebased(invocation.plan), invocation.to === undefined ? {} : { to: rebased(invocation.to) }];
   const stateDir =
     invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);

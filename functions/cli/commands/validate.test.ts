@@ -31,6 +31,11 @@ describe('lockkeeper validate', () => {
     expect(render(run())).not.toContain('lockkeeper.yaml');
   });
 
+  it('keeps the plan in its advice', () => {
+    writeFileSync(join(cwd, 'other.yaml'), 'version: 1\nchanges: 3\n');
+    expect(render(validate({ plan: 'other.yaml' }, { cwd }))).toContain('`lockkeeper validate --plan other.yaml`');
+  });
+
   it('accepts a valid policy', () => {
     policy('version: 1\n');
     expect(run()).toMatchObject({ exit: 0, document: { policy: 'lockkeeper.yaml', problems: [], warnings: [] } });

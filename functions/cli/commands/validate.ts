@@ -28,8 +28,9 @@ import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout
 import { placeholderRelease } from '../checkout/release.ts';
 import { booleanRuleWarnings, missingRegoWarnings, unmatchedPathWarnings } from '../checkout/unmatched-paths.ts';
 import type { Context } from '../model/context.ts';
-import type { Selector } from '../model/input.ts';
+import type { Invocation, Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
+import { problemWithFlags } from '../output/next-command.ts';
 import { findingsText } from '../output/problem-text.ts';
 
 export interface EnvironmentSummary {
@@ -49,7 +50,10 @@ interface ActiveEnvironment {
  * errors in them block runs once merged. What the policy would deny is a warning: runs read the policy of the default
  * branch, which may differ, and a plan need not be meant for every environment.
  */
-export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): CommandResult {
+export function validate(
+  input: Selector & Pick<Invocation, 'planWords'>,
+  { cwd }: Pick<Context, 'cwd'>,
+): CommandResult {
   const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry, proposedRecipes(cwd));
   const recipes = readRecipeFolder(cwd);
   const inPlan = read.problems.filter(({ at }) => !recipes.some(({ path }) => path === at?.file));
@@ -99,7 +103,17 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
       ...(windows.length === 0 ? {} : { windows }),
     },
     text: (screen) => {
-      const findings = findingsText([...problems, ...warnings], screen);
+      const flags = {
+        sim: false,
+        local: false,
+        stateDir: '.lockkeeper',
+        plan: input.plan,
+        ...definedFields({ planWords: input.planWords }),
+      };
+      const findings = findingsText(
+        [...problems, ...warnings].map((one) => problemWithFlags(one, flags)),
+        screen,
+      );
       if (problem) {
         const places = [
           errorCount(planErrors, input.plan),
