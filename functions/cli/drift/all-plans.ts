@@ -1,9 +1,12 @@
 /** `drift --all-plans`, for a scheduled job: one result for every plan that was released in an environment. */
 
 import { realpathSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { codedError, LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
+import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
+import type { PlanSource } from '../../../shared/model/run/plan-source.ts';
+import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
@@ -12,8 +15,8 @@ import type { Backend } from '../backends/backend.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
-import { defaultPlanName } from '../checkout/plan-name.ts';
-import { locateScope, resolveCheckout } from '../checkout/release.ts';
+import { defaultPlanName, isFile } from '../checkout/plan-name.ts';
+import { locateScope, resolveCheckout, resolveScope } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
@@ -41,7 +44,7 @@ export async function driftOfAllPlans(
 ): Promise<CommandResult> {
   const env = checkFlags(input, context);
   const results: PlanResult[] = [];
-  for (const { name, path } of await plansOf(input, context)) {
+  for (const { name, path } of await plansOf({ ...input, env }, context)) {
     const own = { ...input, env, plan: path, planGiven: true, text: true } as const;
     const skipped = await whySkipped(own, context);
     if (skipped) results.push({ plan: name, skipped });
@@ -96,13 +99,32 @@ function checkFlags(input: DriftInput, { environment }: Context): string {
   throw usageError('--all-plans needs an environment.', 'Add --env, as in `--env production`.');
 }
 
-async function plansOf({ plan }: DriftInput, { cwd }: Context): Promise<{ name: string; path: string }[]> {
+async function plansOf(input: DriftInput, context: PlanContext): Promise<PlanSource[]> {
+  const { cwd } = context;
   const checkout = await resolveCheckout(cwd);
   const { plans, problem } = await listedPlans(checkout);
   if (problem) throw new LockkeeperError(problem);
-  if (plans.length === 0) return [{ name: defaultPlanName, path: plan }];
   const root = realpathSync(checkout.folder);
-  return plans.map(({ name, path }) => ({ name, path: relative(realpathSync(cwd), join(root, path)) }));
+  const listed =
+    plans.length === 0
+      ? [{ name: defaultPlanName, path: input.plan }]
+      : plans.map(({ name, path }) => ({ name, path: relative(realpathSync(cwd), join(root, path)) }));
+  const unlisted = (await appliedFiles(input, context)).filter((file) => !planWithPath(listed, file));
+  return [...listed, ...unlisted.map((path) => ({ name: path, path }))];
+}
+
+/** A local run can apply a file that no policy lists. A state that cannot be read is reported for the listed plans. */
+async function appliedFiles(input: DriftInput, context: PlanContext): Promise<string[]> {
+  const { cwd, backend } = context;
+  if (input.installation !== undefined) return [];
+  const stored = await backend
+    .read(async ({ store, repository }) => {
+      const { environment, scope } = await resolveScope(input, context.environment, cwd);
+      return storedPlans(store, { repository: repository.id, environment, scope });
+    })
+    .catch(() => []);
+  const files = stored.filter(({ lines }) => lines.length > 0).flatMap(({ paths }) => paths);
+  return [...new Set(files.map((path) => relative(cwd, resolve(cwd, path))))].filter((path) => isFile(cwd, path));
 }
 
 /** A plan whose file or state cannot be read is not skipped, so that its read reports the problem. */

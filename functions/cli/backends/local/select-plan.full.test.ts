@@ -53,6 +53,18 @@ it('does not let files that no policy lists prune or destroy each other', async 
   expect([live(), notes.at(-1)]).toEqual([['b'], expect.stringContaining('`lockkeeper destroy --pr 3 --plan b.yaml`')]);
 });
 
+it('keeps the default file from the resources of an unlisted file that was applied first', async () => {
+  const files = { 'a.yaml': planOf('a'), 'release.plan.yaml': planOf('own') };
+  const { run, live, managed } = await applied(files, 'a.yaml');
+  const { document } = await run('drift --all-plans --env preview');
+  expect(document['plans']).toMatchObject([{ plan: 'main' }, { plan: 'a.yaml' }]);
+  await run('destroy --plan release.plan.yaml');
+  expect([live(), await managed('--plan a.yaml')]).toEqual([['a'], ['a']]);
+  await run('apply');
+  await run('destroy --plan a.yaml');
+  expect(live()).toEqual(['own']);
+});
+
 it('separates projects that share a state folder', async () => {
   const { run, live } = await localProject({ [shop]: planOf('cart'), [billing]: planOf('invoice') });
   for (const folder of ['shop', 'billing']) await run('apply --state-dir ../state', folder);

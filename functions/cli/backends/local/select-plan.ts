@@ -170,14 +170,23 @@ export async function storePlans(
   return { plans: await Promise.all(currentPlans(known, selected).map((plan) => withFile(store, known, plan))) };
 }
 
+/** The default file is always `main`. Another file that has had that ledger so far gets its own, and keeps its resources. */
+function withDefaultAsMain(known: KnownPlans, { name, path }: PlanSource): KnownPlans {
+  if (name !== defaultPlanName || !isSameFile(path, defaultPlanPath) || !isFile(known.cwd, path)) return known;
+  const withPath = (plan: StoredPlan): StoredPlan => ({ ...plan, paths: [...plan.paths, path] });
+  return { ...known, stored: known.stored.map((plan) => (plan.name === name ? withPath(plan) : plan)) };
+}
+
 /** The run options that concern plans, and where a `move` transfers to. @throws LockkeeperError PLAN_MISSING if a `move` has no file to move to. */
 export async function planOptions(
   store: Store,
   known: KnownPlans,
   plan: PlanSource,
-  { intent, to, as }: Pick<StartRequest, 'intent' | 'to' | 'as'>,
+  { intent, to, as, planGiven }: Pick<StartRequest, 'intent' | 'to' | 'as' | 'planGiven'>,
 ): Promise<Pick<RunOptions, 'plans'> & { readonly moveTo?: MoveTarget }> {
-  if (intent !== 'move') return storePlans(store, known, [plan]);
+  // Without --plan, a destroy covers the ledger `main`, whichever file has it.
+  if (intent === 'destroy' && !planGiven) return storePlans(store, known, [plan]);
+  if (intent !== 'move') return storePlans(store, withDefaultAsMain(known, plan), [plan]);
   const receiver = await withFile(store, known, selectReceiver(known, to ?? ''));
   if (receiver.object === undefined) throw noReceiver(receiver.path);
   const moveTo = { plan: receiver, ...(as === undefined ? {} : { line: as }) };
