@@ -35,8 +35,8 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
     await ci?.checkJob(verdict, context);
     return backend.write('decide', async (writer) => {
       const person = ci ? await ci.prepareDecision(verdict, input, writer, context) : writer.user;
-      // A user who approved this plan may now be rejecting it, so its run must not resume yet.
       const filter = await resolveFilter(input, writer.repository.defaultBranch, context);
+      // A user who approved this plan may now be rejecting it, so its run must not resume yet.
       await writer.resumeRuns(input.digest);
       const { run, q, digest } = await recordOrFindDecision(
         writer.store,
