@@ -11,6 +11,7 @@ describe('init discovers', () => {
     const { lines, plan, text } = await init({
       '.gitignore': 'scratch/\n',
       'infra/net/main.tf': `${root}module "a" { source = "../../lib/" }`,
+      'infra/net/more.tf': String.raw`module "b" { source = "..\\..\\parts" }`,
       'infra/net/env/eu.tfvars': 'token = "CANARY"',
       'infra-net/main.tf.json': '{"terraform":{"backend":{"gcs":{}}}}',
       '01 dns/main.tofu': '# backend "s3" {}',
@@ -20,6 +21,7 @@ describe('init discovers', () => {
       ...Object.fromEntries(
         [
           'lib/main.tf',
+          'parts/main.tf',
           'modules/x/main.tf',
           'examples/x/main.tf',
           'app/Pulumi.yaml',

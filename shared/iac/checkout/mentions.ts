@@ -20,6 +20,13 @@ export const maxPathLength = 4096;
 
 export const wordsOf = (line: string): string[] => line.split(/[\s"'`=,;:()<>|&[\]\\]+/);
 
+/** The path in a local module source. Terraform reads backslashes as slashes on every system, and Terragrunt ignores a query such as `?ref=`. */
+export const localSourcePath = (source: string): string => source.replace(/\\+/g, '/').replace(/\?.*/s, '');
+
+/** The source counts as it is written too, because a folder's name can have such characters. */
+export const moduleReferences = (source: string): Reference[] =>
+  [...new Set([source, localSourcePath(source)])].map((path) => ({ kind: 'module', pattern: patternOf(path) }));
+
 /** Returns no reference, or one. */
 export function mentionOf(token: string, isAboutFiles: boolean): Reference[] {
   if (token.length > maxPathLength) return [];

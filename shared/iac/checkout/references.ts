@@ -12,7 +12,15 @@ import {
   maxDepth,
   namesOf,
 } from '../hcl/syntax.ts';
-import { aboutFiles, maxPathLength, mentionOf, patternOf, type Reference, wordsOf } from './mentions.ts';
+import {
+  aboutFiles,
+  maxPathLength,
+  mentionOf,
+  moduleReferences,
+  patternOf,
+  type Reference,
+  wordsOf,
+} from './mentions.ts';
 import { computed, type Evaluator, ownFolder, pathFunction, type Texts } from './path-functions.ts';
 import { referencesInText, withoutComments } from './text-references.ts';
 
@@ -206,8 +214,10 @@ class Search {
 /** A text can be one path, a command line, or a whole script or document. */
 function mentionsIn(text: string, use: Use): Reference[] {
   if (text.includes('\n')) return referencesInText(withoutComments(text));
-  if (use === 'module' && text.startsWith('.') && text.length <= maxPathLength)
-    return [{ kind: 'module', pattern: patternOf(text) }];
+  if (use === 'module' && text.startsWith('.') && text.length <= maxPathLength) return moduleReferences(text);
+  // On Windows, backslashes separate the folders of any path.
+  if (use === 'path' && /^\.\S*$/.test(text) && text.includes('\\'))
+    return [...mentionOf(text, true), ...mentionsIn(text.replaceAll('\\', '/'), use)];
   // In `../(old)/a`, the first word does not stand for the whole folder above.
   const words = wordsOf(text.replaceAll('file://', ' ')).filter(
     (word) => !(word.endsWith('/') && text.startsWith(word)),

@@ -2,7 +2,7 @@
  * Finds the paths that programs, scripts and data files mention, whatever their language. A computed part becomes a wildcard, so the result errs
  * towards too many paths. HCL gets here only inside a string, or as a last resort if it cannot be parsed.
  */
-import { aboutFiles, interpolation, mentionOf, patternOf, type Reference, wordsOf } from './mentions.ts';
+import { aboutFiles, interpolation, mentionOf, moduleReferences, type Reference, wordsOf } from './mentions.ts';
 
 const ownFolder = String.raw`(?:\bpath\.(?:module|root|cwd)\b|\b__dirname\b|\bpulumi\.cwd\b|\bget_(?:\w*terragrunt_dir|repo_root|path_to_repo_root)\(\)|dirname\(find_in_parent_folders\([^()]*\)\))`;
 
@@ -40,7 +40,7 @@ export function referencesInText(text: string): Reference[] {
   const found: Reference[] = [];
   const lines = folded(text)
     .replace(/\b(?:source|config_path)"?\s*[=:]\s*"(\.[^"\n]*)"/g, (_, source) => {
-      found.push({ kind: 'module', pattern: patternOf(source) });
+      found.push(...moduleReferences(source));
       return '';
     })
     .split('\n');

@@ -28,6 +28,17 @@ test.each<[string, Files, Partial<Stack>?, string[]?]>([
   ['modules/m/templates/x.tpl', { ...usesModule, 'modules/m/main.tf': '' }],
   ['modules/n/main.tf', { ...usesModule, 'modules/m/main.tf': 'module "n" {\n source = "../n"\n}' }],
   ['modules/j/main.tf', { 'live/a/x.tf.json': '{"module":{"j":{"source":"../../modules/j"}}}' }],
+  ['modules/w/main.tf', main(String.raw`module "w" { source = "..\\..\\modules\\w" }`)],
+  [
+    'modules/n/main.tf',
+    { ...usesModule, 'modules/m/x.tf.json': JSON.stringify({ module: { n: { source: '..\\n' } } }) },
+  ],
+  ['config/w.json', main(String.raw`locals { c = file("..\\..\\config\\w.json") }`)],
+  [
+    'modules/db/main.tf',
+    { 'live/a/terragrunt.hcl': 'terraform { source = "../../modules//db?ref=v1" }' },
+    { tool: 'terragrunt' },
+  ],
   ['config/prod.yaml', main('locals { c = yamldecode(file("${path.module}/../../config/${var.env}.yaml")) }')],
   ['policies/p.json', main('locals { p = fileset("${path.module}/../../policies", "*.json") }')],
   ['src/lib/f.js', main('data "archive_file" "z" { source_dir = "${path.root}/../../src" }')],

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { localSourcePath } from '../../../../shared/iac/checkout/mentions.ts';
 import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
 import {
   attributesIn,
@@ -105,7 +106,7 @@ function configurationOf(files: RepositoryFiles, folder: string): Body {
 const localSourcesOf = (folder: string, body: Body): string[] =>
   attributesIn(body).flatMap(([name, value]) => {
     const source = name === 'source' ? constantOf(value) : undefined;
-    return source?.startsWith('.') ? [posix.join(folder, source, '.')] : [];
+    return source?.startsWith('.') ? [posix.join(folder, localSourcePath(source), '.')] : [];
   });
 
 /** The tool that a folder's files, or the nearest version file, point to. */
