@@ -147,6 +147,25 @@ describe('the complete diff', () => {
     await expect(cli(self, run, 'show', '--full')).rejects.toThrow('--full needs the digest');
   });
 
+  test('is not suggested for a forget, which has none', async () => {
+    const self = createStackHarness();
+    const { harness } = self;
+    await answer(harness, await awaiting(self));
+    const options = { busy: 'fail', confirmed: true, forget: true, only: 'net' } as const;
+    const id = await harness.command({
+      commit: 'one',
+      environment: 'production',
+      scope: 'main',
+      intent: 'prune',
+      options,
+    });
+    await harness.quiet();
+    const report = await harness.report(id);
+    expect(report).toMatchObject({ status: 'awaiting', forgets: true });
+    expect(renderComment(report).body + renderTerminal(report, { colour: false, width: 100 })).not.toContain('--full');
+    expect(await full(self, await harness.run(id))).toContain('infra/net');
+  });
+
   test('is named beside the policy key on every channel, each in Terraform’s notation', async () => {
     const self = createStackHarness();
     const run = await awaiting(self);

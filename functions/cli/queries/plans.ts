@@ -6,7 +6,7 @@ import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import { comparisonText, planText } from '../../../shared/render/terminal/plan-text.ts';
 import { shortDigest } from '../../../shared/render/text/approval-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { isToolLine, valuesHint } from '../../../shared/render/text/values-hint.ts';
+import { isToolLine, onlyHandsOver, valuesHint } from '../../../shared/render/text/values-hint.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
@@ -57,10 +57,11 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
 }
 
 /** @throws LockkeeperError NOT_FOUND if any stack's diff is missing: a partial diff must not pass for the complete one. */
-function diffsOf(
+async function diffsOf(
   store: View['store'],
-  { digest, document }: PlanWithRequests,
+  { digest, document, shown }: PlanWithRequests,
 ): Promise<{ readonly line: string; readonly diff: string }[]> {
+  if (shown && onlyHandsOver(shown)) return [];
   // A stack that waits for another line's output has not been planned yet.
   const planned = document.lines.filter(
     (line) => isToolLine(line) && line.effects.some((effect) => isWrite(effect) && effect.action !== 'run'),

@@ -20,13 +20,16 @@ export const isWide = (line: LineReport): boolean => isToolLine(line) && isLong(
 
 const maxCommands = 3;
 
+/** A `resource forget` or `move` changes only the ledger, so no tool makes a diff. */
+export const onlyHandsOver = ({ forgets, movesTo }: RunReport): boolean => forgets === true || movesTo !== undefined;
+
 /** Undefined where no stack changes. A run that needs no approval has no digest: its diff is part of the tool's output. */
 export function valuesHint(
   report: RunReport,
   digest: string | undefined = report.approvalRequest?.digest,
 ): ValuesHint | undefined {
   const lines = report.lines.filter((line) => isToolLine(line) && line.changes.length > 0);
-  if (lines.length === 0) return undefined;
+  if (lines.length === 0 || onlyHandsOver(report)) return undefined;
   const text = lines.some(({ changes }) => changes.some(hidesValues))
     ? 'Some values are not shown. List them under `drift.show` in lockkeeper.yaml, or read the complete diff:'
     : 'Read the complete diff:';
