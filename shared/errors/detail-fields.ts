@@ -57,8 +57,8 @@ export const fieldsByCode = {
   DEPENDENCY_BLOCKED: { failed: text },
   /** `upstream`: the environment that the commit has not passed. `stopped`: it failed there, or its soak is void. */
   PROMOTION_PENDING: { upstream: text, stopped: flag },
-  /** `waiting`: the newer commit, if its run is still open. */
-  STALE: { waiting: text },
+  /** `waiting`: the newer commit, if its run is still open. `live`: a rollback has already brought this commit back. */
+  STALE: { waiting: text, live: flag },
   /** `by`: the id of the newer run. `tip`: the newer commit that replaced this run's commit. It may have no run of its own. */
   SUPERSEDED: { by: text, tip: text },
   /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */

@@ -214,6 +214,7 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
   if (!isOlder || (await isTip(ports, run, last))) return { is: 'apply' };
   const older = `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, which is already applied in this scope.`;
   if (run.scope !== mainScope || last.partial) return staleAfter(last, older);
+  if (last.live?.commit === run.commit && Object.keys(last.live.lines).length === 0) return alreadyLive(run, last.sha);
   const why = last.live
     ? `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, so only a rollback can apply it.`
     : older;
@@ -221,6 +222,12 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
   // The policy is not loaded yet, and with several plans a rollback must name one.
   const hint = `To go back, run \`${rollbackCommand(run, wasHere ? run.commit : undefined, { plan: run.plan.name })}\`.`;
   return { is: 'stale', why, problem: { code: 'STALE', message: why, hint } };
+}
+
+function alreadyLive({ commit }: Run, newer: string): CommitVerdict {
+  const why = `Commit ${commit.slice(0, 7)} is already live, through a rollback from ${newer.slice(0, 7)}.`;
+  const hint = `No action needed. To release again, apply ${newer.slice(0, 7)} or a later commit.`;
+  return { is: 'stale', why, problem: { code: 'STALE', message: why, hint, details: { live: true } } };
 }
 
 /** After a partial release, the older commit's other changes may be released nowhere. */

@@ -45,8 +45,9 @@ function outcomeOfStatus(report: RunReport): Outcome {
   if (status === 'stale' && report.problem?.code === 'TICK_STALE')
     return { glyph: '⏭️', title: `Dashboard request out of date, ${appliedSummary(report)}` };
   if (status === 'stale') {
-    const state = detailsOf(report.problem, 'STALE').waiting ? 'is waiting' : 'already applied';
-    return { glyph: '⏭️', title: `Newer commit ${state}, ${appliedSummary(report)}` };
+    const { waiting, live } = detailsOf(report.problem, 'STALE');
+    const state = live ? 'Commit already live' : `Newer commit ${waiting ? 'is waiting' : 'already applied'}`;
+    return { glyph: '⏭️', title: `${state}, ${appliedSummary(report)}` };
   }
   if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
   if (status === 'awaiting')

@@ -8,6 +8,7 @@ import { createRollbacks, policyFor, requestRollback, setting } from '../../../t
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { policyOf } from '../../policy/policy.ts';
+import { renderComment } from '../../render/github/comment.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { buildUndoRun } from '../../store/runs/undo.ts';
@@ -223,8 +224,18 @@ describe('afterwards', () => {
     expect(harness.provider.names()).toEqual(['orders=rows', 'price=1']);
   });
 
-  test('an apply of the earlier commit stays stale, and names the rollback', async () => {
+  test('an apply of the live commit stays stale, and says that it is live', async () => {
     const { rollBack, command, harness } = await released(2, 'staging');
+    await rollBack();
+
+    const report = await harness.report((await command('1', {})).id);
+
+    expect(report).toMatchObject({ status: 'stale', problem: { message: expect.stringContaining('is already live') } });
+    expect(renderComment(report).body).toContain('Commit already live');
+  });
+
+  test('an apply of an earlier commit stays stale, and names the rollback', async () => {
+    const { rollBack, command, harness } = await released(3, 'staging');
     await rollBack();
 
     const { status, problem } = await harness.report((await command('1', {})).id);
