@@ -257,7 +257,7 @@ export const codes = {
   ),
   COMMIT_NOT_PUSHED: refused(
     'an installation can only run commits that have been pushed',
-    'Commit and push your changes, then run the command again.',
+    'Commit and push your changes, then run the command again. If the commit is on another branch, merge it first.',
   ),
   AWS_ACCESS: run(
     'AWS credentials are missing, invalid or lack a permission',

@@ -53,6 +53,12 @@ describe('assertPushed', () => {
     });
   });
 
+  it('advises a merge if pushing the branch would not bring the commit', async () => {
+    clone.git('checkout', '--quiet', '-b', 'feature');
+    clone.commit({ 'notes.md': 'mine' });
+    await expect(check()).rejects.toMatchObject({ problem: { hint: expect.stringMatching(/^Merge it into main,/) } });
+  });
+
   it('rejects an unpushed branch', async () => {
     clone.git('checkout', '--quiet', '-b', 'feature');
     await expect(check({ branch: 'feature' })).rejects.toMatchObject({

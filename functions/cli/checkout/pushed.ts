@@ -37,8 +37,16 @@ export async function assertPushed(remote: Remote, { commit, branch, path, pullR
   const behind = await git(remote.root, 'merge-base', '--is-ancestor', commit, tip);
   // Status 1 means "not an ancestor". Other failures are inconclusive.
   if (!behind.ok && behind.status === 1)
-    throw notPushed(`Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`, pushHint);
+    throw notPushed(
+      `Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`,
+      (await isOnLocalBranch(remote.root, commit, branch))
+        ? pushHint
+        : `Merge it into ${branch}, or name a commit of that branch with --sha.`,
+    );
 }
+
+const isOnLocalBranch = async (root: string, commit: string, branch: string): Promise<boolean> =>
+  (await git(root, 'merge-base', '--is-ancestor', commit, `refs/heads/${branch}`)).ok;
 
 async function assertCommitted(root: string, path: string): Promise<void> {
   const status = await git(root, 'status', '--porcelain', '--', path);

@@ -29,6 +29,9 @@ it('rolls the default branch back from another branch with a broken plan file, a
     { more: true, releases: [{ current: true }] },
   ]);
   expect((await run('status')).text(screen)).toMatch(/Current +\w{7} +“change”/);
+  await expect(run('status --env preview')).rejects.toMatchObject({
+    problem: { hint: expect.stringContaining('`lockkeeper show`') },
+  });
   expect((await run('run list', '', [])).text(screen)).toMatch(/rollback +complete/);
 });
 

@@ -53,5 +53,6 @@ function select(
   const known = [...new Set(all.map((one) => one[field]))];
   const omit = `Omit ${field === 'plan' ? '--plan' : '--env'}`;
   const hint = known.length > 0 ? `${omit}, or choose from ${listed(known)}.` : `${omit}.`;
-  throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, hint);
+  const preview = field === 'environment' ? 'For a pull request or another branch, run `lockkeeper show`. ' : '';
+  throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, preview + hint);
 }

@@ -32,6 +32,8 @@ export function awsClientSettings(environment: Environment): AwsClientSettings {
 
 /** Fetches a CloudFormation stack's outputs. @throws LockkeeperError STACK_UNKNOWN if it is missing or not an installation; AWS errors. */
 export async function outputsOf(name: string, environment: Environment): Promise<Readonly<Record<string, string>>> {
+  if (name === '')
+    throw codedError('STACK_UNKNOWN', 'The installation’s name is empty.', 'Check the value of --installation.');
   const client = new CloudFormationClient(awsClientSettings(environment));
   try {
     const { Stacks: [cfnStack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
