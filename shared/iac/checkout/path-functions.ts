@@ -81,6 +81,15 @@ const format: PathFunction = ([pattern, ...args], { textsOf, concat, report }) =
 
 const isLong = (text: string): boolean => text.length > 256;
 
+/** The folder at the start of a relative path, and the rest. That folder's real name is unknown here, but an edit of an absolute path can reach it. */
+const splitStart = (path: string): readonly string[] => /^((?:\.\.?(?:\/+|$))+)(.*)/s.exec(path)?.slice(1) ?? [];
+
+/** After an edit of its folder, the rest of a path may be anywhere. */
+function movedElsewhere(path: string): Texts {
+  const [, rest = ''] = splitStart(path);
+  return rest === '' ? [] : [`**/${rest}`];
+}
+
 /** The replaced text can be anywhere in a path, so the folder before it counts whole. */
 const replace: PathFunction = ([text, search, replacement], { textsOf, report }) => {
   const [texts, sought] = [textsOf(text), constantOf(search)];
@@ -93,23 +102,36 @@ const replace: PathFunction = ([text, search, replacement], { textsOf, report })
     const at = isPattern ? (start?.length ?? -1) : one.indexOf(sought);
     return start === undefined || at < 0 ? [] : [`${one.slice(0, one.lastIndexOf('/', Math.max(at - 1, 0)) + 1)}**`];
   });
-  report(changed);
+  report([...changed, ...texts.flatMap(movedElsewhere)]);
   return computed;
 };
 
 /** For a string function such as `lower`. Returns the unedited text too, because `./` and `**` are placeholders, on which the edit may be wrong. */
 const edited =
-  (edit: (text: string, argument: string) => string): PathFunction =>
+  (edit: (text: string, argument: string) => string | Texts): PathFunction =>
   ([text, argument], evaluator) => {
     const constant = argument ? constantOf(argument) : '';
     if (constant === undefined) return anyEdit([text, argument] as Expression[], evaluator);
-    return [...new Set(evaluator.textsOf(text).flatMap((one) => [one, edit(one, constant)]))];
+    return [...new Set(evaluator.textsOf(text).flatMap((one) => [one, edit(one, constant)].flat()))];
   };
+
+/** `trimsuffix(path.cwd, "/live/app")` climbs two folders. */
+function withoutSuffix(text: string, suffix: string): Texts {
+  if (text.endsWith(suffix)) return [text.slice(0, text.length - suffix.length)];
+  const [start, rest = ''] = splitStart(text);
+  if (start === undefined) return [];
+  if (/\*|\.\./.test(rest)) return suffix.includes('/') ? computed : [];
+  if (!suffix.endsWith(rest && `/${rest}`)) return [];
+  const names = suffix.slice(0, suffix.length - rest.length).match(/[^/]+/g) ?? [];
+  // The suffix may start inside a name.
+  return [start + '/..'.repeat(names.length) + (suffix.startsWith('/') ? '' : '/**')];
+}
 
 /** Any part of a relative path may change, so the folder where it starts counts whole. */
 const anyEdit: PathFunction = (args, { textsOf, report }) => {
   const texts = args.flatMap(textsOf);
   report([...texts, ...texts.flatMap((one) => /^(?:\.\.?\/+)+/.exec(one)?.[0].concat('**') ?? [])]);
+  report(texts.flatMap(movedElsewhere));
   return computed;
 };
 
@@ -146,7 +168,7 @@ const functions = new Map(
     trim: anyEdit,
     trimprefix: edited((text, prefix) => (text.startsWith(prefix) ? text.slice(prefix.length) : text)),
     trimspace: anyArgument,
-    trimsuffix: edited((text, suffix) => (text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text)),
+    trimsuffix: edited(withoutSuffix),
     try: anyArgument,
     upper: edited((text) => text.toUpperCase()),
   }),
