@@ -11,6 +11,8 @@ export interface RepositoryFiles extends ProjectScan {
   readonly start: string;
   /** The file names of that folder and each one below it. */
   readonly folders: ReadonlyMap<string, readonly string[]>;
+  /** The file names of any folder of the repository, also outside `folders`. */
+  namesIn(folder: string): readonly string[];
   exists(path: string): boolean;
   /** Whether `.gitignore` names a file in one of `folders`. */
   isIgnored(path: string): boolean;
@@ -46,11 +48,7 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
         ? above
         : [...above, [folder, ignore({ ignorecase: false, allowRelativePaths: true }).add(own)] as const];
     rulesOf.set(folder, rules);
-    const plainFiles = entries.filter((entry) => !entry.isDirectory());
-    folders.set(
-      folder,
-      plainFiles.map(({ name }) => name),
-    );
+    folders.set(folder, fileNames(entries));
     for (const { name } of entries.filter((entry) => entry.isDirectory() && !generated.has(entry.name))) {
       const path = posix.join(folder, name);
       if (!ignores(rules, path, '/')) visit(path, rules);
@@ -63,6 +61,8 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
     folders,
     read,
     notes,
+    namesIn: (folder) =>
+      folders.get(folder) ?? (`${folder}/`.startsWith('../') ? [] : fileNames(entriesOf(join(top, folder)))),
     exists,
     isIgnored: (path) => ignores(rulesOf.get(posix.dirname(path)) ?? [], path, ''),
     matchesAny: (pattern) => matchesAny(folders, pattern),
@@ -72,6 +72,9 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
 
 const entriesOf = (folder: string): Dirent[] =>
   orUndefined(() => readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) ?? [];
+
+const fileNames = (entries: readonly Dirent[]): string[] =>
+  entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name);
 
 function matchesAny(folders: RepositoryFiles['folders'], pattern: string): boolean {
   const source = pattern.replace(/\*\*\/?|\*|\W/g, (part) => {

@@ -34,6 +34,55 @@ describe('init orders Terraform roots by remote states', () => {
     expect([each('depends_on'), warnings]).toEqual([{ app: ['net'] }, []]);
   });
 
+  const lookup = `variable "key" { default = "other" }\n${reads(state('${var.key}'))}`;
+  const calls = (source: string, more = ''): string => `module "m" {\n  source = "${source}"\n  ${more}\n}\n`;
+
+  it.each([
+    ['a literal', { 'app/main.tf': calls('../modules/a'), 'modules/a/main.tf': reads(state('net')) }],
+    ['an argument', { 'app/main.tf': calls('./a', 'key = "net"'), 'app/a/main.tf': lookup }],
+    [
+      'an argument that another module passes on',
+      {
+        'app/main.tf': `locals { n = "ne" }\n${calls('../modules/a', 'start = local.n')}`,
+        'modules/a/main.tf': calls('../b', 'key = "${var.start}t"'),
+        'modules/b/main.tf': lookup,
+      },
+    ],
+    [
+      'a literal, in modules that call each other',
+      { 'app/main.tf': calls('../modules/a'), 'modules/a/main.tf': calls('../a') + calls('./') + reads(state('net')) },
+    ],
+  ])('named in a local module by %s', async (_, files) => {
+    const others = { 'net/main.tf': backend('net'), 'other/main.tf': backend('other') };
+    const { each, warnings } = await init({ ...files, ...others, 'app/backend.tf': backend('app') });
+    expect([each('depends_on'), warnings]).toEqual([{ app: ['net'] }, []]);
+  });
+
+  it('and plans a root in every release if it passes a computed key to such a module', async () => {
+    const { each, plan } = await init({
+      'app/main.tf': backend('app') + calls('../modules/a', 'key = each.key'),
+      'other/main.tf': backend('other'),
+      'modules/a/main.tf': lookup,
+    });
+    expect([each('depends_on'), each('when_changed')]).toEqual([{}, { other: true }]);
+    expect(plan).toContain('module.m.terraform_remote_state.up');
+  });
+
+  it('also for a Terragrunt unit that reads one in its own code, its source or generated code', async () => {
+    const { each } = await init({
+      'net/main.tf': backend('net'),
+      'own/terragrunt.hcl': '',
+      'own/main.tf': reads(state('net')),
+      'sourced/terragrunt.hcl': 'terraform { source = "${get_repo_root()}/modules//a" }',
+      'modules/a/main.tf': reads(state('net')),
+      'written/terragrunt.hcl': `generate "up" {\n  contents = <<END\n${reads(state('net'))}END\n}`,
+      'given/terragrunt.hcl': 'terraform { source = "../modules/b" }\ninputs = { key = "net" }',
+      'modules/b/main.tf': lookup,
+    });
+    expect(each('depends_on')).toEqual({ own: ['net'], sourced: ['net'], written: ['net'] });
+    expect(Object.keys(each('when_changed'))).toEqual(['net', 'own', 'sourced', 'written']);
+  });
+
   it('but not by comments, heredocs or the states of other repositories', async () => {
     const dead = reads(state('net'));
     const { each, warnings } = await init({

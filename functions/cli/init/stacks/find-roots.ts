@@ -17,9 +17,10 @@ import { isConfigurationFile } from '../../../../shared/iac/terraform/declaratio
 import type { RepositoryFiles } from '../repository/repository-files.ts';
 import { cdktfStacks, outputOf } from './cdktf.ts';
 import { type FoundStack, isBelow } from './found-stack.ts';
+import { moduleBody } from './local-modules.ts';
 import { isPulumiProject, pulumiStacks } from './pulumi-stacks.ts';
-import { bucketNotes, rootBody, statesOf } from './remote-states.ts';
-import { terragruntUnits } from './terragrunt-units.ts';
+import { bucketNotes, statesOf } from './remote-states.ts';
+import { generatedBodies, terragruntUnits } from './terragrunt-units.ts';
 import { readTerramate } from './terramate.ts';
 
 export const samples = /(?:^|\/)(?:examples?|fixtures?|testdata|tests)(?:\/|$)/;
@@ -97,10 +98,7 @@ const isPartial = ({ header: [type, name], attributes, blocks, end }: Block): bo
 function configurationOf(files: RepositoryFiles, folder: string): Body {
   const isUnit = files.folders.get(folder)?.includes('terragrunt.hcl');
   const unit = parseHcl('terragrunt.hcl', (isUnit && files.read(folder, 'terragrunt.hcl')) || '');
-  const generated = blocksOf(unit, 'generate').map(({ attributes }) =>
-    parseHcl('generated.tf', outlineOf(attributes.get('contents'), () => 'computed') ?? ''),
-  );
-  return mergeBodies([rootBody(files, folder), unit, ...generated]);
+  return mergeBodies([moduleBody(files, folder), unit, ...generatedBodies(unit)]);
 }
 
 const localSourcesOf = (folder: string, body: Body): string[] =>

@@ -1,6 +1,13 @@
 /** Evaluates the simple expressions that name other stacks. Anything else is `undefined`; nothing is run. */
 import { posix } from 'node:path';
-import { type Body, blocksOf, constantOf, type Entry, type Expression } from '../../../../shared/iac/hcl/syntax.ts';
+import {
+  type Body,
+  blocksOf,
+  constantOf,
+  type Entry,
+  type Expression,
+  mergeBodies,
+} from '../../../../shared/iac/hcl/syntax.ts';
 
 /** Maps are functions, so that only the entries in use are evaluated. Numbers and booleans are text. */
 export type Value = string | readonly Value[] | Lookup | undefined;
@@ -29,6 +36,19 @@ export function attributesOf({ attributes }: Pick<Body, 'attributes'>, scope: Sc
     return known.set(name, evaluate(expression, scope) ?? computed).get(name);
   };
 }
+
+export const literals: Scope = { names: () => undefined };
+
+export const lastOf =
+  (lookups: readonly Lookup[]): Lookup =>
+  (name) =>
+    lookups.map((lookup) => lookup(name)).findLast((value) => value !== undefined);
+
+/** The defaults of a module's variables. */
+export const defaultsOf =
+  (body: Body): Lookup =>
+  (name) =>
+    attributesOf(mergeBodies(blocksOf(body, 'variable', name)), literals)('default');
 
 /** Adds the body's `local` values to a scope. */
 export function withLocals(body: Body, outer: Scope): Scope {

@@ -2,11 +2,21 @@
 import { posix } from 'node:path';
 import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
 import { type Body, blocksOf, mergeBodies } from '../../../../shared/iac/hcl/syntax.ts';
-import { isConfigurationFile } from '../../../../shared/iac/terraform/declarations.ts';
 import { isPlainMap } from '../../../../shared/json/json-value.ts';
 import type { RepositoryFiles } from '../repository/repository-files.ts';
 import type { Dependency, FoundStack } from './found-stack.ts';
-import { attributesOf, type Lookup, member, type Scope, textOf, withLocals } from './hcl-values.ts';
+import {
+  attributesOf,
+  defaultsOf,
+  type Lookup,
+  lastOf,
+  literals,
+  member,
+  type Scope,
+  textOf,
+  withLocals,
+} from './hcl-values.ts';
+import { moduleBody, moduleCalls } from './local-modules.ts';
 
 /** For each backend, the settings that select a state in its bucket. Roles and regions may differ for a reader. */
 const locations = new Map(
@@ -33,25 +43,26 @@ export const unknownState = 'state:unknown';
 
 type Params = FoundStack['params'];
 
-export const rootBody = ({ folders, read }: RepositoryFiles, path: string): Body =>
-  mergeBodies(
-    (folders.get(path) ?? []).filter(isConfigurationFile).map((name) => parseHcl(name, read(path, name) ?? '')),
-  );
-
 /** The key of a root's own state, and the states that it reads, given its line's workspace, backend and variables. */
 export function statesOf(files: RepositoryFiles, params: Params): Pick<FoundStack, 'keys' | 'dependencies'> {
-  const body = rootBody(files, params.path);
+  const body = moduleBody(files, params.path);
   const scope = scopeOf(files, params, body);
-  const dependencies = blocksOf(body, 'data', 'terraform_remote_state').map((block): Dependency => {
-    const given = attributesOf(block, scope);
-    const config: Lookup = (name) =>
-      member(name === 'name' ? member(given('config'), 'workspaces') : given('config'), name);
-    const key = stateKey(params.path, textOf(given('backend')), config, textOf(given('workspace') ?? 'default'));
-    const bucket = bucketKey(config);
-    const select = selectByBucket(bucket);
-    return { label: `terraform_remote_state.${block.header[2]}`, key, select, optional: bucket !== unknownBucket };
-  });
-  return { keys: ownKeys(files, params, body, scope), dependencies };
+  return { keys: ownKeys(files, params, body, scope), dependencies: statesReadBy(files, params.path, body, scope) };
+}
+
+/** The states that a configuration and its local modules read. */
+export function statesReadBy(files: RepositoryFiles, folder: string, body: Body, scope: Scope): Dependency[] {
+  return moduleCalls(files, { prefix: '', folder, body, scope }).flatMap((call) =>
+    blocksOf(call.body, 'data', 'terraform_remote_state').map((block): Dependency => {
+      const given = attributesOf(block, call.scope);
+      const config: Lookup = (name) =>
+        member(name === 'name' ? member(given('config'), 'workspaces') : given('config'), name);
+      const key = stateKey(folder, textOf(given('backend')), config, textOf(given('workspace') ?? 'default'));
+      const bucket = bucketKey(config);
+      const label = `${call.prefix}terraform_remote_state.${block.header[2]}`;
+      return { label, key, select: selectByBucket(bucket), optional: bucket !== unknownBucket };
+    }),
+  );
 }
 
 const unknownBucket = 'bucket:?';
@@ -84,7 +95,7 @@ function backendOf(files: RepositoryFiles, params: Params, body: Body, scope: Sc
 
 /** Warns if a backend that needs a bucket gets none from its block or the line. */
 export function bucketNotes(files: RepositoryFiles, params: Params): string[] {
-  const body = rootBody(files, params.path);
+  const body = moduleBody(files, params.path);
   const { type, config } = backendOf(files, params, body, scopeOf(files, params, body));
   return ['s3', 'gcs'].includes(type) && config('bucket') === undefined
     ? [`Its ${type} backend names no bucket. Set \`backend_config\`.`]
@@ -119,21 +130,13 @@ function scopeOf(files: RepositoryFiles, params: Params, body: Body): Scope {
     ...names.filter((name) => /\.auto\.tfvars(?:\.json)?$/.test(name)),
     ...[params['var_files'] ?? [], params['variables'] ?? []].flat(),
   ];
-  const defaults: Lookup = (name) => attributesOf(mergeBodies(blocksOf(body, 'variable', name)), literals)('default');
   const known = new Map<string, Lookup>([
-    ['var', lastOf([defaults, ...sources.map((source) => settingsOf(files, params.path, source))])],
+    ['var', lastOf([defaultsOf(body), ...sources.map((source) => settingsOf(files, params.path, source))])],
     ['terraform', () => String(params['workspace'] ?? 'default')],
     ['path', () => '.'],
   ]);
   return withLocals(body, { names: (name) => known.get(name) });
 }
-
-const literals: Scope = { names: () => undefined };
-
-const lastOf =
-  (lookups: readonly Lookup[]): Lookup =>
-  (name) =>
-    lookups.map((lookup) => lookup(name)).findLast((value) => value !== undefined);
 
 /** @param source a map, or the name of a file of settings. */
 function settingsOf(files: RepositoryFiles, folder: string, source: unknown): Lookup {
