@@ -26,6 +26,7 @@ import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
+import { assertJobHasCommit } from '../../checkout/named-commit.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { type Checkout, locateScope, type Release, releaseContext, resolveRelease } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
@@ -73,6 +74,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const { intent, lineCommand } = request;
   const { cwd, environment, reporter, target } = context;
   const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
+  if (file && lineCommand?.verb !== 'confirm' && !request.options.exec) await assertJobHasCommit(request, context);
   const checkout = await resolveRelease(request, environment, cwd);
   const lines = file ? activate(file, checkout, context) : [];
   const lineIds = lines.map(({ id }) => id);
