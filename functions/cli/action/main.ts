@@ -76,8 +76,12 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
     const context = { ...workspace, cwd: step.root };
     const { command, installation } = step.inputs;
     const skipped = skipReason(step, context.environment);
-    if (command === 'validate' || skipped)
-      return { step, skipped, result: await execute('validate', step.invocation, context) };
+    if (command === 'validate' || skipped) {
+      // Generated workflows pass the job's own commit, which deserves no warning.
+      const { sha, ...others } = step.invocation;
+      const flags = skipped || sha === context.environment['GITHUB_SHA'] ? others : step.invocation;
+      return { step, skipped, result: await execute('validate', flags, context) };
+    }
     if (installation !== undefined) {
       const print = ({ text }: CommandResult): void => console.result(text(console.screen));
       const { runInInstallation } = await import('./run-in-installation.ts');

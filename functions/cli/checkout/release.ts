@@ -179,7 +179,7 @@ export function locateScope(resolved: ResolvedScope, plan: string): LocatedScope
 /** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
 export function placeholderRelease(
   environment: string,
-  { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>,
+  { branch = 'branch', pr = 1 }: Partial<Selector>,
 ): ReleaseContext {
-  return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr, baseBranch: 'main' };
+  return { environment, scope: `pr-${pr}`, branch, sha: '0'.repeat(40), pullRequest: pr, baseBranch: 'main' };
 }

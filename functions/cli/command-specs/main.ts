@@ -1,4 +1,4 @@
-import { noSelectors, ofRecreation, ofRelease, ofRemoval } from '../selectors/declarations.ts';
+import { noSelectors, ofRecreation, ofRelease, ofRemoval, ofWorkingTree } from '../selectors/declarations.ts';
 import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -35,7 +35,7 @@ export const mainCommands = {
   validate: {
     summary: 'Check the plan file and lockkeeper.yaml for errors',
     details: 'Warns about what the policy would deny in each environment. Needs no credentials, state or network.',
-    selectors: ofRelease,
+    selectors: ofWorkingTree,
     examples: ['', '--env production'],
     access: 'read',
     load: async () => (await import('../commands/validate.ts')).validate,

@@ -1,12 +1,13 @@
 import type { Selection } from '../../../events/selection.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { hasPurpose } from '../../../shared/model/run/purpose.ts';
+import { hasPurpose, plannedBranch } from '../../../shared/model/run/purpose.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { ReleaseRef } from '../../../shared/model/run/rollback.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { damagedRunHint } from '../../../shared/model/run/run-codec.ts';
 import { isVerification } from '../../../shared/model/run/selection.ts';
+import { mainScope } from '../../../shared/plan/scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
@@ -99,7 +100,9 @@ const newestScans = async ({ store, repository }: View, isWanted?: RunTest): Pro
 export async function runs(view: View, given?: Filter): Promise<CommandResult> {
   const { store, repository, flags } = view;
   const filter = given && isFiltering(given) ? given : undefined;
-  const isWanted = filter && ((run: Run): boolean => mismatches(filter, run).length === 0);
+  const isWanted =
+    filter &&
+    ((run: Run): boolean => mismatches(filter, { ...run, branch: plannedBranch(run) ?? run.branch }).length === 0);
   const latest = await latestRuns(store, repository.id, isWanted);
   const listed = latest.map(listedRun);
   const waits = await waitingRows(store, latest, flags);
@@ -144,9 +147,15 @@ export const damagedRows = (ids: readonly string[]): string[] =>
     ? []
     : [...ids.map((id) => `Run ${plain(id.slice(0, 12))} is damaged (RECEIPT_CORRUPT).`), damagedRunHint, ''];
 
+const noMatchText = (filter: Filter): string =>
+  `No recent run matches ${plain(filterText(filter))}.` +
+  (filter.environment && filter.scope && filter.scope !== mainScope
+    ? ' A merge preview is in the default branch’s scope: select it with --sha.'
+    : '');
+
 const rowsOf = (listed: readonly ListedRun[], filter: Filter | undefined): string[] =>
   listed.length === 0
-    ? [filter ? `No recent run matches ${plain(filterText(filter))}.` : 'No runs yet.']
+    ? [filter ? noMatchText(filter) : 'No runs yet.']
     : ['Recent runs (start in UTC, run, kind, status, scope, commit, digest):', ...runRows(listed)];
 
 /** Adds the blocking freeze, if any, to each pending approval. */

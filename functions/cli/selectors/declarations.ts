@@ -30,6 +30,13 @@ export const noSelectors: Selectors = { uses: [] };
 /** Works on a plan file at a commit, in one environment and scope. */
 export const ofRelease: Selectors = { uses: selectorNames, readsPlanFile: true };
 
+/** Works on the files on disk. */
+export const ofWorkingTree: Selectors = {
+  ...ofRelease,
+  uses: ['plan', 'env', 'pr', 'branch'],
+  because: 'it reads the files on disk, so check out that commit first',
+};
+
 /** Works on the ledger of one plan, environment and scope, and records the commit. */
 export const ofLedger: Selectors = { uses: selectorNames };
 

@@ -22,6 +22,7 @@ describe('a selector that a command does not use', () => {
     ['run retry abc --env staging --sha abc', /^--env and --sha have no effect on run retry/],
     ['env freeze production --until 1d --reason x --plan web', /^--plan has no effect on env freeze/],
     ['show --sha abc --pr 1', /^--sha has no effect/],
+    ['validate --sha HEAD~1 --pr 1', /^--sha has no effect on validate: it reads the files on disk/],
     ['show 3f2a9c81e4d0 --pr 1', /^--pr has no effect/],
     ['run receipt abc --env production', /^--env has no effect/],
     ['exec --log --pr 1', /^--pr has no effect/],
@@ -86,7 +87,10 @@ it('a plan’s name, a git revision and a pull request select the same in every 
   expect(await listed('--plan ./web/plan.yaml --env production')).toEqual(['main', 'main']);
   expect(await listed('--sha HEAD~1')).toEqual(['main', 'main']);
   for (const flags of ['--pr 1', '--sha HEAD', '--branch feature']) expect(await listed(flags)).toEqual(['pr-1']);
+  expect((await run('run list --pr 2 --env production')).text).toContain('select it with --sha');
   expect((await run('run list --pr 2 --plan shpo')).text).toContain('No recent run matches plan shpo, scope pr-2.');
+  expect((await run('plan --plan shop --env production')).exit).toBe(0);
+  expect(await listed('--branch feature --env production')).toEqual(['main']);
 });
 
 it('a removal never falls back to the checked-out branch for an empty flag or for a commit', async () => {
