@@ -16,11 +16,15 @@ export interface Declarations {
 
 export const isConfigurationFile = (name: string): boolean => /^[^.].*\.(?:tf|tofu)(?:\.json)?$/.test(name);
 
+const rank = (name: string): number => Number(/(?:^|_)override\./.test(name));
+
+/** Sorts file names in the order in which Terraform merges them. */
+export const overridesLast = (a: string, b: string): number => rank(a) - rank(b);
+
 /** @param files text by file name. Override files win, as in Terraform. */
 export function declarationsIn(files: Readonly<Record<string, string>>): Declarations {
-  const rank = (name: string): number => Number(/(?:^|_)override\./.test(name));
   const bodies = Object.entries(files)
-    .sort(([a], [b]) => rank(a) - rank(b))
+    .sort(([a], [b]) => overridesLast(a, b))
     .map(([name, text]) => parseHcl(name, text));
   const variables = new Map<string, DeclaredVariable>();
   for (const { header, attributes } of blocksOf(mergeBodies(bodies), 'variable')) {

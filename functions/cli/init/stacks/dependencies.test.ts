@@ -49,6 +49,17 @@ describe('init orders Terraform roots by remote states', () => {
       },
     ],
     [
+      'a source that is built from a local',
+      {
+        'app/main.tf': `locals { m = "../modules" }\n${calls('${local.m}/a', 'key = "net"')}`,
+        'modules/a/main.tf': lookup,
+      },
+    ],
+    [
+      'an override of the call',
+      { 'app/main.tf': calls('./a'), 'app/a_override.tf': 'module "m" { key = "net" }', 'app/a/main.tf': lookup },
+    ],
+    [
       'a literal, in modules that call each other',
       { 'app/main.tf': calls('../modules/a'), 'modules/a/main.tf': calls('../a') + calls('./') + reads(state('net')) },
     ],
@@ -66,6 +77,33 @@ describe('init orders Terraform roots by remote states', () => {
     });
     expect([each('depends_on'), each('when_changed')]).toEqual([{}, { other: true }]);
     expect(plan).toContain('module.m.terraform_remote_state.up');
+  });
+
+  it.each([
+    ['is known to be 0', 'var.read ? 1 : 0', { app: true, net: true }],
+    ['may be 0', 'var.read == true ? 1 : 0', { app: true }],
+  ])('but not against the real order by a block whose count %s', async (_, count, skipped) => {
+    const { each } = await init({
+      'app/main.tf': backend('app') + reads(state('net')),
+      'net/main.tf': backend('net') + calls('../modules/a', 'read = false'),
+      'modules/a/main.tf': reads(state('app'), `count = ${count}`),
+    });
+    expect([each('depends_on'), each('when_changed')]).toEqual([{ app: ['net'] }, skipped]);
+  });
+
+  it('and plans a stack in every release if its computed source could be a module that reads a state', async () => {
+    const unit = (name: string): string =>
+      `terraform { source = "\${get_parent_terragrunt_dir("root")}/modules//${name}" }`;
+    const { each, plan } = await init({
+      'net/main.tf': backend('net'),
+      'app/main.tf': backend('app') + calls('${var.base}/look'),
+      'reader/terragrunt.hcl': unit('look'),
+      'plain/terragrunt.hcl': unit('queue'),
+      'modules/look/main.tf': reads(state('net')),
+      'modules/queue/main.tf': '',
+    });
+    expect(each('when_changed')).toEqual({ net: true, plain: true });
+    expect(plan).toContain('a module whose source is computed');
   });
 
   it('also for a Terragrunt unit that reads one in its own code, its source or generated code', async () => {

@@ -31,6 +31,8 @@ export interface Dependency {
   select?(candidates: readonly PlacedStack[], reader: PlacedStack): readonly PlacedStack[];
   /** The user declared this order, so it is the last to go from a cycle. */
   readonly declared?: boolean;
+  /** Its block may have no instance, so it is the first to go from a cycle. */
+  readonly conditional?: boolean;
   /** It may belong to another repository, so that finding no stack is normal. */
   readonly optional?: boolean;
 }

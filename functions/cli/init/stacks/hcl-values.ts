@@ -84,6 +84,10 @@ function evaluate(node: Expression, scope: Scope): Value {
       );
     case 'call':
       return call(node.name, each(node.args), scope);
+    case 'conditional': {
+      const branch = node.branches[['true', 'false'].indexOf(textOf(evaluate(node.condition, scope)) ?? '')];
+      return branch && evaluate(branch, scope);
+    }
     case 'list':
       return each(node.items);
     case 'object':

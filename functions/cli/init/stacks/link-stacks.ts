@@ -9,9 +9,12 @@ export interface Note {
   readonly detail?: string;
 }
 
+/** The weakest link is the first to go from a cycle. */
+const strengths = { conditional: 0, inferred: 1, declared: 2 } as const;
+
 export interface Links {
-  /** For each line that runs first, whether the user declared that order. */
-  readonly after: Map<string, boolean>;
+  /** For each line that runs first, the greatest of `strengths` among the reasons. */
+  readonly after: Map<string, number>;
   readonly notes: Note[];
   /** False if it reads a stack that `after` lacks, so that a skipped plan could miss a new output. */
   isComplete: boolean;
@@ -41,13 +44,15 @@ function linksOf(
     const candidates = key === anyStack ? stacks : (owners.get(key) ?? []);
     const found = select?.(candidates, stack) ?? candidates;
     const near = found.filter(({ environment }) => environment === stack.environment);
-    for (const { id } of near.filter(isOther)) links.after.set(id, declared || links.after.get(id) === true);
+    const strength = strengths[declared ? 'declared' : dependency.conditional ? 'conditional' : 'inferred'];
+    for (const { id } of near.filter(isOther)) links.after.set(id, Math.max(strength, links.after.get(id) ?? 0));
     if (near.length > 0) continue;
     for (const { id } of found) elsewhere.add(id);
     const isUnsure = !dependency.optional || owners.get(unknownState)?.some(isOther) === true;
     const mayBeHere = key?.startsWith('state:') === true && isUnsure;
     const note = found.length === 0 ? unmatchedNote(dependency, mayBeHere) : undefined;
-    if (note !== undefined) links.notes.push(note);
+    if (note && !links.notes.some(({ text, detail }) => text === note.text && detail === note.detail))
+      links.notes.push(note);
     if (!declared && (note !== undefined || found.length > 0)) links.isComplete = false;
   }
   const text = 'It depends on stacks in another environment. `depends_on` cannot name them, so release them first.';
@@ -74,7 +79,7 @@ function previousGroup({ group = Number.NEGATIVE_INFINITY, environment }: Placed
   return { label: 'an earlier group', key: anyStack, select, declared: true, optional: true };
 }
 
-/** Removes one link from each cycle: an inferred one if possible, and from the line that most others depend on. */
+/** Removes one link from each cycle: a weakest one, and from the line that most others depend on. */
 function breakCycles(links: ReadonlyMap<string, Links>): void {
   const dependants = Map.groupBy(
     [...links.values()].flatMap(({ after }) => [...after.keys()]),
@@ -86,7 +91,9 @@ function breakCycles(links: ReadonlyMap<string, Links>): void {
     const edges = cycle.map((id, at) => {
       const target = cycle[(at + 1) % cycle.length] ?? '';
       const own = links.get(id);
-      return { own, target, weight: own?.after.get(target) ? 0 : (dependants.get(id)?.length ?? 0), at };
+      const strength = own?.after.get(target) ?? 0;
+      const needed = strength === strengths.declared ? 0 : (dependants.get(id)?.length ?? 0);
+      return { own, target, weight: needed - strength * links.size, at };
     });
     const { own, target, at } = edges.reduce((best, edge) => (edge.weight > best.weight ? edge : best));
     if (own === undefined) return;

@@ -16,7 +16,7 @@ import {
   textOf,
   withLocals,
 } from './hcl-values.ts';
-import { moduleBody, moduleCalls } from './local-modules.ts';
+import { instancesIn, type ModuleCall, moduleBody, moduleCalls } from './local-modules.ts';
 
 /** For each backend, the settings that select a state in its bucket. Roles and regions may differ for a reader. */
 const locations = new Map(
@@ -47,20 +47,30 @@ type Params = FoundStack['params'];
 export function statesOf(files: RepositoryFiles, params: Params): Pick<FoundStack, 'keys' | 'dependencies'> {
   const body = moduleBody(files, params.path);
   const scope = scopeOf(files, params, body);
-  return { keys: ownKeys(files, params, body, scope), dependencies: statesReadBy(files, params.path, body, scope) };
+  return {
+    keys: ownKeys(files, params, body, scope),
+    dependencies: statesReadBy(files, { folder: params.path, body, scope, certainty: 'sure' }),
+  };
 }
 
 /** The states that a configuration and its local modules read. */
-export function statesReadBy(files: RepositoryFiles, folder: string, body: Body, scope: Scope): Dependency[] {
-  return moduleCalls(files, { prefix: '', folder, body, scope }).flatMap((call) =>
-    blocksOf(call.body, 'data', 'terraform_remote_state').map((block): Dependency => {
+export function statesReadBy(files: RepositoryFiles, root: Omit<ModuleCall, 'prefix'>): Dependency[] {
+  return moduleCalls(files, { ...root, prefix: '' }).flatMap((call) =>
+    instancesIn(call, 'data', 'terraform_remote_state').map((block): Dependency => {
+      if (block.certainty === 'guess') return { label: 'a module whose source is computed' };
       const given = attributesOf(block, call.scope);
       const config: Lookup = (name) =>
         member(name === 'name' ? member(given('config'), 'workspaces') : given('config'), name);
-      const key = stateKey(folder, textOf(given('backend')), config, textOf(given('workspace') ?? 'default'));
+      const key = stateKey(root.folder, textOf(given('backend')), config, textOf(given('workspace') ?? 'default'));
       const bucket = bucketKey(config);
       const label = `${call.prefix}terraform_remote_state.${block.header[2]}`;
-      return { label, key, select: selectByBucket(bucket), optional: bucket !== unknownBucket };
+      return {
+        label,
+        key,
+        select: selectByBucket(bucket),
+        optional: bucket !== unknownBucket,
+        conditional: block.certainty === 'maybe',
+      };
     }),
   );
 }
@@ -86,7 +96,8 @@ const selectByBucket =
 
 function backendOf(files: RepositoryFiles, params: Params, body: Body, scope: Scope): { type: string; config: Lookup } {
   const settings = mergeBodies(blocksOf(body, 'terraform'));
-  const [backend] = [...blocksOf(settings, 'backend'), ...blocksOf(settings, 'cloud')];
+  // An override file's comes last.
+  const backend = settings.blocks.findLast(({ header: [type] }) => type === 'backend' || type === 'cloud');
   const type = backend === undefined ? 'local' : (backend.header[1] ?? 'remote');
   const declared = mergeBodies(backend ? [backend, ...blocksOf(backend, 'workspaces')] : []);
   const parts = [params['backend_config'] ?? []].flat().map((part) => settingsOf(files, params.path, part));
