@@ -26,7 +26,7 @@ import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
-import { assertJobHasCommit } from '../../checkout/named-commit.ts';
+import { selectForJob } from '../../checkout/other-pull-request.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { type Checkout, locateScope, type Release, releaseContext, resolveRelease } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
@@ -62,6 +62,7 @@ import type { StorageOptions } from './state/local-storage.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
 import { startSpareProcess } from './workers/job-program.ts';
+import { runnerHost } from './workers/runner-host.ts';
 import { actingUser, attribution, localUser, runAuthor } from './writer.ts';
 
 interface LocalContext extends Context {
@@ -74,8 +75,10 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const { intent, lineCommand } = request;
   const { cwd, environment, reporter, target } = context;
   const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
-  if (file && lineCommand?.verb !== 'confirm' && !request.options.exec) await assertJobHasCommit(request, context);
-  const checkout = await resolveRelease(request, environment, cwd);
+  // A confirmation refers to an existing run, and `exec` to the applied commit.
+  const needsCommit = file !== undefined && lineCommand?.verb !== 'confirm' && !request.options.exec;
+  const ofJob = needsCommit && inCi(environment) ? await selectForJob(request, context, runnerHost(cwd, context)) : {};
+  const checkout = await resolveRelease({ ...request, ...ofJob }, environment, cwd);
   const lines = file ? activate(file, checkout, context) : [];
   const lineIds = lines.map(({ id }) => id);
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
