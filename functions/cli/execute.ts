@@ -16,7 +16,7 @@ import { isReadingCommand } from './model/read-only.ts';
 import { type CommandResult, reportsOf } from './model/result.ts';
 import { markSimulated, simulatedNothing } from './output/simulated.ts';
 import { withWaitingRuns } from './output/waiting-runs.ts';
-import { selectorsFor, unusedSelectorNote } from './selectors/check.ts';
+import { jobCommitNote, selectorsFor, unusedSelectorNote } from './selectors/check.ts';
 import { resolveSelectors } from './selectors/resolve.ts';
 
 export type InputOf<Name extends CommandName> = Target &
@@ -41,6 +41,8 @@ export async function execute<Name extends CommandName>(
   const input = (await resolveSelectors(selectorsFor(selectors, flags), flags, context)) as InputOf<Name>;
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   await checkPullRequestUrl(name, input as Partial<Invocation>, context);
+  const kept = name === 'plan' || name === 'apply' ? jobCommitNote(flags, context.environment) : undefined;
+  if (kept) context.reporter.note(kept);
   const handler = (await load()) as CommandHandler<InputOf<Name>, FrontEndContext>;
   let usesState = false;
   const backend = selectBackend(name, input, context, () => {

@@ -33,9 +33,10 @@ function githubFacts(environment: Environment): Facts {
   });
 }
 
-/** Whether this GitHub Actions job is for a pull request from another repository. A deleted fork has no `repo`. */
+/** Whether this GitHub Actions job is for a pull request from another repository, or follows such a job. A deleted fork has no `repo`. */
 export function isForkEvent(environment: Environment): boolean {
-  const { pull_request: pull, repository } = githubEvent(environment['GITHUB_EVENT_PATH']);
+  const { pull_request: pull, workflow_run: cause, repository } = githubEvent(environment['GITHUB_EVENT_PATH']);
+  if (cause?.head_repository !== undefined) return cause.head_repository?.id !== repository?.id;
   return pull !== undefined && pull.head?.repo?.id !== repository?.id;
 }
 
@@ -114,7 +115,11 @@ export function hostRepositoryId(environment: Environment, remote: string | unde
 
 interface GithubEvent {
   readonly inputs?: Readonly<Record<string, unknown>> | null;
-  readonly workflow_run?: { readonly event?: string; readonly head_branch?: string };
+  readonly workflow_run?: {
+    readonly event?: string;
+    readonly head_branch?: string;
+    readonly head_repository?: { readonly id?: number } | null;
+  };
   readonly number?: number;
   readonly pull_request?: {
     readonly number?: number;

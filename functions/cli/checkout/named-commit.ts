@@ -21,7 +21,8 @@ export async function namedCommit(
   { environment, cwd }: Pick<Context, 'environment' | 'cwd'>,
 ): Promise<string | undefined> {
   if (selector.sha || environment['LOCKKEEPER_CTX_SHA']) return undefined;
-  if (ciFacts(environment).sha !== undefined) return (await otherPullRequest(selector, { environment, cwd }))?.sha;
+  const other = await otherPullRequest(selector, { environment, cwd });
+  if (other || ciFacts(environment).sha !== undefined) return other?.sha;
   const { branch, pullRequest } = normalizeFacts(withoutEmpty({ branch: selector.branch, pullRequest: selector.pr }));
   if (branch === undefined && !pullRequest) return undefined;
   const checkedOut = (await localGit(cwd))?.facts.branch;

@@ -8,8 +8,10 @@ import { sha256 } from '../../../shared/json/sha256.ts';
 import { pluginSchemes } from '../../../shared/secrets/reference.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { loadedPlugins as loaded, type UnmergedPlugin } from '../backends/loaded-plugins.ts';
+import { runnerHost } from '../backends/local/workers/runner-host.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
+import { refuseForkCheckout } from '../checkout/job-checkout.ts';
 import { type Checkout, resolveCheckout, resolveRelease } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import { addExports, type PluginExports } from './exports.ts';
@@ -27,7 +29,7 @@ const withoutLines = /^(state|keys|secrets|setup)\b/;
 
 /**
  * Makes the plugins' ops and secret sources available to a command, if it can use them.
- * @throws LockkeeperError PLUGIN_INVALID, PLUGIN_UNMERGED
+ * @throws LockkeeperError PLUGIN_INVALID, PLUGIN_UNMERGED; USAGE for a fork's checkout
  */
 export async function loadPlugins(use: PluginUse & { readonly access: string }, context: Context): Promise<void> {
   const { command, input, access } = use;
@@ -40,6 +42,8 @@ export async function loadPlugins(use: PluginUse & { readonly access: string }, 
       `${pluginsVariable} has no effect with --installation. ` +
         'An installation gets adapters when it is built: see docs/guides/adapters.md.',
     );
+  if (!isOnFiles && inCi(context.environment))
+    await refuseForkCheckout(input, context, runnerHost(context.cwd, context));
   const checkout = await checkoutOf(use, isOnFiles, context);
   const protection = isOnFiles || input.sim ? undefined : await findProtection(use, checkout, context);
   const before = loaded.protection;

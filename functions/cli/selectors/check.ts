@@ -1,7 +1,12 @@
 /** Compares the selectors that a user typed with those that the command declares. */
 import { spelled } from '../../../events/command-spelling.ts';
 import { usageError } from '../../../shared/errors/error.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { ciFacts } from '../checkout/ci-variables.ts';
+import { withoutEmpty } from '../checkout/facts.ts';
+import { normalizeFacts } from '../checkout/ref-forms.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
+import type { Context } from '../model/context.ts';
 import type { Invocation, Selector } from '../model/input.ts';
 import { type SelectorName, type Selectors, selectorNames } from './declarations.ts';
 
@@ -29,6 +34,15 @@ export function unusedSelectorNote(name: string, declared: Selectors, flags: Inv
   if (unused.length > 0) return `${noEffect(unused)} on ${spelled(name)}${because ? `: ${because}` : ''}.`;
   const empty = removes ? [] : emptySelectors(flags);
   return empty.length === 0 ? undefined : `${noEffect(empty)} without a value.`;
+}
+
+/** A note if a CI job names another branch but no commit, because from a terminal that selects the branch's tip. */
+export function jobCommitNote(flags: Partial<Selector>, environment: Context['environment']): string | undefined {
+  const job = ciFacts(environment);
+  const { branch, pullRequest } = normalizeFacts(withoutEmpty({ branch: flags.branch, pullRequest: flags.pr }));
+  if (!job.sha || !branch || branch === job.branch || pullRequest || job.pullRequest) return undefined;
+  if (flags.sha || environment['LOCKKEEPER_CTX_SHA']) return undefined;
+  return `This job releases its own commit ${job.sha.slice(0, 7)} in the scope of ${plain(branch)}. For that branch’s code, check it out and pass --sha.`;
 }
 
 /** For example `--pr and --sha have no effect`. */

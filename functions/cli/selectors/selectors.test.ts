@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseCommandLine, parseInvocation } from '../command-line.ts';
 import { type CommandName, commandTable } from '../command-table.ts';
 import { newRepository } from '../first-use.fixture.ts';
-import { selectorsFor, unusedSelectorNote } from './check.ts';
+import { jobCommitNote, selectorsFor, unusedSelectorNote } from './check.ts';
 import { checkRemoval } from './removal.ts';
 import { resolveSelectors } from './resolve.ts';
 
@@ -111,6 +111,13 @@ it('a removal never falls back to the checked-out branch for an empty flag or fo
   expect((await run('show')).document['managed']).toHaveLength(1);
   expect((await run('destroy --sha HEAD')).exit).toBe(0);
   expect((await run('show')).document['managed']).toEqual([]);
+});
+
+it('a job that names another branch is told whose commit it releases', () => {
+  const job = { GITLAB_CI: 'true', CI_COMMIT_REF_NAME: 'main', CI_COMMIT_SHA: 'a'.repeat(40) };
+  expect(jobCommitNote({ branch: 'demo' }, job)).toContain('its own commit aaaaaaa in the scope of demo');
+  for (const flags of [{}, { branch: 'main' }, { branch: 'demo', sha: 'b' }, { branch: 'demo', pr: 1 }])
+    expect(jobCommitNote(flags, job)).toBeUndefined();
 });
 
 it('an option before its command is not offered as its own correction', () => {

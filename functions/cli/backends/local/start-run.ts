@@ -26,7 +26,7 @@ import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
-import { selectForJob } from '../../checkout/other-pull-request.ts';
+import { selectForJob } from '../../checkout/job-checkout.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { type Checkout, locateScope, type Release, releaseContext, resolveRelease } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
