@@ -1,4 +1,5 @@
 /** Notifies of a CI job on shared state whose failure no run reports. */
+
 import { codes } from '../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
@@ -9,9 +10,9 @@ import { type FailedJob, notifyJobFailed } from '../../../shared/reporting/publi
 import { loadNotifyPolicy } from '../../../shared/reporting/publish/notify-policy.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
-import { defaultPlanName } from '../checkout/plan-name.ts';
 import { resolveCheckout, resolveRelease } from '../checkout/release.ts';
 import { jobUser } from '../ci/job-user.ts';
+import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';

@@ -12,8 +12,8 @@ import { policyFile, policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
 import { policySchema } from '../../../shared/policy/schema/file.ts';
 import { readYaml } from '../../../shared/yaml/read.ts';
+import { defaultPlanName } from '../model/chosen-plan.ts';
 import { fileAt } from './git.ts';
-import { defaultPlanName } from './plan-name.ts';
 import type { Checkout } from './release.ts';
 
 /** The plans that a checkout's policy lists, with paths from the repository root. Empty if it has only the default plan. */

@@ -24,9 +24,6 @@ export async function committedPolicies(root: string): Promise<Policy[]> {
   return shown.flatMap((one) => (one.ok ? (readPolicy(one.text, policyPath, { anyScheme: true }).policy ?? []) : []));
 }
 
-/** The plan name wherever lockkeeper.yaml gives none. */
-export const defaultPlanName = 'main';
-
 /** Whether a word could be the name of a plan in the policy. */
 export const isPlanName = (word: string): boolean => planNamePattern.test(word);
 

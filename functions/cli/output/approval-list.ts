@@ -7,7 +7,7 @@ import { formatUtc } from '../../../shared/render/text/labels.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
 import { freezeText, hotfixCommand } from '../../../shared/store/freezes/active-freeze.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
-import { defaultPlanName } from '../checkout/plan-name.ts';
+import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Screen } from '../model/result.ts';
 import { type HintFlags, withFlags } from './next-command.ts';
 

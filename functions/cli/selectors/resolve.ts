@@ -1,4 +1,5 @@
 /** Gives `--plan` and `--sha` the same meaning in every command. `checkout/release.ts` fills in what the flags leave out. */
+
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
@@ -6,9 +7,10 @@ import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { planSpellings, planWithPath } from '../../../shared/plan/plan-path.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { fullSha } from '../checkout/local-git.ts';
-import { defaultPlanName, isFile, isPlanName, planReference } from '../checkout/plan-name.ts';
+import { isFile, isPlanName, planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import { resolveCheckout } from '../checkout/release.ts';
+import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector, Target } from '../model/input.ts';
 import type { Selectors } from './declarations.ts';

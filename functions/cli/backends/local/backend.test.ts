@@ -1,4 +1,5 @@
 /** The local backend in a long-lived process. test/e2e/cli-folder.test.ts covers separate processes. */
+
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
@@ -8,7 +9,7 @@ import { openVault } from '../../../../infra/local/secrets/vault.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { ledgerKey } from '../../../../shared/table/keys.ts';
-import { defaultPlanName } from '../../checkout/plan-name.ts';
+import { defaultPlanName } from '../../model/chosen-plan.ts';
 import type { Context } from '../../model/context.ts';
 import { receiptsView } from '../../ui/queries/receipts.ts';
 import { createLocalBackend } from './backend.ts';

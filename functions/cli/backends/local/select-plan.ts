@@ -23,8 +23,9 @@ import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.t
 import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';
 import { readPlanBytes } from '../../checkout/plan-file.ts';
-import { defaultPlanName, isFile, isPlanName } from '../../checkout/plan-name.ts';
+import { isFile, isPlanName } from '../../checkout/plan-name.ts';
 import type { ResolvedScope } from '../../checkout/release.ts';
+import { defaultPlanName } from '../../model/chosen-plan.ts';
 import type { Store } from '../../model/session.ts';
 import type { PlanChoice, StartRequest } from '../backend.ts';
 

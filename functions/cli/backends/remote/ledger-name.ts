@@ -3,7 +3,8 @@ import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/r
 import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import { headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { defaultPlanName, isPlanName } from '../../checkout/plan-name.ts';
+import { isPlanName } from '../../checkout/plan-name.ts';
+import { defaultPlanName } from '../../model/chosen-plan.ts';
 import type { Store } from '../../model/session.ts';
 
 /**
