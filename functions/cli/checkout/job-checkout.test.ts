@@ -49,6 +49,7 @@ test.each<[string, Partial<Selector>, () => Variables]>([
   ['a variable', {}, () => job('heads/main', { LOCKKEEPER_CTX_PR: '4' })],
   ['a ref', { branch: 'refs/pull/4/merge' }, () => job('heads/main')],
   ['another branch', { pr: 4 }, () => job('heads/develop')],
+  ['a job without a branch', { pr: 4 }, () => ({ CIRCLECI: 'true', CIRCLE_SHA1: main })],
   ['Jenkins', { pr: 4 }, () => ({ JENKINS_URL: 'https://ci.example.test', BRANCH_NAME: 'main' })],
   ['GitLab', { pr: 14 }, () => ({ GITLAB_CI: 'true', CI_COMMIT_REF_NAME: 'main', CI_COMMIT_SHA: main })],
 ])('a job releases the head of the pull request that it names, not its own commit: %s', async (_, flags, variables) => {
@@ -73,6 +74,11 @@ test('a head that nothing shows is not taken to be the default branch’s commit
   expect(await locally({ pr: 99 }, job('heads/main'))).toEqual({ sha: head, branch: 'feat' });
 });
 
+test('a job for the deployment of a pull request’s head gets its branch', async () => {
+  checkOut(head);
+  expect(await locally({ pr: 4 }, { GITHUB_ACTIONS: 'true', GITHUB_SHA: head })).toEqual({ sha: head, branch: 'feat' });
+});
+
 test('--sha needs that commit’s plan file, and the job’s branch is never the pull request’s', async () => {
   await expect(locally({ pr: 4, sha: head }, job('heads/main'))).rejects.toThrow(`not checked out ${head.slice(0, 7)}`);
   await expect(locally({ pr: 99, sha: main }, job('heads/main'))).rejects.toThrow('Cannot determine the branch');
@@ -94,6 +100,8 @@ test('so is any checkout that git cannot place on a branch, also before plugins 
   await expect(beforePlugins(9)).resolves.toBeUndefined();
   checkOut(foreign);
   await expect(locally({ pr: 9 }, { TF_BUILD: 'True', BUILD_SOURCEBRANCH: 'main' })).rejects.toThrow('from a fork');
+  const deployment = { GITHUB_ACTIONS: 'true', GITHUB_SHA: foreign };
+  await expect(locally({ pr: 9, branch: 'feat' }, deployment)).rejects.toThrow('from a fork');
   const merge = clone.commit({ other: '' });
   for (const pr of [9, 99]) {
     await expect(locally({ pr, sha: merge, branch: 'feat' }, job('heads/main'))).rejects.toThrow('from a fork');

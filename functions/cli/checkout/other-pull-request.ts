@@ -23,7 +23,7 @@ interface Head {
 export interface OtherPullRequest extends Head {
   readonly number: number;
   readonly checkedOut: string | undefined;
-  /** The commit that the job runs for. */
+  /** The commit that the job runs for, unless that is the head. */
   readonly jobCommit: string | undefined;
 }
 
@@ -37,7 +37,7 @@ export async function otherPullRequest(
   host?: Host,
 ): Promise<OtherPullRequest | undefined> {
   const job = { ...detachedCiFacts(environment), ...ciFacts(environment) };
-  if (job.branch === undefined) return undefined;
+  if (job.branch === undefined && job.sha === undefined) return undefined;
   const { pullRequest: number, repository } = await resolveScope(selector, environment, cwd);
   if (number === undefined || number === job.pullRequest) return undefined;
   const checkedOut = await fullSha(cwd, 'HEAD');
@@ -50,11 +50,12 @@ export async function otherPullRequest(
         state: pull.head.fork ? 'fork' : pull.open ? 'open' : 'closed',
       }
     : await headInGit(cwd, number, checkedOut, repository.defaultBranch);
-  // Some systems name no commit. There, any but the pull request's head is taken to be the job's.
-  const jobCommit = job.sha ?? (checkedOut === head.sha ? undefined : checkedOut);
+  // Some systems name no commit, and a job for a deployment can run for a fork's.
+  const named = job.sha ?? checkedOut;
+  const jobCommit = named === head.sha ? undefined : named;
   const isBranchJob = !job.pullRequest && job.branch !== repository.defaultBranch;
   // A job of the pull request's own branch keeps its commit, even if a later push has replaced it.
-  const isOwn = head.branches.includes(job.branch) || (isBranchJob && !head.sha && checkedOut === jobCommit);
+  const isOwn = head.branches.includes(job.branch ?? '') || (isBranchJob && !head.sha && checkedOut === jobCommit);
   return isOwn ? undefined : { ...head, number, checkedOut, jobCommit };
 }
 
