@@ -87,6 +87,16 @@ workflows:
     policy_check: { steps: [show] }
 `;
 
+  it('without a variable that a later file overrides', async () => {
+    const flags = '[-var, early=1, -var, kept=1, -var-file=a.tfvars, -var, late=1]';
+    const { lines } = await init({
+      'atlantis.yaml': `projects: [{ dir: net }]\nworkflows: { default: { plan: { steps: [{ plan: { extra_args: ${flags} } }] } } }`,
+      'net/main.tf': root,
+      'net/a.tfvars': 'early = 2\nlate = 2\n',
+    });
+    expect(lines).toEqual({ net: { path: 'net', var_files: ['a.tfvars'], variables: { kept: '1', late: '1' } } });
+  });
+
   it('into lines, and names everything else without its values', async () => {
     const { lines, text, plan } = await init({
       'atlantis.yaml': atlantis,

@@ -8,6 +8,8 @@ export interface Workflow {
   engine?: 'terraform' | 'tofu';
   readonly varFiles: string[];
   readonly variables: Record<string, string>;
+  /** For each variable, how many of `varFiles` came before it. A later file overrides it. */
+  readonly filesBefore: Map<string, number>;
   readonly backend: (string | Record<string, string>)[];
   readonly notes: string[];
 }
@@ -20,7 +22,7 @@ export function convertWorkflow(
   stages: Readonly<Record<string, unknown>>,
   known: ReadonlyMap<string, string>,
 ): Workflow {
-  const workflow: Workflow = { varFiles: [], variables: {}, backend: [], notes: [] };
+  const workflow: Workflow = { varFiles: [], variables: {}, filesBefore: new Map(), backend: [], notes: [] };
   for (const [stage, definition] of Object.entries(stages)) {
     const steps = isPlainMap(definition) ? definition['steps'] : undefined;
     if (!Array.isArray(steps) || !['plan', 'apply'].includes(stage)) workflow.notes.push(`the \`${stage}\` stage`);
@@ -68,7 +70,7 @@ function convertVariable(workflow: Workflow, { name, value, command }: Readonly<
 }
 
 function convertFlag(
-  { varFiles, variables, backend, notes }: Workflow,
+  { varFiles, variables, filesBefore, backend, notes }: Workflow,
   flag: string,
   argument: string,
   where: string,
@@ -80,7 +82,9 @@ function convertFlag(
   const isSecret = isCredentialName(name ?? '') || credentialParts(value).length > 0;
   const usable = isLiteral && !isSecret ? flag : undefined;
   if (usable === 'var-file') varFiles.push(file);
-  else if (usable === 'var' && name !== undefined) variables[name] = value;
-  else if (usable === 'backend-config') backend.push(name === undefined ? file : { [name]: value });
+  else if (usable === 'var' && name !== undefined) {
+    variables[name] = value;
+    filesBefore.set(name, varFiles.length);
+  } else if (usable === 'backend-config') backend.push(name === undefined ? file : { [name]: value });
   else notes.push(`\`-${flag}${name === undefined ? '' : ` ${name}`}\` of ${where}`);
 }

@@ -9,7 +9,7 @@ import type { RepositoryFiles } from '../repository/repository-files.ts';
 import { convertWorkflow, type Workflow } from './atlantis-workflow.ts';
 import { toolOf } from './find-roots.ts';
 import type { FoundStack } from './found-stack.ts';
-import { bucketNotes, statesOf } from './remote-states.ts';
+import { bucketNotes, settingsOf, statesOf } from './remote-states.ts';
 import { pinnedSourceNotes, unitAt } from './terragrunt-units.ts';
 
 /** https://www.runatlantis.io/docs/repo-level-atlantis-yaml */
@@ -116,10 +116,21 @@ const nameOf = ({ name, dir, workspace }: Project): string =>
 function stackOf(files: RepositoryFiles, config: Config, project: Project): FoundStack {
   const { dir: path, terraform_distribution: distribution } = project;
   const workspace = project.workspace || 'default';
-  const { varFiles, variables, backend, notes, ...workflow } = workflowOf(config, project, workspace);
+  const {
+    varFiles,
+    variables: given,
+    filesBefore,
+    backend,
+    notes,
+    ...workflow
+  } = workflowOf(config, project, workspace);
   // Atlantis's own plan step loads this file without being told to.
   if (files.read(path, `env/${workspace}.tfvars`) !== undefined && !varFiles.includes(`env/${workspace}.tfvars`))
     varFiles.push(`env/${workspace}.tfvars`);
+  // A line's `variables` win over its files, whereas on a command line the last flag does.
+  const isOverridden = (name: string): boolean =>
+    varFiles.slice(filesBefore.get(name)).some((file) => settingsOf(files, path, file)(name) !== undefined);
+  const variables = Object.fromEntries(Object.entries(given).filter(([name]) => !isOverridden(name)));
   const detected = toolOf(files, path);
   const tool =
     workflow.tool ?? (distribution && detected !== 'terragrunt' ? distribution.replace('open', '') : detected);

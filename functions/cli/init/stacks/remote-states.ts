@@ -150,7 +150,7 @@ function scopeOf(files: RepositoryFiles, params: Params, body: Body): Scope {
 }
 
 /** @param source a map, or the name of a file of settings. */
-function settingsOf(files: RepositoryFiles, folder: string, source: unknown): Lookup {
+export function settingsOf(files: RepositoryFiles, folder: string, source: unknown): Lookup {
   if (isPlainMap(source)) return (name) => (Object.hasOwn(source, name) ? String(source[name]) : undefined);
   const path = posix.join(folder, String(source));
   const text = path.startsWith('../') ? undefined : files.read(path);
