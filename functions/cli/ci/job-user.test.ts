@@ -31,6 +31,9 @@ it('names GitHub’s actor only if the token may not read the reviews, and says 
   const ask = () => approvingUser({ environment: 'production', digest: 'a'.repeat(64) }, context);
   try {
     expect(await ask().catch((error: Error) => error.message)).toBe('Nobody reviewed this job for production.');
+    await expect(
+      approvingUser({ environment: 'production' }, { ...context, reviewedCommand: 'env freeze production' }),
+    ).rejects.toMatchObject({ problem: { hint: expect.stringContaining('`lockkeeper env freeze production`') } });
     github.reviews = undefined;
     expect(await ask()).toMatchObject({ name: 'kim', ci: { role: 'actor' } });
     expect(notes.join()).toContain('actions: read');

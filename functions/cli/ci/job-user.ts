@@ -87,7 +87,8 @@ export async function approvingUser(
   // mutation-point: ci.reviewed
   if (user) return user;
   const others = approved.flatMap(({ environments }) => environments.map(({ name }) => name));
-  const command = plan.digest === undefined ? `env unhold ${plan.environment}` : `approve ${plan.digest.slice(0, 12)}`;
+  const own = plan.digest === undefined ? `env unhold ${plan.environment}` : `approve ${plan.digest.slice(0, 12)}`;
+  const command = context.reviewedCommand?.replace(/^\/?lockkeeper\s+/, '') ?? own;
   throw refusal(
     `Nobody reviewed this job for ${plan.environment}.${others.length > 0 ? ` GitHub has reviews only for ${listed(others)}.` : ''}`,
     `Run it in a GitHub environment that has required reviewers and is named lockkeeper-${plan.environment}. Or run \`lockkeeper ${command}\` yourself, with that environment’s secrets.`,
