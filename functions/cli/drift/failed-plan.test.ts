@@ -32,11 +32,11 @@ test('a scan that fell back to a stack’s state says so, and fails a scheduled 
   });
   await harness.quiet();
   const run = await harness.run(String(id));
-  const document = documentOfScan(
-    { run, findings: await readFindings(harness.world(), run) },
-    { read: 'live-read' },
-    '0.0.0',
-  );
+  const scan = { run, findings: await readFindings(harness.world(), run) };
+  const document = documentOfScan(scan, { read: 'live-read' }, '0.0.0');
+  const ofLine = (line: string) => documentOfScan(scan, { read: 'live-read', resource: line, line }, '0.0.0');
+  expect(ofLine('net').records).toEqual(document.records);
+  expect(() => ofLine('nte')).toThrow('`nte` matches no line');
   expect(notesOf(document).join()).toMatch(/stack `net` failed.*The plan failed.*lockkeeper run output/);
   expect(JSON.stringify(document)).not.toContain('CANARY');
   const passed = { exit: 0, document: { ...document }, text: () => '' };

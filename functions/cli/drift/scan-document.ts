@@ -11,8 +11,9 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { ScanOutcome } from '../backends/backend.ts';
 import { filterRecords } from './filter-records.ts';
 import type { ReadRequest } from './read-request.ts';
+import { ReadRefused } from './refused-read.ts';
 
-/** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing. */
+/** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing; ReadRefused for an unknown line. */
 export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequest, version: string): ReadDocument {
   const problem = findings?.problem ?? (findings ? undefined : run.progress.problem);
   if (problem) throw new LockkeeperError(problem);
@@ -23,6 +24,13 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
     );
   const document = withNotes(scanDocument(findings, version), run, findings);
   const records = filterRecords(document.records, request, { member: findings.plan, observedAt: findings.endedAt });
+  // An installation reads the plan of the default branch, so its lines are known only now.
+  const isLine = request.line === undefined || findings.lines.some(({ id }) => id === request.line);
+  if (!isLine && !records.some((record) => document.records.includes(record)))
+    throw new ReadRefused(
+      'resource-unsupported',
+      `${quoted(request.resource ?? '')} matches no line of ${quoted(findings.plan)} in ${findings.environment} at commit ${findings.commit.slice(0, 7)}.`,
+    );
   // If every read failed, as with an expired credential, fail instead of appearing to report no drift.
   const failed = findings.lines.find((line) => line.failed)?.failed?.problem;
   if (failed && records.every(({ unobserved }) => unobserved?.reason === 'read-failed'))

@@ -94,6 +94,11 @@ async function drift(...argv: string[]) {
   return { exit: result.exit, problem: result.problem?.code, printed, stderr: output.err };
 }
 
+it('says that --sha does not select the files that it reads', async () => {
+  const { stderr } = await drift('--member', 'network', '--read', 'plan', '--sha', 'HEAD');
+  expect(stderr).toContain('reads them from the disk');
+});
+
 const documentOf = (result: Awaited<ReturnType<typeof drift>>) =>
   parseDriftDocument(result.printed) as ReadDocument & { readonly stack?: unknown };
 const calls = () =>
