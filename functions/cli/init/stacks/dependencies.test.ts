@@ -106,6 +106,15 @@ describe('init orders Terraform roots by remote states', () => {
     expect(plan).toContain('a module whose source is computed');
   });
 
+  it.each(['gcs', 'local', 'pg'])(
+    'and takes no default for a %s state whose whole config is computed',
+    async (type) => {
+      const data = `data "terraform_remote_state" "up" {\n  backend = "${type}"\n  config = merge(var.common, { a = 1 })\n}`;
+      const { each } = await init({ 'app/main.tf': backend('app') + data, 'net/main.tf': backend('net') });
+      expect(each('when_changed')).toEqual({ net: true });
+    },
+  );
+
   it('also for a Terragrunt unit that reads one in its own code, its source or generated code', async () => {
     const { each } = await init({
       'net/main.tf': backend('net'),

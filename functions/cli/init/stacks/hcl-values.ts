@@ -19,8 +19,8 @@ export interface Scope {
   call?(name: string, args: readonly Value[]): Value;
 }
 
-/** An entry that is set, but to something that cannot be evaluated. */
-const computed: Value = () => undefined;
+/** An entry that is set, but to something that cannot be evaluated. So are its members, which must not pass for unset. */
+const computed: Lookup = () => computed;
 
 export const member = (value: Value, name: string): Value => (typeof value === 'function' ? value(name) : undefined);
 export const textOf = (value: Value): string | undefined => (typeof value === 'string' ? value : undefined);
