@@ -25,6 +25,14 @@ export async function localGit(folder: string): Promise<LocalGit | undefined> {
   return { root, facts: withoutEmpty({ branch, sha, defaultBranch }), ...(remote === undefined ? {} : { remote }) };
 }
 
+/** Why `localGit` found nothing, unless the folder simply is no repository. */
+export async function gitFailure(folder: string): Promise<string | undefined> {
+  const { status, reason } = await runGit({ folder, args: ['rev-parse', '--show-toplevel'] });
+  if (status === 0 || /not a git repository/i.test(reason)) return undefined;
+  const trust = /dubious ownership/.test(reason) ? ' If you trust the folder, add it to git’s `safe.directory`.' : '';
+  return `Git cannot read this folder: ${reason.replace(/\.?$/, '.')}${trust}`;
+}
+
 /** Expands an abbreviated SHA. Returns undefined for an unknown commit. */
 export const fullSha = (folder: string, sha: string): Promise<string | undefined> =>
   git(folder, 'rev-parse', '--verify', '--quiet', `${sha}^{commit}`);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import type { Invocation } from '../model/input.ts';
+import { cloned } from './clone.fixture.ts';
 import { resolveCheckout, resolveRelease, resolveScope } from './release.ts';
 
 const invocation: Invocation = {
@@ -246,4 +247,13 @@ describe('the repository’s id', () => {
 it('takes a checkout’s default branch from the CI job', async () => {
   const job = { GITLAB_CI: 'true', CI_DEFAULT_BRANCH: 'trunk' };
   expect((await resolveCheckout(import.meta.dirname, job)).repository.defaultBranch).toBe('trunk');
+});
+
+it('gives git’s reason if it cannot read a repository', async () => {
+  const clone = cloned({ 'release.plan.yaml': '' });
+  onTestFinished(() => clone.remove());
+  clone.write({ '.git/config': '[broken' });
+  await expect(resolveRelease({ plan: 'release.plan.yaml' }, {}, clone.folder)).rejects.toMatchObject({
+    problem: { code: 'CTX_NULL', hint: expect.stringContaining('bad config') },
+  });
 });

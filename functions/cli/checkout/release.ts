@@ -8,7 +8,7 @@ import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import type { Selector } from '../model/input.ts';
 import { ciFacts, detachedCiFacts } from './ci-variables.ts';
 import { type Facts, mergeFacts, withoutEmpty } from './facts.ts';
-import { fullSha, type LocalGit, localGit } from './local-git.ts';
+import { fullSha, gitFailure, type LocalGit, localGit } from './local-git.ts';
 import { normalizeFacts, parsePullRequest } from './ref-forms.ts';
 import { localRepository, sharedRepositoryId } from './repository.ts';
 import { stateUrlOf } from './state-variables.ts';
@@ -41,12 +41,12 @@ export async function resolveScope(
   return scopeFrom(selector, environment, folder, await localGit(folder));
 }
 
-function scopeFrom(
+async function scopeFrom(
   selector: Selector,
   environment: Environment,
   folder: string,
   git: LocalGit | undefined,
-): ResolvedScope {
+): Promise<ResolvedScope> {
   const { env, branch, sha, pr } = selector;
   const given = [withoutEmpty({ environment: env, branch, sha, pullRequest: pr }), overrideFacts(environment)].map(
     normalizeFacts,
@@ -56,7 +56,7 @@ function scopeFrom(
   if (facts.branch === undefined && typeof facts.pullRequest !== 'number')
     throw missing(
       'Cannot determine the scope: no branch or pull request was found.',
-      git ? 'Check out a branch, or pass --branch or --pr.' : outside('--branch or --pr'),
+      git ? 'Check out a branch, or pass --branch or --pr.' : await outside(folder, '--branch or --pr'),
     );
   const scope = scopeName({
     pullRequest: facts.pullRequest ?? undefined,
@@ -109,16 +109,22 @@ export function idInDatabase(remote: string | undefined, environment: Environmen
 /** Like `resolveScope`, but requires a branch and a commit. @throws LockkeeperError CTX_NULL; USAGE for an unknown commit. */
 export async function resolveRelease(selector: Selector, environment: Environment, folder: string): Promise<Release> {
   const git = await localGit(folder);
-  const resolved = scopeFrom(selector, environment, folder, git);
+  const resolved = await scopeFrom(selector, environment, folder, git);
   const ref = selector.branch ?? environment['LOCKKEEPER_CTX_BRANCH'];
   if (resolved.branch === undefined && ref && parsePullRequest(ref)) {
     const hint = `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`;
     throw missing(`${ref.trim()} names a pull request, but not its source branch.`, hint);
   }
   if (resolved.branch === undefined)
-    throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
+    throw missing(
+      'Cannot determine the branch.',
+      git ? 'Check out a branch, or pass --branch.' : await outside(folder, '--branch'),
+    );
   if (resolved.sha === undefined)
-    throw missing('Cannot determine the commit.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
+    throw missing(
+      'Cannot determine the commit.',
+      git ? 'Commit first, or pass --sha.' : await outside(folder, '--sha'),
+    );
   return { ...resolved, branch: resolved.branch, sha: await expandSha(resolved.folder, resolved.sha) };
 }
 
@@ -157,7 +163,8 @@ export async function expandSha(folder: string, sha: string): Promise<string> {
 
 const missing = (message: string, hint: string): LockkeeperError => codedError('CTX_NULL', message, hint);
 
-const outside = (flags: string): string => `Run it inside a git repository, or pass ${flags}.`;
+const outside = async (folder: string, flags: string): Promise<string> =>
+  (await gitFailure(folder)) ?? `Run it inside a git repository, or pass ${flags}.`;
 
 export interface LocatedScope extends ResolvedScope {
   /** Name of the plan. */
