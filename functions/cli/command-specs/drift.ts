@@ -1,6 +1,6 @@
 import { reads } from '../../../shared/drift/format/record.ts';
 import { readEngines } from '../../../shared/drift/readers/engines.ts';
-import { noSelectors, ofRelease } from '../selectors/declarations.ts';
+import { noSelectors, ofRelease, ofScope } from '../selectors/declarations.ts';
 import { flag, line, repeatable, required } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
@@ -32,7 +32,10 @@ export const driftCommands = {
       flag('--components', 'not supported; reserved for other engines'),
       ...driftOutput,
     ],
-    selectors: ofRelease,
+    selectors: {
+      ...ofRelease,
+      unless: { given: ({ read }) => read === 'state', selectors: { ...ofScope, readsPlanFile: true } },
+    },
     examples: [
       '--env production --fail-on-drift',
       '--env production --all-plans --fail-on-drift',

@@ -58,17 +58,20 @@ export async function driftOfAllPlans(
   if (results.every(({ skipped }) => skipped)) assertHasState(input, context);
   const failed = results.filter(({ problem }) => problem);
   const unread = failed.find(({ problem }) => problem?.code !== 'DRIFT_FOUND');
-  const { problem } = unread ?? failed[0] ?? {};
   const checked = results.filter(({ result }) => result).length;
+  const misdirected = checked === 0 ? await wrongPlace({ ...input, env }, results, context) : undefined;
+  const { problem = misdirected } = unread ?? failed[0] ?? {};
   const names = failed.map(({ plan }) => plan).join(', ');
-  const summary = `Checked ${count(checked, 'plan')} in ${env}.${problem ? ` Drifted or not read: ${names}.` : ''}`;
+  const summary = `Checked ${count(checked, 'plan')} in ${env}.${failed.length > 0 ? ` Drifted or not read: ${names}.` : ''}`;
   return {
     exit: problem ? 1 : 0,
     ...(problem && { problem }),
     document: {
       plans: results.map(({ plan, skipped, result }) => ({ plan, ...(skipped && { skipped }), ...result?.document })),
     },
-    text: (screen) => [...results.map((one) => planText(one, screen)), `${plain(summary)}\n`].join('\n'),
+    text: (screen) =>
+      [...results.map((one) => planText(one, screen)), `${plain(summary)}\n`].join('\n') +
+      (misdirected ? errorText(misdirected, screen) : ''),
   };
 }
 
@@ -78,6 +81,27 @@ function planText({ plan, skipped, result, problem }: PlanResult, screen: Screen
   // The list of a read that ran names its plan.
   return `${result.text(screen) || `${heading}\n`}${problem ? errorText(problem, screen) : ''}`;
 }
+
+/** A job that checks nothing passes only while a real environment waits for its first release. */
+async function wrongPlace(
+  input: DriftInput & { env: string },
+  results: readonly PlanResult[],
+  { cwd, environment }: Context,
+): Promise<Problem | undefined> {
+  const { env } = input;
+  if (results.every(({ skipped }) => skipped === lacks(env)))
+    return { code: 'ENV_UNKNOWN', message: `No plan has the environment ${env}.`, hint: 'Correct --env.' };
+  if (env === 'preview' || isInstallationScan(input)) return undefined;
+  const { scope, repository } = await resolveScope(input, environment, cwd);
+  if (scope === mainScope) return undefined;
+  return {
+    code: 'DRIFT_NOT_READ',
+    message: `Nothing was applied in scope ${scope} of ${env}, so nothing was checked.`,
+    hint: `To check what ${repository.defaultBranch} released, run it on that branch.`,
+  };
+}
+
+const lacks = (environment: string): string => `It has no environment ${environment}.`;
 
 /** Otherwise a job that has lost its secrets would pass every night. */
 function assertHasState(input: DriftInput, { environment }: Context): void {
@@ -134,7 +158,7 @@ async function whySkipped(
   { cwd, backend }: PlanContext,
 ): Promise<string | undefined> {
   const { declared } = declaredEnvironments(cwd, input.plan);
-  if (declared && !declared.includes(input.env)) return `It has no environment ${input.env}.`;
+  if (declared && !declared.includes(input.env)) return lacks(input.env);
   return backend
     .readScope(input, async ({ store }, located) => {
       // A pull request's job would select its own scope.

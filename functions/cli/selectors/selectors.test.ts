@@ -23,6 +23,7 @@ describe('a selector that a command does not use', () => {
     ['env freeze production --until 1d --reason x --plan web', /^--plan has no effect on env freeze/],
     ['show --sha abc --pr 1', /^--sha has no effect/],
     ['validate --sha HEAD~1 --pr 1', /^--sha has no effect on validate: it reads the files on disk/],
+    ['drift --read state --sha abc', /^--sha has no effect on drift/],
     ['show 3f2a9c81e4d0 --pr 1', /^--pr has no effect/],
     ['run receipt abc --env production', /^--env has no effect/],
     ['exec --log --pr 1', /^--pr has no effect/],
@@ -91,6 +92,22 @@ it('a plan’s name, a git revision and a pull request select the same in every 
   expect((await run('run list --pr 2 --plan shpo')).text).toContain('No recent run matches plan shpo, scope pr-2.');
   expect((await run('plan --plan shop --env production')).exit).toBe(0);
   expect(await listed('--branch feature --env production')).toEqual(['main']);
+});
+
+it('a check of all plans fails if it selects an environment or scope where nothing can have been released', async () => {
+  const { write, commit, lockkeeperIn, git } = newRepository();
+  const line = { id: 'url', adapter: 'clerk', op: 'redirect_allow', url: 'https://app.example.test/' };
+  write({ 'release.plan.yaml': JSON.stringify({ version: 1, changes: [line] }) });
+  commit();
+  async function check(env: string) {
+    const { exit, problem } = await lockkeeperIn('', 'drift', '--all-plans', '--env', env, '--sim');
+    return [exit, problem?.code];
+  }
+  expect(await check('production')).toEqual([0, undefined]);
+  expect(await check('prod')).toEqual([1, 'ENV_UNKNOWN']);
+  git('switch', '--create', 'feature');
+  expect(await check('production')).toEqual([1, 'DRIFT_NOT_READ']);
+  expect(await check('preview')).toEqual([0, undefined]);
 });
 
 it('a removal never falls back to the checked-out branch for an empty flag or for a commit', async () => {

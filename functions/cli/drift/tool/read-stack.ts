@@ -53,7 +53,8 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
   const folder = resolveFolder(root, line);
   const generator = generatorOf(line);
   if (generator) context.reporter.note(`Reading ${line.root.path} as ${generator} last left it.`);
-  if (input.sha) context.reporter.note('--sha does not select a stack’s files: drift reads them from the disk.');
+  if (input.sha && input.read !== 'state')
+    context.reporter.note('--sha does not select a stack’s files: drift reads them from the disk.');
   const key = memberKey(member, context);
   const show = visibleAttributes({ ...input, env: environment }, context.cwd);
   const scratch = mkdtempSync(join(tmpdir(), 'lockkeeper-drift-'));
