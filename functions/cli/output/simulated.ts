@@ -10,7 +10,8 @@ export const simulatedNothing = ({ status, lines }: RunReport): boolean =>
 /** Marks a result of `--sim`. Only a run's text gets the notice; other output may be parsed, so it goes to stderr. */
 export function markSimulated(result: CommandResult): CommandResult {
   const marked = { ...result, document: { ...result.document, simulated: true } };
-  if (result.report) return { ...marked, text: (screen) => `${result.text(screen)}${notice}\n` };
+  const remains = result.report?.notUndone.length ? ' Nothing that is listed as not undone really happened.' : '';
+  if (result.report) return { ...marked, text: (screen) => `${result.text(screen)}${notice}${remains}\n` };
   return {
     ...marked,
     diagnostics(screen) {
