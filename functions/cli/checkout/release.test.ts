@@ -257,3 +257,11 @@ it('gives git’s reason if it cannot read a repository', async () => {
     problem: { code: 'CTX_NULL', hint: expect.stringContaining('bad config') },
   });
 });
+
+it('takes the hash of an annotated tag for its commit', async () => {
+  const clone = cloned({ 'release.plan.yaml': '' });
+  onTestFinished(() => clone.remove());
+  clone.git('tag', '--annotate', 'v1', '--message', 'v1');
+  const { sha } = await resolveRelease({ plan: 'p', sha: clone.git('rev-parse', 'v1') }, {}, clone.folder);
+  expect(sha).toBe(clone.git('rev-parse', 'HEAD'));
+});

@@ -154,7 +154,8 @@ function overrideFacts(environment: Environment): Facts {
 
 /** Deployments are looked up by the full SHA. */
 export async function expandSha(folder: string, sha: string): Promise<string> {
-  if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
+  // The hash may be an annotated tag's, or of a commit that this clone lacks.
+  if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return (await fullSha(folder, sha)) ?? sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;
   const hint = 'Pass a full commit SHA to --sha.';

@@ -68,4 +68,4 @@ async function fileOfPlan(name: string, { cwd, environment }: Place): Promise<st
 }
 
 const shaOfRevision = async (revision: string, { cwd }: Place): Promise<string | undefined> =>
-  /^(-|[0-9a-f]{40}$)/i.test(revision) ? undefined : fullSha(cwd, revision);
+  revision.startsWith('-') ? undefined : fullSha(cwd, revision);
