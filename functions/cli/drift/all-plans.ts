@@ -97,7 +97,7 @@ async function wrongPlace(
   return {
     code: 'DRIFT_NOT_READ',
     message: `Nothing was applied in scope ${scope} of ${env}, so nothing was checked.`,
-    hint: `To check what ${repository.defaultBranch} released, run it on that branch.`,
+    hint: `To check what ${repository.defaultBranch} released, run it on that branch. If the default branch has another name, run \`git remote set-head origin --auto\`.`,
   };
 }
 

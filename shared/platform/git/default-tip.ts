@@ -41,4 +41,4 @@ const missingBranchError = (branch: string, remedy: string): Error =>
   gitFailed(`The default branch ${branch} is not in this checkout, so its lockkeeper.yaml cannot be read: ${remedy}`);
 
 const fetchHint = (remote: string, branch: string): string =>
-  `run \`git fetch ${remote} ${branch}:refs/remotes/${remote}/${branch}\`. In GitHub Actions, check out with \`fetch-depth: 0\``;
+  `run \`git fetch ${remote} ${branch}:refs/remotes/${remote}/${branch}\`. If the default branch has another name, run \`git remote set-head ${remote} --auto\`. In GitHub Actions, check out with \`fetch-depth: 0\``;
