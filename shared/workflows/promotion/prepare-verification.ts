@@ -28,7 +28,8 @@ export async function prepareVerification(ports: Ports, initial: Run, apply: str
   const ledger = await readLedger(ports.table, runScope(initial));
   const { candidate } = await updateStage(ports, initial, (stage) => {
     const { candidate: now } = stage;
-    const isChanged = now && isHeld(now) && now.ledger !== ledgerDigest(ledger, now);
+    // A worker that stalled may find a later candidate, about which its ledger says nothing.
+    const isChanged = now?.run === apply && isHeld(now) && now.ledger !== ledgerDigest(ledger, now);
     return isChanged ? stopCandidate(stage, now, { cause: 'changed' }) : undefined;
   });
   // mutation-point: promotion.verify-candidate

@@ -5,6 +5,8 @@ import { nameOf } from './gate.ts';
 import type { SimulationResult } from './result.ts';
 import type { CrashScenario } from './scenario.ts';
 import { scenarios } from './scenarios/all.ts';
+import { promotion } from './scenarios/promotion.ts';
+import { stepText } from './simulator.ts';
 
 /** Sampling interval. `npm run test:crash` runs every id. */
 const every = 1439;
@@ -43,6 +45,24 @@ describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_na
     }
     expect(broken).toEqual([]);
   });
+});
+
+test('a verification that stalls after reading the ledger does not stop a later commit’s soak', async () => {
+  const { trace } = await withoutFaults(promotion);
+  const isStageRead = (at: number): boolean =>
+    trace
+      .slice(at - 1, at + 1)
+      .map(({ call }) => nameOf(call))
+      .join() === 'table.query,table.get' &&
+    /"LEDGER#"\].*"RUN#stage-/s.test(
+      trace
+        .slice(at - 1, at + 1)
+        .map(stepText)
+        .join(),
+    );
+  const stalls = [...trace.keys()].filter(isStageRead);
+  expect(stalls).not.toEqual([]);
+  for (const at of stalls) expect((await runScenario(promotion, { at, fault: 'paused' })).broken).toEqual([]);
 });
 
 test('every invariant is exercised by a scenario', () => {
