@@ -96,13 +96,15 @@ export const hotfix: CrashScenario = {
     await simulator.hook(commentHook(7, 1, body));
     await settle(simulator);
   },
-  after(simulator, { mayFail, overtaken }) {
-    const notices = JSON.stringify(simulator.harness.slack.state).match(/\*Hotfix in production/g)?.length;
+  after(simulator, { mayFail, overtaken, fault, call }) {
+    const notices = JSON.stringify(simulator.harness.slack.state).match(/\*Hotfix in production/g)?.length ?? 0;
+    // Slack has no idempotency key, so a post that arrives twice, or after the search for it, leaves a duplicate.
+    const allowed = call === 'chat.post' && (fault === 'twice' || fault === 'paused') ? [1, 2] : [1];
     open(simulator);
     if (mayFail || overtaken) return [];
     return [
       ...(values(simulator) === 'a=2,b=3' ? [] : [`I11: after the hotfix there is ${values(simulator)}`]),
-      ...(notices === 1 ? [] : [`I10: Slack has ${notices ?? 0} notices of one hotfix`]),
+      ...(allowed.includes(notices) ? [] : [`I10: Slack has ${notices} notices of one hotfix`]),
     ];
   },
 };
