@@ -1,4 +1,4 @@
-/** A CI job that names a pull request which it does not run for, as one that a comment starts on the default branch does. */
+/** Looks up the pull request that `--pr` names in a CI job for something else. A comment's job, for example, runs on the default branch. */
 import type { CodeHost } from '../../../shared/ports/code-host.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
@@ -67,7 +67,7 @@ async function headInGit(cwd: string, number: number, checkedOut: string | undef
   const branchesAt = (commit: string | undefined): string[] =>
     refs.flatMap(([tip, name = '']) => (tip === commit && /^refs\/heads\/(.+)/.exec(name)?.[1]) || []);
   const sha = refs.find(([, name = '']) => own.includes(name))?.[0];
-  // Some hosts have no such refs. There, the job tells the branch by checking it out, unless that is also the default's tip.
+  // Without a ref for the pull request, the checked-out commit identifies its branch, unless the default branch is at that commit too.
   const branches = branchesAt(sha ?? checkedOut);
   if (sha === undefined) return { branches: branches.includes(base) ? [] : branches, state: 'unknown' };
   return { sha, branches, state: branches.length > 0 ? 'unknown' : 'no-branch' };

@@ -31,7 +31,7 @@ export function moduleBody(files: RepositoryFiles, folder: string): Body {
 
 type Instance = Body & Pick<Block, 'header'> & Pick<ModuleCall, 'certainty'>;
 
-/** The blocks of a kind that a call creates, each merged with its overrides. */
+/** A module's blocks of one kind, merged with those in its override files. Leaves out a block with `count = 0`. */
 export function instancesIn(call: ModuleCall, ...kind: string[]): Instance[] {
   const named = Map.groupBy(blocksOf(call.body, ...kind), ({ header }) => header.join(' '));
   return [...named.values()].flatMap((blocks) => {

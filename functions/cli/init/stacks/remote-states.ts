@@ -96,7 +96,7 @@ const selectByBucket =
 
 function backendOf(files: RepositoryFiles, params: Params, body: Body, scope: Scope): { type: string; config: Lookup } {
   const settings = mergeBodies(blocksOf(body, 'terraform'));
-  // An override file's comes last.
+  // A backend in an override file comes last, and wins.
   const backend = settings.blocks.findLast(({ header: [type] }) => type === 'backend' || type === 'cloud');
   const type = backend === undefined ? 'local' : (backend.header[1] ?? 'remote');
   const declared = mergeBodies(backend ? [backend, ...blocksOf(backend, 'workspaces')] : []);
