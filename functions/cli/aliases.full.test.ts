@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { spellings } from '../../events/command-spelling.ts';
 import { parseInvocation } from './command-line.ts';
 import { findCommandName } from './command-words.ts';
@@ -81,8 +81,12 @@ function storyteller(): (line: string) => Promise<{ exit: number; json: string }
 }
 
 it('each alias does what its new form does, with the same JSON', async () => {
+  // A simulated build ends by the clock, so both repositories need the same one.
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
   const [withAliases, withNewForms] = [storyteller(), storyteller()];
   for (const [alias, form, args, exit] of story) {
+    vi.setSystemTime(Date.now() + 2000);
     const [old, current] = [`${alias} ${args}`, `${form} ${args}`];
     const { command, ...flags } = parseInvocation(old.split(' '), '1');
     expect(command).toBe(alias.split(' ')[0]);
