@@ -62,6 +62,12 @@ export interface JobFixture {
   leftBehind(): string[];
 }
 
+/**
+ * A line's `timeout` for a test that expects the cluster to finish. The job adds up its pauses, which this fixture
+ * shortens, so ten minutes pass in about ten seconds. A namespace can take longer to go.
+ */
+export const patientTimeoutMs = 36_000_000;
+
 const key = encryptionKey('k'.repeat(40), randomBytes);
 
 /** Extends or replaces the job's `PATH`. */

@@ -3,7 +3,7 @@ import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../../../shared/model/iac/tool-work.ts';
 import type { LiveObject } from '../../../../test/support/kubernetes/api.ts';
 import { type Cluster, testCluster, uniqueName } from '../../../../test/support/kubernetes/cluster.ts';
-import { type JobFixture, openJobFixture, workOn } from '../../job.fixture.ts';
+import { type JobFixture, openJobFixture, patientTimeoutMs, workOn } from '../../job.fixture.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -65,7 +65,13 @@ export async function openReleaseFixture(defaults: Options = {}): Promise<Releas
     });
     const line: ClusterWork = {
       ...{ access: { kubeconfig: cluster.kubeconfig }, namespace, name: 'shop', chart: { folder: 'chart' } },
-      ...{ timeoutMs: 600_000, waits: false, createsNamespace: true, deletesCrds: false, deletesVolumes: true },
+      ...{
+        timeoutMs: patientTimeoutMs,
+        waits: false,
+        createsNamespace: true,
+        deletesCrds: false,
+        deletesVolumes: true,
+      },
       ...{ adopts: false, isProtected: false, reconciles: false, ...defaults.line, ...options.line },
     };
     const work = workOn(source, {

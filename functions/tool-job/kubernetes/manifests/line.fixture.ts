@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StackPlan, ToolOutcome, ToolWork } from '../../../../shared/model/iac/tool-work.ts';
 import { type Cluster, testCluster, uniqueName } from '../../../../test/support/kubernetes/cluster.ts';
-import { type JobFixture, openJobFixture, workOn } from '../../job.fixture.ts';
+import { type JobFixture, openJobFixture, patientTimeoutMs, workOn } from '../../job.fixture.ts';
 
 interface Options {
   readonly files?: Readonly<Record<string, string>>;
@@ -82,7 +82,7 @@ export async function openLineFixture(): Promise<LineFixture> {
     const source = await jobs.source(files ?? { 'k8s/all.yaml': objects.map((one) => stringify(one)).join('---\n') });
     const own: ClusterWork = {
       ...{ access: { kubeconfig: cluster.kubeconfig }, namespace, name: 'shop', manifests: 'k8s' },
-      ...{ timeoutMs: 3_600_000, waits: true, createsNamespace: true, deletesCrds: false, deletesVolumes: true },
+      ...{ timeoutMs: patientTimeoutMs, waits: true, createsNamespace: true, deletesCrds: false, deletesVolumes: true },
       ...{ adopts: false, isProtected: false, reconciles: false, ...line },
     };
     const root = { path: '.', name: `${own.namespace}/${own.name}`, varFiles: [] };
