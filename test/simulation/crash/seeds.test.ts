@@ -10,6 +10,12 @@ test('a seed always produces the same calls', async () => {
   expect((await playSeed(4)).trace.map(stepText)).not.toEqual(one.trace.map(stepText));
 });
 
+test('a release that was approved before a rejection set its hold asks again', async () => {
+  const { broken, trace } = await playSeed(401);
+  expect(broken).toEqual([]);
+  expect(trace.map(stepText)).toContainEqual(expect.stringContaining('"sk":"HOLD#'));
+});
+
 test('I1 to I12 hold with concurrency, 30 s of clock skew, faults and long pauses', async () => {
   const broken: string[] = [];
   const seeds = searchSize({ short: 24, long: 60 });

@@ -145,6 +145,22 @@ describe('oracles for a protected environment', () => {
     expect(all).toMatch(/^I12: .* questions for 0 stops/m);
   });
 
+  test('I12: a hold explains one later request, and no earlier one', async () => {
+    const item = played.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as {
+      pk: string;
+      sk: string;
+    };
+    const ask = (q: number) => plant(played, item.pk, `${item.sk}${q}`, { ...item, q });
+    const hold = (id: string) => plant(played, 'ENV#7101#production', `HOLD#main#${id}`, {});
+    await hold('a');
+    await ask(2);
+    expect(said(played)).not.toMatch(/^I12: /m);
+    await hold('a');
+    await ask(3);
+    await hold('b');
+    expect(said(played)).toMatch(/^I12: .* 3 questions for 0 stops/m);
+  });
+
   test('I12: a line that another run had written after the plan was made', () => {
     const [first] = played.sent;
     const before = played.harness.memory.writes.findIndex(({ key }) => key.sk.startsWith('LEDGER#'));

@@ -1,11 +1,12 @@
 import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import type { PlanStale } from '../../../../shared/model/run/report.ts';
+import { holdPrefix } from '../../../../shared/table/keys.ts';
 import { type Observations, runsOf } from '../state.ts';
 import { setTo, type Write } from './table-writes.ts';
 
 /**
- * I12: a run has exactly one open approval request while waiting and none once done. Each extra request has a stale record, which is completed
- * unless replanning failed or the run was ended.
+ * I12: a run has exactly one open approval request while waiting and none once done. Each extra request follows a new hold or has a
+ * stale record, which is completed unless replanning failed or the run was ended.
  */
 export function invalidApprovalRequests({ harness }: Observations): string[] {
   const items = harness.memory.items(({ sk }) => sk.startsWith('QUESTION#') || sk.startsWith('STALE#'));
@@ -24,7 +25,9 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
     if (run.phase === 'done' && open.length > 0 && !traitsOf(run).hasReadOnlyAccess)
       wrong.push(`${open.length} open requests although it is done`);
     if (new Set(numbers).size !== numbers.length) wrong.push(`a duplicate request number: ${numbers}`);
-    if (own.length > 1 + stops.length) wrong.push(`${own.length} questions for ${stops.length} stops`);
+    const unexplained = own.length - 1 - stops.length;
+    if (unexplained > 0 && unexplained > holdsBeforeLastRequest(harness.memory.writes, run.id))
+      wrong.push(`${own.length} questions for ${stops.length} stops`);
     const unsaid = stops.filter((stop) => stop.replanned === null);
     if (run.phase === 'awaiting' && unsaid.length > 0)
       wrong.push('a stale record does not name the new plan that awaits approval');
@@ -32,6 +35,15 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
       wrong.push('complete, with a stop that was never planned again');
     return wrong.map((why) => `I12: run ${run.id}: ${why}`);
   });
+}
+
+/** Counts the holds that were set between the run's start and its last request. Each voids one request that did not show it. */
+function holdsBeforeLastRequest(writes: readonly Write[], run: string): number {
+  const items = writes.filter(({ applied }) => applied).map(({ key }) => `${key.pk} ${key.sk}`);
+  const created = [...new Set(items)];
+  const began = created.indexOf(`RUN#${run} META`);
+  const asked = created.findLastIndex((item) => item.includes(` QUESTION#${run}#`));
+  return created.slice(began, asked).filter((item) => item.includes(` ${holdPrefix}`)).length;
 }
 
 /** Items written by a stalled function after the run ended. They have no effect. */
