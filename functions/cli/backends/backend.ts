@@ -15,7 +15,7 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
 import type { LocatedScope } from '../checkout/release.ts';
-import type { Invocation, RunCommand, Selector } from '../model/input.ts';
+import { type Invocation, type RunCommand, type Selector, worksFromLedger } from '../model/input.ts';
 import type { Store, WaitingRun } from '../model/session.ts';
 import type { RunOutcome } from '../runs/outcome.ts';
 
@@ -136,6 +136,10 @@ export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitT
   /** An adopt, accept, reconcile, recreate or confirm command to record first. */
   readonly lineCommand?: LineCommandRequest | undefined;
 }
+
+/** A confirmation refers to an existing run, and `exec` to the applied commit. */
+export const needsCommit = ({ intent, lineCommand, options }: StartRequest): boolean =>
+  !worksFromLedger(intent) && lineCommand?.verb !== 'confirm' && !options.exec;
 
 export interface ScanRequest extends Selector {
   /** Scan only this line. */

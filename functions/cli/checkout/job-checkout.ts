@@ -10,11 +10,14 @@ import { expandSha } from './release.ts';
 
 const refusal = (message: string, hint: string): LockkeeperError => usageError(`${message} Nothing was changed.`, hint);
 
+const review = 'Review its commits, push them to a branch of this repository, and open a pull request from there.';
+
+export const forkRefusal = (number: number): LockkeeperError =>
+  refusal(`Pull request #${number} comes from a fork, whose code must not get this job’s secrets.`, review);
+
 /** @throws LockkeeperError USAGE */
 function refuseFork({ number, state, branches }: OtherPullRequest): void {
-  const review = 'Review its commits, push them to a branch of this repository, and open a pull request from there.';
-  if (state === 'fork')
-    throw refusal(`Pull request #${number} comes from a fork, whose code must not get this job’s secrets.`, review);
+  if (state === 'fork') throw forkRefusal(number);
   if (branches.length === 0)
     throw refusal(
       `Git shows no branch of this repository for pull request #${number}, so it may come from a fork, whose code must not get this job’s secrets.`,

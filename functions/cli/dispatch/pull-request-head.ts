@@ -2,6 +2,7 @@ import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
 import { fetchCommit } from '../checkout/fetch-missing.ts';
 import { git } from '../checkout/git.ts';
+import { forkRefusal } from '../checkout/job-checkout.ts';
 import { isMissingPullRequest, readPullRequest } from '../ci/pull-requests.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
@@ -25,11 +26,7 @@ export async function checkOutPullRequest(
   if (pull === 'deleted') return { pr };
   if (!pull) throw usageError(`This job has no token to read pull request #${pr}.`, 'Use the generated workflow.');
   const { fork, sha, branch } = pull.head;
-  if (fork)
-    throw usageError(
-      `Pull request #${pr} comes from a fork, whose code must not get this job’s secrets.`,
-      'Review its commits, push them to a branch of this repository, and open a pull request from there.',
-    );
+  if (fork) throw forkRefusal(pr);
   if (!pull.open && (rule.subject === 'files' || invocation.command === 'confirm'))
     throw usageError(`Pull request #${pr} is closed.`, 'Reopen it to get a preview.');
   if (!pull.open) return { pr, branch };

@@ -38,7 +38,7 @@ import { awaitOutcome, type RunOutcome } from '../../runs/outcome.ts';
 import { finishSuperseded, followRun, isSamePlace, leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import { localEventPollMs } from '../../runs/wait-for-events.ts';
-import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
+import { needsCommit, type ScanOutcome, type ScanRequest, type StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { placeOfRun } from './branch-plan.ts';
 import { refreshBlockedRemovals } from './current-plans.ts';
@@ -75,9 +75,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const { intent, lineCommand } = request;
   const { cwd, environment, reporter, target } = context;
   const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
-  // A confirmation refers to an existing run, and `exec` to the applied commit.
-  const needsCommit = file !== undefined && lineCommand?.verb !== 'confirm' && !request.options.exec;
-  const ofJob = needsCommit && inCi(environment) ? await selectForJob(request, context, runnerHost(cwd, context)) : {};
+  const ofJob =
+    needsCommit(request) && inCi(environment) ? await selectForJob(request, context, runnerHost(cwd, context)) : {};
   const checkout = await resolveRelease({ ...request, ...ofJob }, environment, cwd);
   const lines = file ? activate(file, checkout, context) : [];
   const lineIds = lines.map(({ id }) => id);

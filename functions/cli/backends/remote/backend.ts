@@ -10,10 +10,9 @@ import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
 import { expandSha, locateScope, type Release, resolveRelease, resolveScope } from '../../checkout/release.ts';
 import { findRemote, type Remote } from '../../checkout/remote.ts';
 import type { Context } from '../../model/context.ts';
-import { worksFromLedger } from '../../model/input.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
 import { leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
-import type { Backend, State, Writer } from '../backend.ts';
+import { type Backend, needsCommit, type State, type Writer } from '../backend.ts';
 import { noteIfMoved } from '../moved-state.ts';
 import { withAwsErrors } from './aws-problem.ts';
 import { anyCheckout, type CommandRequest, sendCommand, waitForCommand, waitForRunId } from './command.ts';
@@ -92,9 +91,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
     run: (request) =>
       call(async () => {
         const { intent, options, lineCommand, to, as } = request;
-        // A confirmation refers to an existing run and `exec` to the applied commit, so neither needs a push.
-        const needsCommit = !worksFromLedger(intent) && lineCommand?.verb !== 'confirm' && !options.exec;
-        const sha = needsCommit ? await namedCommit(request, context) : undefined;
+        const sha = needsCommit(request) ? await namedCommit(request, context) : undefined;
         const { pullRequest, ...release } = await resolveRelease({ ...request, ...(sha && { sha }) }, environment, cwd);
         const { remote } = await (intent === 'plan' && !options.exec ? identifyCaller : identifyUser)(name, context);
         const source = {
@@ -103,7 +100,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
           ...definedFields({ as, pullRequest }),
         };
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
-        if (needsCommit) await assertPushed(remote, source);
+        if (needsCommit(request)) await assertPushed(remote, source);
         const bounded = { ...polling, ...leaseTimeout(request) };
         const command = { ...source, intent, ...options, ...(lineCommand && { lineCommand }) };
         const started = await start(command, bounded);
