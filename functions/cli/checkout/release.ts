@@ -154,10 +154,10 @@ function overrideFacts(environment: Environment): Facts {
 
 /** Deployments are looked up by the full SHA. */
 export async function expandSha(folder: string, sha: string): Promise<string> {
-  // The hash may be an annotated tag's, or of a commit that this clone lacks.
-  if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return (await fullSha(folder, sha)) ?? sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;
+  // A full SHA is accepted even if this clone does not have the commit.
+  if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
   const hint = 'Pass a full commit SHA to --sha.';
   throw usageError(`Commit ${JSON.stringify(sha)} was not found in this repository.`, hint);
 }
