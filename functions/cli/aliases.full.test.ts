@@ -81,7 +81,7 @@ function storyteller(): (line: string) => Promise<{ exit: number; json: string }
 }
 
 it('each alias does what its new form does, with the same JSON', async () => {
-  // A simulated build ends by the clock, so both repositories need the same one.
+  // A simulated build finishes after a fixed time, so both repositories must run each command at the same time.
   vi.useFakeTimers({ toFake: ['Date'] });
   onTestFinished(() => void vi.useRealTimers());
   const [withAliases, withNewForms] = [storyteller(), storyteller()];

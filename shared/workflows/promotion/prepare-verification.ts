@@ -28,7 +28,7 @@ export async function prepareVerification(ports: Ports, initial: Run, apply: str
   const ledger = await readLedger(ports.table, runScope(initial));
   const { candidate } = await updateStage(ports, initial, (stage) => {
     const { candidate: now } = stage;
-    // A worker that stalled may find a later candidate, about which its ledger says nothing.
+    // If this worker stalled after reading the ledger, the candidate may be a newer release. Do not stop that one.
     const isChanged = now?.run === apply && isHeld(now) && now.ledger !== ledgerDigest(ledger, now);
     return isChanged ? stopCandidate(stage, now, { cause: 'changed' }) : undefined;
   });

@@ -49,17 +49,11 @@ describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_na
 
 test('a verification that stalls after reading the ledger does not stop a later commit’s soak', async () => {
   const { trace } = await withoutFaults(promotion);
-  const isStageRead = (at: number): boolean =>
-    trace
-      .slice(at - 1, at + 1)
-      .map(({ call }) => nameOf(call))
-      .join() === 'table.query,table.get' &&
-    /"LEDGER#"\].*"RUN#stage-/s.test(
-      trace
-        .slice(at - 1, at + 1)
-        .map(stepText)
-        .join(),
-    );
+  const isStageRead = (at: number): boolean => {
+    const pair = trace.slice(at - 1, at + 1);
+    const names = pair.map(({ call }) => nameOf(call)).join();
+    return names === 'table.query,table.get' && /"LEDGER#"\].*"RUN#stage-/s.test(pair.map(stepText).join());
+  };
   const stalls = [...trace.keys()].filter(isStageRead);
   expect(stalls).not.toEqual([]);
   for (const at of stalls) expect((await runScenario(promotion, { at, fault: 'paused' })).broken).toEqual([]);

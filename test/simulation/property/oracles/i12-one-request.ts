@@ -37,7 +37,7 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
   });
 }
 
-/** Counts the holds that were set between the run's start and its last request. Each voids one request that did not show it. */
+/** Counts the holds that were set between the run's start and its last request. Each can make the run ask for approval once more. */
 function holdsBeforeLastRequest(writes: readonly Write[], run: string): number {
   const items = writes.filter(({ applied }) => applied).map(({ key }) => `${key.pk} ${key.sk}`);
   const created = [...new Set(items)];
