@@ -2,10 +2,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startSim } from '../../infra/simulator/sim.ts';
 import { deliverPull, openPull } from '../e2e/harness/actions.ts';
 import { openEmulatorHarness } from '../e2e/harness/harness.ts';
-import { searchSize } from '../support/search-size.ts';
 import { resourcePlan, simulatedApis } from './resource-plan.ts';
 
-const lines = searchSize({ short: 60, long: 1000 });
+const lines = 1000;
 
 test(`a ${lines}-line run completes with an account concurrency of 10 and the default stack parameters`, async () => {
   const sim = await startSim();

@@ -3,7 +3,6 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { sample } from '../support/search-size.ts';
 import { caller, generousTiming } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 
@@ -17,7 +16,7 @@ beforeAll(async () => {
 // `--sim` refuses a Helm release, so kubernetes/example.full.test.ts runs that example.
 const examples = readdirSync(root).filter((name) => !['README.md', 'helm-neon'].includes(name));
 
-it.each(sample(examples, 2))('%s is applied and destroyed under --sim', async (name) => {
+it.each(examples)('%s is applied and destroyed under --sim', async (name) => {
   const user = caller(cli.main);
   onTestFinished(() => user.remove());
   cpSync(join(root, name), user.folder, { recursive: true });

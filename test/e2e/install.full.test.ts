@@ -17,7 +17,6 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { demo } from '../../infra/simulator/seed.ts';
 import { packedTarball, tarballIn } from '../support/package.ts';
-import { atNight } from '../support/search-size.ts';
 import { caller } from './cli-caller.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -117,7 +116,7 @@ test('a tarball installed globally runs apply --sim outside the checkout', async
   await expectWorkingPackage(join(prefix, 'lib/node_modules/lockkeeper'), join(prefix, 'bin/lockkeeper'));
 });
 
-test.each(atNight('a git URL'))('%s installed into a project runs apply --sim outside the checkout', async () => {
+test('a git URL installed into a project runs apply --sim outside the checkout', async () => {
   const project = join(folder, 'project');
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{"private":true}');

@@ -9,7 +9,6 @@ import { bundleFunctions, options } from '../../infra/bundle.ts';
 import { demoMutants } from '../mutation/demo-mutants.ts';
 import { mutate } from '../mutation/mutate.ts';
 import { packedBuild } from '../support/package.ts';
-import { sample } from '../support/search-size.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -50,7 +49,7 @@ afterAll(async () => {
 });
 
 describe('mutants', () => {
-  it.each(sample(demoMutants, 4))('$name: fails the demo in chapter $chapter', async ({ edits, chapter, code }) => {
+  it.each(demoMutants)('$name: fails the demo in chapter $chapter', async ({ edits, chapter, code }) => {
     sources = mutate(edits);
     await bundler.rebuild();
 

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
 import { runScript } from '../support/run-script.ts';
-import { drawnGateMutants } from './gate-mutants.ts';
+import { gateMutants } from './gate-mutants.ts';
 import type { GateResult } from './run-gate.ts';
 
 let results: Readonly<Record<string, GateResult>>;
@@ -8,7 +8,7 @@ beforeAll(async () => {
   results = await runScript('test/mutation/run-gate.ts');
 });
 
-test.each(drawnGateMutants.map((mutant) => [mutant.name, mutant.test]))(
+test.each(gateMutants.map((mutant) => [mutant.name, mutant.test]))(
   '%s: fails %s, which passes without the mutant',
   (name) => {
     expect(results[name]).toEqual({ mutated: expect.any(String), baseline: undefined });

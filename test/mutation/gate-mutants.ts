@@ -1,4 +1,3 @@
-import { sample } from '../support/search-size.ts';
 import { auditMutants } from './audit-mutants.ts';
 import { ciJobMutants } from './ci-job-mutants.ts';
 import { cleanUpMutants } from './clean-up-mutants.ts';
@@ -554,5 +553,3 @@ export const gateMutants: readonly GateMutant[] = [
     test: 'MUT-283',
   },
 ];
-
-export const drawnGateMutants: readonly GateMutant[] = sample(gateMutants, 3);

@@ -1,8 +1,8 @@
-/** Runs each drawn gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
+/** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
 import '../support/cheap-processes.ts';
 import { findTaggedFiles } from '../tags.ts';
 import type { GateMutant } from './gate-mutant.ts';
-import { drawnGateMutants, gateMutants } from './gate-mutants.ts';
+import { gateMutants } from './gate-mutants.ts';
 import { createGraphLoader } from './graphs.ts';
 
 /** The test's failure message with and without the mutant, or undefined if it passed. */
@@ -12,7 +12,7 @@ export interface GateResult {
 }
 
 const [only] = process.argv.slice(2);
-const mutants = only === undefined ? drawnGateMutants : gateMutants.filter(({ name }) => name === only);
+const mutants = only === undefined ? gateMutants : gateMutants.filter(({ name }) => name === only);
 
 const shim = 'test/mutation/vitest-shim.ts';
 const load = createGraphLoader([...mutants.map(({ edits }) => edits), []], { vitest: shim });

@@ -7,7 +7,6 @@ import { describe, expect, it } from 'vitest';
 import { stateId } from '../../../shared/model/iac/state-facts.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { isInstalled } from '../../../test/support/installed-tools.ts';
-import { sample } from '../../../test/support/search-size.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const pathOf = (tool: string) => spawnSync('sh', ['-c', `command -v ${tool}`], { encoding: 'utf8' }).stdout.trim();
@@ -48,7 +47,7 @@ output "key" {
 }
 `;
 
-describe.each(sample(['terraform', 'tofu'] as const, 2, 1))('%s', (tool) => {
+describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
   const withTool = it.skipIf(!isInstalled(tool));
 
   withTool('an unchanged root is planned but not applied, with the results that `show` gives', async () => {

@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { missingForRoots } from '../../../test/support/installed-tools.ts';
-import { sample } from '../../../test/support/search-size.ts';
 import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { type JobFixtureOptions, openJobFixture, workOn } from '../job.fixture.ts';
 import { launcherOf, macLockFile, platform, publishProvider } from './provider.fixture.ts';
@@ -37,7 +36,7 @@ function openRoot(tool: 'terraform' | 'tofu' | 'terragrunt', unpacks: JobFixture
 const planned = (output: RegExp) => ({ did: 'planned', toolOutput: expect.stringMatching(output) });
 
 describe.skipIf(missingForRoots().length > 0)('cached providers', () => {
-  it.each(sample(['terraform', 'tofu'] as const, 2))(
+  it.each(['terraform', 'tofu'] as const)(
     '%s never runs an altered one, to plan or to apply [SEC-660]',
     async (tool) => {
       const { job, cached, alter, hasRun, saved, folder } = openRoot(tool);
@@ -82,7 +81,7 @@ describe.skipIf(missingForRoots().length > 0)('cached providers', () => {
     expect(cached()).toEqual([]);
   });
 
-  it.each(sample(['terraform', 'tofu'] as const, 2, 1))(
+  it.each(['terraform', 'tofu'] as const)(
     '%s applies a plan whose lock file lists one that is unused',
     async (tool) => {
       const { job, files, saved } = openRoot(tool);

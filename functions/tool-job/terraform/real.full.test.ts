@@ -5,12 +5,11 @@ import { describe, expect, it } from 'vitest';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackPlan, Tool, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { isInstalled } from '../../../test/support/installed-tools.ts';
-import { sample } from '../../../test/support/search-size.ts';
 import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 
-/** The tests run with one installed tool, and at night with each. recorded.full.test.ts covers cases that real tools cannot produce. */
-const there = sample((['terraform', 'tofu'] as const).filter(isInstalled), 2);
+/** The tests run with each installed tool. recorded.full.test.ts covers cases that real tools cannot produce. */
+const there = (['terraform', 'tofu'] as const).filter(isInstalled);
 console.log(
   there.length === 0
     ? 'Neither terraform nor tofu is on this machine: the recorded tool alone is run.'

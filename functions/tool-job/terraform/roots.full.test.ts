@@ -10,7 +10,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { missingForRoots } from '../../../test/support/installed-tools.ts';
-import { sample } from '../../../test/support/search-size.ts';
 import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 import { macLockFile, publishProvider } from './provider.fixture.ts';
@@ -101,7 +100,7 @@ function publishModule(folder: string, script: string): void {
     execFileSync('git', command.split(' '), { cwd: folder, env: quiet });
 }
 
-for (const tool of sample(['terraform', 'tofu'] as const, 2, 1)) {
+for (const tool of ['terraform', 'tofu'] as const) {
   describe.skipIf(missing.includes(tool))(tool, () => {
     it('plans a second S3 workspace with a read-only role, creates it on apply and deletes it on destroy', async () => {
       const { files, job, plan, apply } = openRoot(tool);

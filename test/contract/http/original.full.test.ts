@@ -4,7 +4,6 @@ import type { Json } from '../../../infra/simulator/kit/message.ts';
 import { mergePatch } from '../../../infra/simulator/rest/objects.ts';
 import { isWithin, withoutFields, withValueAt } from '../../../shared/adapters/http-api/pointer.ts';
 import type { Previous } from '../../../shared/model/op/resource.ts';
-import { searchSize } from '../../support/search-size.ts';
 import { type Api, connect, thing } from './harness.ts';
 
 const updates = {
@@ -53,6 +52,6 @@ it.each(Object.entries(updates))(
         expect(await op.whyNotRestored?.(await live(), rest, call)).toBeUndefined();
       },
     );
-    await fc.assert(property, { seed: 1, numRuns: searchSize({ short: 60, long: 2000 }) });
+    await fc.assert(property, { seed: 1, numRuns: 2000 });
   },
 );

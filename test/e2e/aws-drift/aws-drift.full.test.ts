@@ -7,7 +7,6 @@ import { line } from '../../../shared/drift/readers/reader.fixture.ts';
 import { parseStateFile } from '../../../shared/iac/terraform/state-file.ts';
 import { instancesIn } from '../../../shared/iac/terraform/state-parts.ts';
 import { missingForRoots } from '../../support/installed-tools.ts';
-import { isDrawn, searchSize } from '../../support/search-size.ts';
 import { frugalGoServer } from '../../support/tools/frugal-go.ts';
 import { commitFiles, scratchFolder } from '../../support/tools/git/repository.ts';
 import { type Caller, caller, generousTiming } from '../cli-caller.ts';
@@ -73,7 +72,7 @@ const findings = (records: readonly DriftRecord[]): string[] =>
     .map((record) => line(record).replaceAll(/"#\w+"/g, '#'))
     .sort();
 
-it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'].slice(0, searchSize({ short: 1, long: 2 })))(
+it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'])(
   '%s reports every edit of AWS resources, and nothing else',
   { timeout: 900_000 },
   async (tool) => {
@@ -107,8 +106,7 @@ it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'].slice(0, sear
     rmSync(join(user.folder, 'app/retired.tf'));
     commitFiles(user.folder, {});
     await run(0, 'apply');
-    // Before a merge, the plan alone shows what is left.
-    if (isDrawn(1, 2)) expect(findings(await scan(1))).toEqual(undeclared);
+    expect(findings(await scan(1))).toEqual(undeclared);
     const changed = (await run(0, 'plan')).match(/\S+(?= was changed outside Lockkeeper)/g);
     expect(changed?.sort()).toEqual(undeclared.map((text) => text.split(' ')[1]));
   },

@@ -1,9 +1,8 @@
 /** Lockkeeper's command line against the tool run by hand in a clean clone. Layouts share a repository and a run, which keeps this fast. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, it, type TestFunction } from 'vitest';
+import { describe, it } from 'vitest';
 import { missingForRoots } from '../../support/installed-tools.ts';
-import { isDrawn } from '../../support/search-size.ts';
 import { commitFiles, git, scratchFolder } from '../../support/tools/git/repository.ts';
 import { approvedLayouts, driftLayouts, failingLayouts, targetedLayout, unprotectedLayouts } from './layouts.ts';
 import { startMiniStack, zipProvider } from './services.ts';
@@ -18,14 +17,7 @@ const statesIn = (snapshot: Snapshot): string[] => Object.keys(snapshot).filter(
 const tools = ['terraform', 'tofu'];
 
 describe.skipIf(missing.length > 0).each(tools)('Lockkeeper does what %s does by hand', (tool) => {
-  let situations = 0;
-  /** Declares a test. Before a merge, tests alternate between Terraform and OpenTofu. At night each runs with both. */
-  function compare(situation: string, play: TestFunction): void {
-    situations += 1;
-    if (isDrawn(situations + tools.indexOf(tool), tools.length)) it.concurrent(situation, play);
-  }
-
-  compare('in an apply, and in a destroy from an earlier commit', async ({ expect, onTestFinished }) => {
+  it.concurrent('in an apply, and in a destroy from an earlier commit', async ({ expect, onTestFinished }) => {
     const base = scratchFolder(onTestFinished);
     const layouts = unprotectedLayouts(base, tool);
     const trial = openTrial(base, tool, layouts, mirror);
@@ -44,7 +36,7 @@ describe.skipIf(missing.length > 0).each(tools)('Lockkeeper does what %s does by
     expect(await trial.byHand('workspace', 'workspace', 'list')).not.toContain('pr-1');
   });
 
-  compare('in an approved apply, also with an S3 backend', async ({ expect, onTestFinished }) => {
+  it.concurrent('in an approved apply, also with an S3 backend', async ({ expect, onTestFinished }) => {
     const base = scratchFolder(onTestFinished);
     const s3 = await startMiniStack();
     onTestFinished(async () => void (await s3.stop()));
@@ -66,7 +58,7 @@ describe.skipIf(missing.length > 0).each(tools)('Lockkeeper does what %s does by
     expect(await snapshot()).toEqual(expected);
   });
 
-  compare('with -target and -replace', async ({ expect, onTestFinished }) => {
+  it.concurrent('with -target and -replace', async ({ expect, onTestFinished }) => {
     const base = scratchFolder(onTestFinished);
     const name = tool === 'tofu' ? 'unit' : 'root';
     const layouts = { [name]: targetedLayout(base, name, 1), other: targetedLayout(base, 'other', 1) };
@@ -96,7 +88,7 @@ describe.skipIf(missing.length > 0).each(tools)('Lockkeeper does what %s does by
     expect(trial.snapshot()).toEqual(whole);
   });
 
-  compare('when it takes over a state, finds drift and repairs it', async ({ expect, onTestFinished }) => {
+  it.concurrent('when it takes over a state, finds drift and repairs it', async ({ expect, onTestFinished }) => {
     const base = scratchFolder(onTestFinished);
     const trial = openTrial(
       base,

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { hasCluster, testCluster } from '../../support/kubernetes/cluster.ts';
-import { atNight } from '../../support/search-size.ts';
 import { charts } from './charts.ts';
 import { databaseUrl, type Layouts } from './layout.ts';
 import { manifests } from './manifests.ts';
@@ -92,7 +91,7 @@ describe.skipIf(!hasCluster())('Lockkeeper does what the tools do by hand', () =
     expectNoSecret(trial, cluster.login.token);
   });
 
-  it.each(atNight('with approvals'))('%s, except that production keeps its volumes', async () => {
+  it('with approvals, except that production keeps its volumes', async () => {
     const cluster = await testCluster();
     const trial = await openTrial(cluster, layouts(isApproved));
     async function approved(command: string): Promise<Record<string, unknown>> {

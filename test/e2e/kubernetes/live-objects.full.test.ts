@@ -2,14 +2,13 @@
 import { describe, expect, it } from 'vitest';
 import { configMap, object, workload } from '../../../functions/tool-job/kubernetes/manifests/line.fixture.ts';
 import { hasCluster } from '../../support/kubernetes/cluster.ts';
-import { isDrawn } from '../../support/search-size.ts';
 import { crdOf, expiringJob, openRepository, type Tool } from './repository.ts';
 
-const drawn = (first: Tool) => (['helm', 'manifests'] as const).filter((tool) => isDrawn(Number(tool !== first), 2));
+const tools: readonly Tool[] = ['helm', 'manifests'];
 const storage = (size: string) => ({ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: size } } });
 
 describe.skipIf(!hasCluster())('a line in a cluster that others use', { timeout: 600_000 }, () => {
-  it.each(drawn('manifests'))('adopts with %s the fields of deployment tools, and not a controller’s', async (tool) => {
+  it.each(tools)('adopts with %s the fields of deployment tools, and not a controller’s', async (tool) => {
     const { commit, run, kubectl, get } = await openRepository();
     const claim = (more = {}) => object('v1/PersistentVolumeClaim', 'orders', { spec: { ...storage('1Gi'), ...more } });
     const service = (port: number) => object('v1/Service', 'web', { spec: { ports: [{ name: 'http', port }] } });
@@ -66,7 +65,7 @@ describe.skipIf(!hasCluster())('a line in a cluster that others use', { timeout:
     expect([replicas, minReadySeconds, strategy]).toEqual([3, undefined, { type: 'Recreate' }]);
   });
 
-  it.each(drawn('helm'))('leaves with %s a controller’s fields and an expired Job as they are', async (tool) => {
+  it.each(tools)('leaves with %s a controller’s fields and an expired Job as they are', async (tool) => {
     const { commit, run, get, cluster, path } = await openRepository();
     const declare = (version: string, image: string) =>
       commit({
@@ -94,53 +93,47 @@ describe.skipIf(!hasCluster())('a line in a cluster that others use', { timeout:
     expect((await get('configmaps/web-tls'))?.data).toEqual({ 'tls.crt': 'issued', unset: '1', version: '2' });
   });
 
-  it.each(drawn('manifests'))(
-    'keeps with %s the claim of a StatefulSet if the advice on its size is followed',
-    async (tool) => {
-      const { commit, run, get, kubectl } = await openRepository();
-      const declare = (size: string) =>
-        commit({
-          app: {
-            tool,
-            objects: [
-              workload('StatefulSet', 'db', 'db:1', {
-                volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: storage(size) }],
-                persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' },
-              }),
-            ],
-          },
-        });
-      const claim = async () => (await get('persistentvolumeclaims/data-db-0'))?.metadata;
-      declare('1Gi');
-      await run('apply');
-      await expect.poll(claim, { timeout: 120_000 }).toHaveProperty('ownerReferences');
-      const { uid } = (await claim()) ?? {};
-      declare('2Gi');
-      await kubectl(/`kubectl (.*?)`/.exec((await run('apply', 'failed')).text)?.[1] ?? '');
-      await run('apply');
-      expect([(await claim())?.uid, (await claim())?.deletionTimestamp]).toEqual([uid, undefined]);
-    },
-  );
+  it.each(tools)('keeps with %s the claim of a StatefulSet if the advice on its size is followed', async (tool) => {
+    const { commit, run, get, kubectl } = await openRepository();
+    const declare = (size: string) =>
+      commit({
+        app: {
+          tool,
+          objects: [
+            workload('StatefulSet', 'db', 'db:1', {
+              volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: storage(size) }],
+              persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' },
+            }),
+          ],
+        },
+      });
+    const claim = async () => (await get('persistentvolumeclaims/data-db-0'))?.metadata;
+    declare('1Gi');
+    await run('apply');
+    await expect.poll(claim, { timeout: 120_000 }).toHaveProperty('ownerReferences');
+    const { uid } = (await claim()) ?? {};
+    declare('2Gi');
+    await kubectl(/`kubectl (.*?)`/.exec((await run('apply', 'failed')).text)?.[1] ?? '');
+    await run('apply');
+    expect([(await claim())?.uid, (await claim())?.deletionTimestamp]).toEqual([uid, undefined]);
+  });
 
-  it.each(drawn('helm'))(
-    'removes with %s no field that the approver did not see, and keeps what it adopted',
-    async (tool) => {
-      const { commit, run, get, kubectl } = await openRepository();
-      const ask = async () => `approve ${(await run('apply --env production', 'awaiting')).digest}`;
-      await kubectl('apply -f -', configMap('app', { kept: '1' }));
-      commit({ app: { tool, adopt: true, objects: [configMap('app', { kept: '1' })] } });
-      const approval = await ask();
-      await kubectl('apply -f -', configMap('app', { kept: '1', added: '1' }));
-      const again = await run(approval, 'awaiting');
-      expect([again.text, (await get('configmaps/app'))?.data?.['added']]).toEqual([
-        expect.stringContaining('removes data.added'),
-        '1',
-      ]);
-      await run(`approve ${again.digest}`);
-      commit({ app: { tool, objects: [configMap('other')] } });
-      expect((await run('plan --env production')).lines['app']?.notes?.['kept']).toContain('it was adopted');
-    },
-  );
+  it.each(tools)('removes with %s no field that the approver did not see, and keeps what it adopted', async (tool) => {
+    const { commit, run, get, kubectl } = await openRepository();
+    const ask = async () => `approve ${(await run('apply --env production', 'awaiting')).digest}`;
+    await kubectl('apply -f -', configMap('app', { kept: '1' }));
+    commit({ app: { tool, adopt: true, objects: [configMap('app', { kept: '1' })] } });
+    const approval = await ask();
+    await kubectl('apply -f -', configMap('app', { kept: '1', added: '1' }));
+    const again = await run(approval, 'awaiting');
+    expect([again.text, (await get('configmaps/app'))?.data?.['added']]).toEqual([
+      expect.stringContaining('removes data.added'),
+      '1',
+    ]);
+    await run(`approve ${again.digest}`);
+    commit({ app: { tool, objects: [configMap('other')] } });
+    expect((await run('plan --env production')).lines['app']?.notes?.['kept']).toContain('it was adopted');
+  });
 
   it('upgrades a release that holds a kind or a version which is no longer served', async () => {
     const { commit, run, get, kubectl, namespace, cluster } = await openRepository();

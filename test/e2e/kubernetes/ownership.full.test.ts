@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { configMap } from '../../../functions/tool-job/kubernetes/manifests/line.fixture.ts';
 import { hasCluster } from '../../support/kubernetes/cluster.ts';
-import { isDrawn } from '../../support/search-size.ts';
 import { crdOf, expiringJob, openRepository, type Tool } from './repository.ts';
 
 const pairs: [Tool, Tool][] = [
@@ -11,8 +10,6 @@ const pairs: [Tool, Tool][] = [
   ['helm', 'helm'],
   ['manifests', 'manifests'],
 ];
-/** Before a merge, each story plays one pair. */
-const drawn = (first: number) => pairs.filter((_, at) => isDrawn(at - first, pairs.length));
 const line = (tool: Tool, ...names: string[]) => ({
   tool,
   objects: names.map((name) => configMap(name, { key: '1' })),
@@ -29,7 +26,7 @@ async function open(policy?: object) {
 }
 
 describe.skipIf(!hasCluster())('an object that moves', { timeout: 600_000 }, () => {
-  it.each(drawn(0))('keeps its UID whether %s gives it first or takes it first from %s', async (a, b) => {
+  it.each(pairs)('keeps its UID whether %s gives it first or takes it first from %s', async (a, b) => {
     const { commit, run, state, get } = await open();
     const values = { TOKEN: { secret: 'env://TOKEN' } };
     const holding = (tool: Tool, name: string) => ({
@@ -53,7 +50,7 @@ describe.skipIf(!hasCluster())('an object that moves', { timeout: 600_000 }, () 
     expect([await get('configmaps/x-old'), await get('configmaps/y-old')]).toEqual([undefined, undefined]);
   });
 
-  it.each(drawn(1))('survives the approved change of its line from %s to %s, and the prune', async (from, to) => {
+  it.each(pairs)('survives the approved change of its line from %s to %s, and the prune', async (from, to) => {
     const { commit, run, state, get } = await open();
     const approved = async (command: string) =>
       run(`approve ${(await run(`${command} --env production`, 'awaiting')).digest}`);
@@ -70,7 +67,7 @@ describe.skipIf(!hasCluster())('an object that moves', { timeout: 600_000 }, () 
     ]);
   });
 
-  it.each(drawn(2))('returns from %s to %s when the run is restored', async (b, a) => {
+  it.each(pairs)('returns from %s to %s when the run is restored', async (b, a) => {
     const { commit, run, state } = await open();
     commit({ a: line(a, 'a', 'x'), b: line(b, 'b') });
     await run('apply');
@@ -81,7 +78,7 @@ describe.skipIf(!hasCluster())('an object that moves', { timeout: 600_000 }, () 
     expect(await state('x')).toEqual(before);
   });
 
-  it.each(drawn(3))('keeps its edit and its finished work from %s to %s, and outlives an undo', async (a, b) => {
+  it.each(pairs)('keeps its edit and its finished work from %s to %s, and outlives an undo', async (a, b) => {
     const { commit, run, state, kubectl, get } = await open();
     commit({ a: { tool: a, objects: [configMap('x', { key: '1' }), expiringJob('seed:1')] } });
     await run('apply');
@@ -99,7 +96,7 @@ describe.skipIf(!hasCluster())('an object that moves', { timeout: 600_000 }, () 
     ]);
   });
 
-  it.each(drawn(0))('waits in %s for %s of another plan, and goes once nothing declares it', async (a, b) => {
+  it.each(pairs)('waits in %s for %s of another plan, and goes once nothing declares it', async (a, b) => {
     const { commit, run, state, get } = await open({
       plans: [
         { name: 'one', path: 'one.yaml' },

@@ -16,7 +16,6 @@ import type { Invocation } from '../../../functions/cli/model/input.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { pinnedGh, startGithubSettings } from '../../support/github-settings.ts';
 import { issueCertificates } from '../../support/network/certificates.ts';
-import { searchSize } from '../../support/search-size.ts';
 import { failureOf, rolesOf, sqlAs } from './roles.ts';
 import { onStateServer, planFile, planOf, startRunners } from './runners.ts';
 
@@ -90,7 +89,7 @@ test('[SEC-810] sets up GitHub although answers are lost, prints no secret, and 
     `POST environments/${name}/deployment-branch-policies`,
     `PUT environments/${name}/secrets/LOCKKEEPER_STATE`,
   ]);
-  const lost = new Set(writes.slice(0, searchSize({ short: 1, long: writes.length })));
+  const lost = new Set(writes);
   github.fault = (write) => (lost.delete(write) ? 'lost' : undefined);
   for (const exit of [...Array.from(lost, () => 1), 0]) expect((await run(setUp)).exit).toBe(exit);
   const limited = {

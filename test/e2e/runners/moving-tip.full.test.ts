@@ -1,6 +1,5 @@
 /** A CI job whose default branch moves on between its start and its first write. */
 import { expect } from 'vitest';
-import { sample } from '../../support/search-size.ts';
 import { digestOf, onStateServer, planFile, planOf, startRunners } from './runners.ts';
 
 const { test, server } = onStateServer();
@@ -19,15 +18,12 @@ async function released(policy: Record<string, string>) {
   return { ...runners, has: (name: string) => runners.live().includes(`${name}.production-main`) };
 }
 
-for (const [what, files, trails, outcome] of sample(
-  [
-    ['a revert', { [planFile]: planOf('base') }, false, 'superseded'],
-    ['a revert behind an unrelated commit', { [planFile]: planOf('base') }, true, 'superseded'],
-    ['a deny rule', policyOf(allow, deny), false, 'failed'],
-    ['an unrelated commit', { notes: 'two' }, false, 'complete'],
-  ] as const,
-  2,
-))
+for (const [what, files, trails, outcome] of [
+  ['a revert', { [planFile]: planOf('base') }, false, 'superseded'],
+  ['a revert behind an unrelated commit', { [planFile]: planOf('base') }, true, 'superseded'],
+  ['a deny rule', policyOf(allow, deny), false, 'failed'],
+  ['an unrelated commit', { notes: 'two' }, false, 'complete'],
+] as const)
   test(`a release that a rule allows, if ${what} arrives while it plans`, async () => {
     const { push, run, sim, has } = await released(policyOf(allow));
     const commit = push('main', { [planFile]: planOf('base', 'app') });
@@ -55,16 +51,13 @@ function withStep(...names: string[]) {
   return { [planFile]: JSON.stringify(plan) };
 }
 
-for (const [by, first, files, outcome] of sample(
-  [
-    ['a rule', [], { [planFile]: planOf('base') }, 'superseded'],
-    ['a rule', ['app'], { [planFile]: planOf('base') }, 'superseded'],
-    ['a rule', ['app'], withStep(), 'complete'],
-    ['a person', [], { [planFile]: planOf('base') }, 'superseded'],
-    ['a person', ['app'], { [planFile]: planOf('base') }, 'complete'],
-  ] as const,
-  2,
-))
+for (const [by, first, files, outcome] of [
+  ['a rule', [], { [planFile]: planOf('base') }, 'superseded'],
+  ['a rule', ['app'], { [planFile]: planOf('base') }, 'superseded'],
+  ['a rule', ['app'], withStep(), 'complete'],
+  ['a person', [], { [planFile]: planOf('base') }, 'superseded'],
+  ['a person', ['app'], { [planFile]: planOf('base') }, 'complete'],
+] as const)
   test(`a release by ${by} that wrote ${first.length} lines before its manual step ends as ${outcome}`, async () => {
     const { push, run, has } = await released(by === 'a rule' ? policyOf(allow) : {});
     push('main', withStep(...first));

@@ -1,11 +1,10 @@
 import { expect } from 'vitest';
 import { problemOf } from '../../../shared/errors/error.ts';
-import { searchSize } from '../../support/search-size.ts';
 import { type Job, onStateServer, planFile, planOf, startRunners } from './runners.ts';
 
 const { test, server } = onStateServer('pgbouncer');
 
-const branches = Array.from({ length: searchSize({ short: 12, long: 20 }) }, (_, index) => `pr-${index + 1}`);
+const branches = Array.from({ length: 20 }, (_, index) => `pr-${index + 1}`);
 const [killed, others] = [branches.slice(0, 3), branches.slice(3)];
 
 /** Only the killed runners write to Vercel, where a rule can keep them from finishing. */

@@ -12,8 +12,7 @@ interface App extends Commit {
 
 interface Story<Part> {
   readonly title: string;
-  /** The stories of a tour can follow each other in one repository, in the order of this list. `none` is a preview of its own. */
-  readonly tour: 'production' | 'preview' | 'none';
+  readonly environment: 'production' | 'preview';
   readonly startsWith: 'nothing' | 'a release';
   /** @returns the app as the story leaves it, or undefined if it has removed it. */
   play(project: Project, app: App, part: Part): Promise<App | undefined>;
@@ -22,7 +21,7 @@ interface Story<Part> {
 export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
   revert: {
     title: 'an approved revert replaces a release that failed halfway',
-    tour: 'production',
+    environment: 'production',
     startsWith: 'a release',
     async play(project, app) {
       await failRelease(project, { ...app, version: 'B' });
@@ -34,7 +33,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   repair: {
     title: 'the same repair is applied each time that it is approved',
-    tour: 'production',
+    environment: 'production',
     startsWith: 'a release',
     async play(project, app, { command }) {
       for (const time of ['first', 'second']) {
@@ -48,7 +47,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   rollback: {
     title: 'a rollback returns to the earlier release if the line may, and the fix is released after it',
-    tour: 'production',
+    environment: 'production',
     startsWith: 'a release',
     async play(project, first, { needs }) {
       await release(project, { ...first, version: 'faulty' });
@@ -68,7 +67,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   checks: {
     title: 'a commit is released only once its check has passed, and a removal does not wait',
-    tour: 'production',
+    environment: 'production',
     startsWith: 'a release',
     async play(project, app) {
       const ci = await project.requireCheck();
@@ -92,7 +91,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   abandon: {
     title: 'what a failed first release created is removed, if nobody corrects the line',
-    tour: 'none',
+    environment: 'preview',
     startsWith: 'nothing',
     async play(project, app) {
       await failRelease(project, app);
@@ -102,7 +101,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   correct: {
     title: 'what a failed first release created is removed, after the line is corrected',
-    tour: 'preview',
+    environment: 'preview',
     startsWith: 'nothing',
     async play(project, app) {
       await failRelease(project, app);
@@ -113,7 +112,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   rename: {
     title: 'a line that is renamed and edited at once keeps its app when the advice is followed',
-    tour: 'preview',
+    environment: 'preview',
     startsWith: 'a release',
     async play(project, app) {
       const renamed = { ...app, id: 'shop', version: 'renamed' };
@@ -124,7 +123,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   move: {
     title: 'a line that moves to another plan, with a new id and an edit, keeps its app when the advice is followed',
-    tour: 'preview',
+    environment: 'preview',
     startsWith: 'a release',
     async play(project, app) {
       const moved: App = { ...app, id: 'store', version: 'moved', plan: 'other' };
@@ -138,7 +137,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   share: {
     title: 'closing a pull request leaves what another one uses',
-    tour: 'preview',
+    environment: 'preview',
     startsWith: 'a release',
     async play(project, app, { secondScope }) {
       const second = { ...app, scope: openPull(project, 2) };
@@ -158,7 +157,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   regress: {
     title: 'a preview is removed although its last push failed',
-    tour: 'preview',
+    environment: 'preview',
     startsWith: 'a release',
     async play(project, app) {
       await failRelease(project, { ...app, version: 'broken' });
@@ -168,7 +167,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   squash: {
     title: 'a preview is removed although its last commit is gone, at once or when the advice is followed',
-    tour: 'preview',
+    environment: 'preview',
     startsWith: 'a release',
     async play(project, app, { needsCommit }) {
       const oldClone = project.dropBranches();
@@ -186,21 +185,17 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
   },
 };
 
-/** Plays stories of one tour. A preview is then closed, which must leave nothing. */
-export async function playInOrder(project: Project, names: readonly StoryName[]): Promise<void> {
-  const { tour, startsWith } = stories[names[0] as StoryName];
-  const scope = tour === 'production' ? ['--env', 'production'] : openPull(project, 1);
-  let app: App | undefined = { id: 'app', plan: 'main', version: 'A', scope };
-  if (startsWith === 'a release') await release(project, app);
-  for (const name of names) app = await playOne(project, app, name);
-  if (app && tour !== 'production') await close(project, app);
-}
-
-function playOne<Name extends StoryName>(project: Project, app: App | undefined, name: Name): Promise<App | undefined> {
+/** Plays one story. A preview is then closed, which must leave nothing. */
+export async function playStory<Name extends StoryName>(project: Project, name: Name): Promise<void> {
+  const { title, environment, startsWith, play } = stories[name];
   const part = partOf(project.row, name);
-  if (!app || !part) throw new Error(`The story ${name} cannot be played here.`);
-  project.note(stories[name].title);
-  return stories[name].play(project, app, part);
+  if (!part) throw new Error(`The story ${name} cannot be played here.`);
+  const scope = environment === 'production' ? ['--env', 'production'] : openPull(project, 1);
+  const first: App = { id: 'app', plan: 'main', version: 'A', scope };
+  if (startsWith === 'a release') await release(project, first);
+  project.note(title);
+  const left = await play(project, first, part);
+  if (left && environment === 'preview') await close(project, left);
 }
 
 const flagsOf = ({ scope, plan }: App): string[] => [...scope, '--plan', plans[plan]];

@@ -9,18 +9,15 @@ import { gitlabTokens } from '../../support/ci/gitlab-api.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
 import { lacksPostgres } from '../../support/postgres/neon.ts';
 import { type StateServer, startStateServer } from '../../support/postgres/state-server.ts';
-import { searchSize } from '../../support/search-size.ts';
 import { scratchFolder } from '../../support/tools/git/repository.ts';
 import { githubActions } from './github-actions.ts';
 import { gitlabCi } from './gitlab-ci.ts';
 import { type Jobs, type Project, setUpProject } from './project.ts';
 
-const hosts = (
-  [
-    ['github', githubActions],
-    ['gitlab', gitlabCi],
-  ] as const
-).slice(0, searchSize({ short: 1, long: 2 }));
+const hosts = [
+  ['github', githubActions],
+  ['gitlab', gitlabCi],
+] as const;
 const manualStep = '  - { id: dns, adapter: manual, op: step, title: DNS, instructions: Add the record. }\n';
 const policy = 'version: 1\nenvironments:\n  preview: { commands: {} }\n  production: { commands: {} }\n';
 

@@ -6,7 +6,6 @@ import { gitlabTokens } from '../../support/ci/gitlab-api.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
 import { lacksPostgres } from '../../support/postgres/neon.ts';
 import { type StateServer, startStateServer } from '../../support/postgres/state-server.ts';
-import { atNight } from '../../support/search-size.ts';
 import { githubActions } from './github-actions.ts';
 import { gitlabCi } from './gitlab-ci.ts';
 import { type Jobs, type Project, type PullRequest, setUpProject } from './project.ts';
@@ -65,7 +64,10 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
     return jobs;
   }
 
-  it.each([['github', githubActions] as const, ...atNight(['gitlab', gitlabCi] as const)])(
+  it.each([
+    ['github', githubActions],
+    ['gitlab', gitlabCi],
+  ] as const)(
     'on %s takes pull requests from open to closed, and releases production',
     { timeout: 900_000 },
     async (name, open) => {

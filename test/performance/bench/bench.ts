@@ -75,7 +75,7 @@ async function measure({ check, json, write, only, ...cli }: Options): Promise<v
   let failed = false;
   for (const [name, part] of chosenParts(only, check)) {
     const began = performance.now();
-    const measured = await part.measure({ ...cli, check: check && !write });
+    const measured = await part.measure(cli);
     rows.push(...measured);
     failed ||= part.gates && measured.some((row) => !row.ok);
     process.stderr.write(`${name}: ${((performance.now() - began) / 1000).toFixed(1)} s\n`);

@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { type BudgetMutant, budgetMutants } from '../../mutation/budget-mutants.ts';
-import { sample } from '../../support/search-size.ts';
 
 const root = new URL('../../../', import.meta.url);
 
@@ -22,7 +21,7 @@ function measured({ name, part }: Pick<BudgetMutant, 'name' | 'part'>): Promise<
 }
 
 describe('a cost or speed regression', () => {
-  it.each(sample(budgetMutants, 4))('fails its budget: $name', async (mutant) => {
+  it.each(budgetMutants)('fails its budget: $name', async (mutant) => {
     expect(await measured(mutant)).toEqual({ code: 1, said: expect.stringMatching(mutant.expected) });
   });
 });

@@ -24,7 +24,7 @@ import { importTimes } from './webhook/import-time.ts';
 interface Part {
   /** Whether a missed budget fails `--check`. Only counts and simulated time may: wall-clock time depends on the machine. */
   readonly gates: boolean;
-  readonly measure: (options: CliOptions & { readonly check: boolean }) => Promise<Row[]> | Row[];
+  readonly measure: (options: CliOptions) => Promise<Row[]> | Row[];
 }
 
 /** What is measured, in this order. Timings come first, before anything has warmed or filled the process. */
@@ -51,8 +51,7 @@ export const parts: Readonly<Record<string, Part>> = {
   transitions: { gates: true, measure: transitions },
   github: { gates: true, measure: githubRequests },
   time: { gates: true, measure: timeAgainstBound },
-  // A plan of 10,000 lines takes minutes, so `--check` leaves that size to the nightly `npm run test:load`.
-  growth: { gates: true, measure: ({ check }) => growth(check ? 1000 : 10_000) },
+  growth: { gates: true, measure: growth },
   emulator: { gates: true, measure: requestsPerLine },
   'side-by-side': { gates: false, measure: sideBySide },
   imports: { gates: false, measure: () => withBundles(({ folder, made }) => importTimes(folder, made)) },

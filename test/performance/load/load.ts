@@ -14,7 +14,7 @@ const parts: Readonly<Record<string, Part>> = {
   webhooks,
   github: busyOrganisation,
   plans: largePlans,
-  growth: { about: 'requests per line in plans of up to 10,000 lines', measure: () => growth(10_000) },
+  growth: { about: 'requests per line in plans of up to 10,000 lines', measure: growth },
   ledger: largeLedger,
   bad: badInput,
 };

@@ -9,9 +9,9 @@ import { promotion } from './scenarios/promotion.ts';
 import { stepText } from './simulator.ts';
 
 /** Sampling interval. `npm run test:crash` runs every id. */
-const every = 1439;
+const every = 239;
 /** Each scenario's sample starts this much later than the previous one's. Otherwise all would hit the same first call. */
-const stagger = 239;
+const stagger = 41;
 
 const judged: InvariantCoverage[] = [];
 

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { searchSize } from '../../support/search-size.ts';
 import { playSeed } from './seeds.ts';
 import { stepText } from './simulator.ts';
 
@@ -18,7 +17,7 @@ test('a release that was approved before a rejection set its hold asks again', a
 
 test('I1 to I12 hold with concurrency, 30 s of clock skew, faults and long pauses', async () => {
   const broken: string[] = [];
-  const seeds = searchSize({ short: 24, long: 60 });
+  const seeds = 60;
   let mixed = 0;
   for (let seed = 0; seed < seeds; seed += 1) {
     const played = await playSeed(seed);

@@ -1,6 +1,5 @@
 /** Pauses one scope's run before its calls in turn, and lets another scope's run go as far as it can meanwhile (P10). */
 import { expect, test } from 'vitest';
-import { searchSize } from '../../support/search-size.ts';
 import { playCase } from './cases/case.ts';
 import { close as closeUser, deliverDue, open } from './cases/deliveries.ts';
 import { expectDeclaredExists } from './cases/uses.ts';
@@ -10,9 +9,6 @@ import type { Simulator } from './simulator.ts';
 
 type Action = (simulator: Simulator) => Promise<void>;
 
-/** The distance between two pauses, in calls. */
-const stride = searchSize({ short: 3, long: 1 });
-
 /** Returns the violations, and how many calls the first run has. */
 async function race(
   before: Action,
@@ -21,7 +17,7 @@ async function race(
   check: (simulator: Simulator) => void,
 ): Promise<{ broken: string[]; calls: number }> {
   const broken: string[] = [];
-  for (let calls = 0; ; calls += stride) {
+  for (let calls = 0; ; calls += 1) {
     let isOver = false;
     const found = await playCase({
       async play(simulator) {

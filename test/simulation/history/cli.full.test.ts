@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
-import { searchSize } from '../../support/search-size.ts';
 import { foundOn } from './found.ts';
 import { isEverStarted, purposesOn } from './purposes.ts';
 import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule with the CLI', async () => {
-  expect((await searchHistories('cli', seedsFrom(1, searchSize({ short: 1, long: 5 }))))['shared']).toBeGreaterThan(0);
+  expect((await searchHistories('cli', seedsFrom(1, 5)))['shared']).toBeGreaterThan(0);
 });
 
 test.each(foundOn('cli'))('$file breaks no rule', async (history) => {

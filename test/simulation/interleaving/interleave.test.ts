@@ -5,7 +5,7 @@ import { searchSize } from '../../support/search-size.ts';
 import { play } from './interleave.ts';
 
 /** All of them are played by `node test/simulation/interleaving/run.ts`. */
-const here = searchSize({ short: 15, long: 500 });
+const here = searchSize({ short: 150, long: 500 });
 const long = searchSize({ short: 300_000, long: 1_200_000 });
 
 test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (I4, I7, I10, I11)`, {

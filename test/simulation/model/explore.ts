@@ -15,8 +15,6 @@ export interface Bounds {
   readonly states: number;
   /** Stop at the first violation. */
   readonly first?: boolean;
-  /** Expands only the states on this trace. */
-  readonly along?: readonly string[];
   /** Collects distinct states across settings. */
   readonly worlds?: Set<string>;
 }
@@ -88,11 +86,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
   await visit(search, undefined, 'the approval request is open', setting.budget);
   const enough = (): boolean => search.states >= bounds.states || (bounds.first === true && search.found.length > 0);
   let depth = -1;
-  for (; search.next.length > 0 && !enough(); depth += 1) {
-    const { along } = bounds;
-    if (along) search.next = search.next.filter(({ says }) => says === along[depth + 1]);
-    await goOn(search, enough);
-  }
+  for (; search.next.length > 0 && !enough(); depth += 1) await goOn(search, enough);
   const whole = search.next.length === 0 && !enough();
   return {
     setting: setting.name,

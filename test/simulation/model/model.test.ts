@@ -1,12 +1,11 @@
 import { beforeAll, expect, test } from 'vitest';
-import { searchSize } from '../../support/search-size.ts';
 import { collectScript } from '../../support/spare-time/collect.ts';
 import type { Explored } from './explore.ts';
 import { settings } from './settings.ts';
 import { formatTrace } from './trace.ts';
 
 const slowest = 600_000;
-const fewest = searchSize({ short: 7_000, long: 50_000 });
+const fewest = 50_000;
 
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 

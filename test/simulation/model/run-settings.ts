@@ -1,10 +1,9 @@
 import { type Explored, explore } from './explore.ts';
-import { mostStates, settings } from './settings.ts';
+import { settings } from './settings.ts';
 
 const worlds = new Set<string>();
 const explored: Explored[] = [];
-for (const setting of settings)
-  explored.push(await explore(setting, { states: Math.min(setting.states, mostStates), worlds }));
+for (const setting of settings) explored.push(await explore(setting, { states: setting.states, worlds }));
 const { user, system } = process.cpuUsage();
 console.log(
   JSON.stringify({

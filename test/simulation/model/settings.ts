@@ -1,7 +1,5 @@
 /** The model's initial states and event budgets. */
 
-import { searchSize } from '../../support/search-size.ts';
-
 /** How often each event may occur on one path. */
 export interface Budget {
   /** Decisions by all users together. */
@@ -54,7 +52,7 @@ export interface Setting {
   readonly begins?: 'asking' | 'approved' | 'waiting';
   /** The functions that may crash or stall. Default: all. */
   readonly faulty?: 'control' | 'lines';
-  /** The state limit in `npm run test:searches`. */
+  /** The state limit in tests. */
   readonly states: number;
   readonly budget: Budget;
 }
@@ -207,6 +205,3 @@ export const settings: readonly Setting[] = [
     { ...parallel, faulty: 'lines', states: 700 },
   ),
 ];
-
-/** The limit of a search that is expected to find nothing. */
-export const mostStates: number = searchSize({ short: 400, long: Number.POSITIVE_INFINITY });

@@ -19,7 +19,7 @@ describe('a pull request under random faults', () => {
   test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed', {
     timeout: long,
   }, async () => {
-    const { tally, stories } = await runScenarios(previewScenario, 0.5);
+    const { tally, stories } = await runScenarios(previewScenario, 0.6);
     if (stories < 100) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('edit')).toBeGreaterThanOrEqual(0.2);

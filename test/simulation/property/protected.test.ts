@@ -19,7 +19,7 @@ describe('a protected environment under random faults', () => {
   test('only approved changes are written, one request is open at a time (I7, I12), and I1 to I6 and I9 to I11 hold', {
     timeout: long,
   }, async () => {
-    const { tally, stories } = await runScenarios(protectedScenario, 0.5);
+    const { tally, stories } = await runScenarios(protectedScenario, 0.4);
     if (stories < 100) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('edit')).toBeGreaterThanOrEqual(0.2);

@@ -7,7 +7,7 @@ import { createPropertyState } from './state.ts';
 import { type Tally, tally } from './tally.ts';
 
 /** Total for preview and protected scenarios. */
-const runs = Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? searchSize({ short: 200, long: 4000 }));
+const runs = Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? searchSize({ short: 1000, long: 4000 }));
 /** Fixed by default, so that failures come from code changes. Accepts a number or `random`. */
 const given = process.env['LOCKKEEPER_PROPERTY_SEED'] ?? '5';
 

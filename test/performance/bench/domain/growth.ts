@@ -1,12 +1,13 @@
 import { atMost, type Row } from '../row.ts';
 import { linesOf, openDomain, type RunCounts } from './runs.ts';
 
+const sizes = [10, 100, 1000, 10_000] as const;
+
 /** Allowed growth in cost per line between runs of 100 or more lines. In smaller runs, fixed costs dominate. */
 const flat = 1.05;
 
-/** Cost per line from 10 to `largest` lines, for a create and a no-op apply. */
-export async function growth(largest: 1000 | 10_000): Promise<Row[]> {
-  const sizes = [10, 100, 1000, 10_000].filter((lines) => lines <= largest);
+/** Cost per line from 10 to 10,000 lines, for a create and a no-op apply. */
+export async function growth(): Promise<Row[]> {
   const runs = new Map<string, RunCounts[]>();
   for (const lines of sizes) {
     const bench = openDomain();
@@ -19,16 +20,11 @@ export async function growth(largest: 1000 | 10_000): Promise<Row[]> {
     }
   }
   return [...runs].flatMap(([what, counted]) =>
-    (['writes', 'reads', 'itemsRead', 'messages'] as const).map((kind) => grown(what, kind, counted, sizes)),
+    (['writes', 'reads', 'itemsRead', 'messages'] as const).map((kind) => grown(what, kind, counted)),
   );
 }
 
-function grown(
-  what: string,
-  kind: 'writes' | 'reads' | 'itemsRead' | 'messages',
-  counted: readonly RunCounts[],
-  sizes: readonly number[],
-): Row {
+function grown(what: string, kind: 'writes' | 'reads' | 'itemsRead' | 'messages', counted: readonly RunCounts[]): Row {
   const perLine = counted.map((run, at) => run[kind] / (sizes[at] as number));
   const large = perLine.slice(1);
   const steepest = Math.max(...large.flatMap((more, at) => large.slice(0, at).map((less) => more / less)));
