@@ -6,8 +6,6 @@ export interface DashboardMutant {
   readonly edits: readonly Edit[];
   /** The oracle must report one of these codes. */
   readonly codes: readonly string[];
-  /** Where the search starts, if only a late seed catches the mutant. It goes on from there until one does. */
-  readonly firstSeed?: number;
 }
 
 export const dashboardMutants: readonly DashboardMutant[] = [
@@ -25,7 +23,6 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'only the last of two requesters counts',
     edits: [replace('dashboard.all-requesters', '$target ? $_ : $_', 'false')],
     codes: ['lost-request'],
-    firstSeed: 140,
   },
   {
     name: 'Lockkeeper’s own edit counts as a user’s',
@@ -36,13 +33,11 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'requesters are not authorized',
     edits: [skip('dashboard.authorize'), setCondition('dashboard.reauthorize', 'true')],
     codes: ['unauthorized'],
-    firstSeed: 74,
   },
   {
     name: 'effects are not compared with the request',
     edits: [setValue('effects.compare', 'true')],
     codes: ['unapproved-effect'],
-    firstSeed: 94,
   },
   {
     name: 'every delivery of a request starts a run',
@@ -58,18 +53,15 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'a checkbox on an outdated page starts a run',
     edits: [skip('dashboard.late-request')],
     codes: ['late-request'],
-    firstSeed: 605,
   },
   {
     name: 'an older row replaces a newer one',
     edits: [setValue('dashboard.row-order', '() => false')],
     codes: ['row-regressed'],
-    firstSeed: 62,
   },
   {
     name: 'the dirty flag is cleared before the body is written',
     edits: [replace('dashboard.claim', '{ set: $_ }', "{ ...$$, remove: ['dirty', 'status', 'since'] }")],
     codes: ['stale-body', 'lost-request'],
-    firstSeed: 84,
   },
 ];

@@ -9,15 +9,30 @@ test.each(Object.entries(pagesOf(readRecord())))('docs/contributing/bench/%s say
   expect(readFileSync(new URL(`./${name}`, recordFile), 'utf8')).toBe(text);
 });
 
-test('the record has every size and kind, and no budget was missed in it', () => {
-  const { costs, rows } = readRecord();
+test('the record has every size and kind', () => {
+  const { costs } = readRecord();
   // A kind that is newer than the record is described by the next one.
   const recorded = kinds.filter((kind) => costs.some((cost) => cost.kind === kind));
   expect(recorded).toEqual(expect.arrayContaining(['plan', 'create', 'unchanged', 'update', 'destroy']));
   expect(costs.map(({ kind, lines }) => `${kind} ${lines}`).sort()).toEqual(
     sizes.flatMap((lines) => recorded.map((kind) => `${kind} ${lines}`)).sort(),
   );
-  // The CLI's wall-time targets depend on the machine. The page marks a missed one.
-  const timed = /^(AWS provider(, no lock file)?|against \w+|start-up|scale|PostgreSQL): /;
-  expect(rows.filter(({ ok, what }) => !ok && !timed.test(what))).toEqual([]);
+});
+
+test('the record misses exactly these targets, each a ratio of wall time to another tool’s', () => {
+  const missed = readRecord().rows.filter(({ ok }) => !ok);
+  expect(missed.map(({ what }) => what)).toEqual([
+    'against Terraform: 5 lines',
+    'against Terraform: 200 lines',
+    'against Terraform: 1,000 lines',
+    'against Terragrunt: first apply',
+    'against Terragrunt: unchanged apply',
+    'against Terragrunt: plan',
+    'against Helm: install',
+    'AWS provider: plan',
+    'AWS provider, no lock file: plan',
+    'AWS provider, no lock file: plan, approve, apply',
+  ]);
+  const page = readFileSync(new URL('./README.md', recordFile), 'utf8');
+  for (const { measured, budget } of missed) expect(page).toContain(`| ${measured} | ${budget} (missed) |`);
 });

@@ -73,6 +73,37 @@ const rules = [
       'shared/render/text/labels.ts',
     ],
   },
+  {
+    rule: 'no further code edits a finished message',
+    // Dropping the final period, so that a sentence can go on, does not depend on its words.
+    pattern:
+      /\b(message|hint|why|note)\)?\??\.(replace|replaceAll|split|indexOf|lastIndexOf|matchAll)\((?!\/\\\.\$\/, '')/,
+    refuses: [
+      "hint.replace(/^Select/, 'Otherwise, select')",
+      "problem.hint?.replaceAll('<line>', line)",
+      '(problem.hint ?? codes[code].hint).replace(command, named)',
+      "message.split('. ')",
+    ],
+    except: [
+      // These read the text of a commit, a library or a tool.
+      'functions/cli/checkout/commit-summaries.ts',
+      'functions/tool-job/terraform/events.ts',
+      'shared/platform/github/commits.ts',
+      'shared/reporting/publish/post-notification.ts',
+      // These edit Lockkeeper's own sentences, so a rewording can disable them. Add no file here.
+      'functions/cli/commands/state-init.ts',
+      'functions/cli/plugins/merged-files.ts',
+      'functions/tool-job/kubernetes/helm/rendering.ts',
+      'shared/engine/stacks/diagnostics.ts',
+      'shared/intake/requests/after-lift.ts',
+      'shared/plan/absorb/absorbable.ts',
+      'shared/render/terminal/terminal-problem.ts',
+      'shared/reporting/dashboard/repair-hint.ts',
+      'shared/reporting/report/joint-reconcile.ts',
+      'shared/reporting/report/recover-hint.ts',
+      'shared/workflows/promotion/gate.ts',
+    ],
+  },
 ];
 
 test.each(rules)('$rule', ({ pattern, refuses, except }) => {

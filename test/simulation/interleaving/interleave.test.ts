@@ -3,16 +3,16 @@ import { dashboardMutants } from '../../mutation/dashboard-mutants.ts';
 import { runScript } from '../../support/run-script.ts';
 import { searchSize } from '../../support/search-size.ts';
 import { play } from './interleave.ts';
+import { sampleSeeds } from './sample.ts';
 
-/** All of them are played by `node test/simulation/interleaving/run.ts`. */
-const here = searchSize({ short: 150, long: 500 });
+const here = sampleSeeds.length;
 const long = searchSize({ short: 300_000, long: 1_200_000 });
 
 test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (I4, I7, I10, I11)`, {
   timeout: long,
 }, async () => {
   const tally: Record<string, number> = {};
-  for (let seed = 0; seed < here; seed += 1) {
+  for (const seed of sampleSeeds) {
     const { broken, trace, tally: ends } = await play(seed);
     expect(
       broken,
@@ -25,11 +25,7 @@ test(`in ${here} interleavings, each dashboard request ends once and the issue m
   expect(tally['taken back']).toBeGreaterThan(0);
 });
 
-test('a checkbox that is cleared and selected again within one second is not lost', async () => {
-  expect((await play(3409)).broken).toEqual([]);
-});
-
-describe('mutants are caught', () => {
+describe('the same seeds catch each mutant', () => {
   let found: Readonly<Record<string, string>>;
   beforeAll(async () => {
     found = await runScript('test/simulation/interleaving/run-mutants.ts');

@@ -1,14 +1,15 @@
 /** Runs `--count` interleavings starting at seed `--from`, or one with a trace (`--seed`). Exits with 1 at the first violation. */
 import { parseArgs } from 'node:util';
-import { defaultCount, search } from './search.ts';
+import { search } from './search.ts';
 
 const { values } = parseArgs({
   options: { seed: { type: 'string' }, from: { type: 'string' }, count: { type: 'string' }, all: { type: 'boolean' } },
 });
 const from = Number(values.seed ?? values.from ?? 0);
-const count = values.seed === undefined ? Number(values.count ?? defaultCount) : 1;
+const count = values.seed === undefined ? Number(values.count ?? 2_000) : 1;
 const onTrace = values.seed === undefined ? undefined : (trace: readonly string[]) => console.log(trace.join('\n'));
-const { broken, tally } = await search({ from, count, all: values.all, onTrace });
+const seeds = Array.from({ length: count }, (_, at) => from + at);
+const { broken, tally } = await search({ seeds, all: values.all, onTrace });
 for (const text of broken) console.log(text);
 const cpu = process.cpuUsage();
 console.log(

@@ -7,21 +7,17 @@ export interface Searched {
 }
 
 export interface SearchOptions {
-  readonly from: number;
-  readonly count: number;
+  readonly seeds: readonly number[];
   /** Goes on after a violation. */
   readonly all?: boolean | undefined;
   readonly onTrace?: ((trace: readonly string[]) => void) | undefined;
 }
 
-/** How many interleavings a search plays unless it is told otherwise. */
-export const defaultCount = 2_000;
-
-/** Plays consecutive seeds until one breaks. */
-export async function search({ from, count, all, onTrace }: SearchOptions): Promise<Searched> {
+/** Plays the seeds until one breaks. */
+export async function search({ seeds, all, onTrace }: SearchOptions): Promise<Searched> {
   const tally: Record<string, number> = {};
   const broken: string[] = [];
-  for (let seed = from; seed < from + count && (all || broken.length === 0); seed += 1) {
+  for (const seed of seeds) {
     const played = await play(seed);
     for (const [name, times] of Object.entries(played.tally)) tally[name] = (tally[name] ?? 0) + times;
     onTrace?.(played.trace);
@@ -29,6 +25,7 @@ export async function search({ from, count, all, onTrace }: SearchOptions): Prom
     broken.push(
       `interleaving ${seed} broke:\n  ${played.broken.join('\n  ')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`,
     );
+    if (!all) break;
   }
   return { broken, tally };
 }
