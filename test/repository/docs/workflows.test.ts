@@ -26,7 +26,7 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
     expect(lint(body)).toEqual({ status: 0, stdout: '' });
   });
 
-  it.each(['ci.yml', 'long.yml', 'release.yml'])(
+  it.each(['ci.yml', 'long.yml', 'night.yml', 'release.yml'])(
     'accepts the project’s own %s, which pins each action to a commit',
     (name) => {
       const workflow = textOf(`.github/workflows/${name}`);
@@ -35,8 +35,11 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
     },
   );
 
-  it('needs no exception from shellcheck for the script that the release workflow runs', () => {
-    const { status, stdout } = spawnSync('shellcheck', ['infra/release/publish.sh'], { cwd: root, encoding: 'utf8' });
+  it('needs no exception from shellcheck for the scripts that the release workflow runs', () => {
+    const { status, stdout } = spawnSync('shellcheck', ['infra/release/publish.sh', 'infra/release/require-night.sh'], {
+      cwd: root,
+      encoding: 'utf8',
+    });
     expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
   });
 
