@@ -2,26 +2,20 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { ciReporter } from './test/ci-reporter.ts';
-import { type Isolation, isolationOf, isolations } from './test/isolation.ts';
+import { type Isolation, isolationOf } from './test/isolation.ts';
 import { QuietReporter } from './test/quiet-reporter.ts';
-import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
-import { largeYoungGeneration } from './test/support/young-generation.ts';
+import { nightAreaOf, type Suite, suiteOf, testFiles } from './test/suites.ts';
 
 const coverage = process.argv.includes('--coverage');
 const once = process.argv.includes('run');
 const quick = process.argv.includes('--project=quick:*');
-const slow = process.argv.includes('--project=full:*');
+const slow = process.argv.some((arg) => /^--project=(full|night):/.test(arg));
+/** Limits the night to one area. */
+const area = process.env['LOCKKEEPER_NIGHT_AREA'];
 
 // Child processes share a compile cache to start faster. It is off for coverage, which cached code makes less precise.
 if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules', '.cache', 'node');
-
-// esbuild is written in Go, and builds a quarter faster with less garbage collection.
-process.env['GOGC'] ??= '400';
-
-// Each start of a program copies the parent's page tables. With glibc's heap in huge pages, they are small.
-process.env['GLIBC_TUNABLES'] ??= 'glibc.malloc.hugetlb=1:glibc.malloc.arena_max=1:glibc.malloc.top_pad=16777216';
 
 // Local commands ask `gh` for their pull request. No test may reach the developer's own.
 process.env['PATH'] = [join(import.meta.dirname, 'test/support/signed-out'), process.env['PATH']].join(delimiter);
@@ -49,10 +43,10 @@ const filesByIsolation = Map.groupBy(testFiles, (file) =>
 /** Node.js loads and runs the sources faster than Vite does, but coverage needs Vite. */
 const native = {
   experimental: { viteModuleRunner: coverage, nodeLoader: false },
-  setupFiles: [...(once && !coverage ? ['test/resolve-sources.ts'] : []), 'test/support/cheap-processes.ts'],
+  setupFiles: once && !coverage ? ['test/resolve-sources.ts'] : [],
 };
 
-const reused = { ...native, isolate: false, execArgv: [...largeYoungGeneration] };
+const reused = { ...native, isolate: false };
 
 const restored = { ...reused, setupFiles: [...native.setupFiles, 'test/restore-process.ts'] };
 
@@ -61,42 +55,29 @@ const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test'
   emulators: restored,
   isolated: native,
   mocked: {},
-  cluster: { ...restored, execArgv: [] },
-  spare: { ...native, globalSetup: once ? ['test/support/spare-time/start.ts'] : [] },
-  background: { ...native, globalSetup: ['test/e2e/long-apply/background.ts'] },
+  cluster: restored,
 };
+
+const isIn = (suite: Suite, file: string): boolean =>
+  suiteOf(file) === suite && (suite !== 'night' || !area || nightAreaOf(file) === area);
 
 const projectsOf = (suite: Suite): TestProjectInlineConfiguration[] =>
   [...filesByIsolation].map(([isolation, files]) => ({
     extends: true,
     test: {
       name: `${suite}:${isolation}`,
-      include: files.filter((file) => suiteOf(file) === suite),
+      include: files.filter((file) => isIn(suite, file)),
       ...settings[isolation],
     },
   }));
-
-const long = new Set(filesMatching(longPatterns).map((file) => join(import.meta.dirname, file)));
-
-/** Runs the projects in the order of `isolations`, and starts each with its long files. */
-class LongFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification): number => Number(long.has(join(moduleId)));
-    const projects = Map.groupBy(await super.sort(files), ({ project }) => project.name);
-    return isolations
-      .flatMap((isolation) => [`quick:${isolation}`, `full:${isolation}`])
-      .flatMap((name) => projects.get(name)?.sort((a, b) => isLong(b) - isLong(a)) ?? []);
-  }
-}
 
 export default defineConfig({
   resolve: { alias: published },
   test: {
     environment: 'node',
     pool: 'forks',
-    sequence: { sequencer: LongFirst },
     // Each worker has to load and warm up the product, and end-to-end tests start processes of their own.
-    // Those often wait, so on two cores the slow suite gets a third worker.
+    // Those often wait, so on two cores the slow suites get a third worker.
     maxWorkers: Math.max(slow ? 3 : 2, availableParallelism() - 1),
     globalSetup: ['test/e2e/built.ts'],
     reporters: [quick ? new QuietReporter() : 'default', ciReporter()],
@@ -110,6 +91,6 @@ export default defineConfig({
       reporter: ['text-summary', 'html'],
       reportOnFailure: true,
     },
-    projects: [...projectsOf('quick'), ...projectsOf('full')],
+    projects: [...projectsOf('quick'), ...projectsOf('full'), ...projectsOf('night')],
   },
 });

@@ -5,14 +5,9 @@
  * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
  * - `shared`: changes nothing in its process.
  * - `mocked`: like `isolated`, but loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
- * - `cluster`: like `emulators`, for the files that use Kubernetes. They run late, because an idle cluster is not free.
- * - `spare`: collects a simulation that ran whenever a core was idle, so it runs after all that leave one idle.
- * - `background`: collects slow work that its global setup started, so it runs last and has no need to wait.
- *
- * A run takes them in this order. The first two wait most, so `.ci/run` runs its other steps beside them.
+ * - `cluster`: like `emulators`, for the files that use Kubernetes.
  */
-export const isolations = ['isolated', 'emulators', 'shared', 'mocked', 'cluster', 'spare', 'background'] as const;
-export type Isolation = (typeof isolations)[number];
+export type Isolation = 'isolated' | 'emulators' | 'shared' | 'mocked' | 'cluster';
 
 const usesCluster = /\bhasCluster\(\)/;
 
@@ -51,12 +46,7 @@ const startsManyPrograms = /^functions\/tool-job\/terraform\/\w+\.full/;
 /** Loading a plugin installs a module hook, which later test files in the process would inherit. */
 const loadsPlugins = /^functions\/cli\/plugins\/(load|protection)|^test\/e2e\/runners\/plugins/;
 
-/** The script that a test file has run in spare time. See `support/spare-time/start.ts`. */
-export const spareScriptIn = (source: string): string | undefined => /\bcollectScript\('([^']+)'\)/.exec(source)?.[1];
-
 export function isolationOf(file: string, source: string): Isolation {
-  if (/\binject\('backgroundApply'\)/.test(source)) return 'background';
-  if (spareScriptIn(source)) return 'spare';
   if (replacesModules.test(source)) return 'mocked';
   if (usesCluster.test(source)) return 'cluster';
   if (processState.test(source) || startsManyPrograms.test(file) || loadsPlugins.test(file)) return 'isolated';

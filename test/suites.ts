@@ -1,14 +1,15 @@
 /** Which command runs which test file. `vitest.config.ts` builds its projects from this. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
+import { type AreaName, areaOwning, isMatched } from './night/areas.ts';
 
 const root = join(import.meta.dirname, '..');
 
-/** `quick` is `npm test`; `full` is `npm run test:full`. */
-export type Suite = 'quick' | 'full';
+/** `npm test`, `npm run test:full` and `npm run test:night`. The first two run before a merge. */
+export type Suite = 'quick' | 'full' | 'night';
 
 /** Exhaustive or slow files. A new one needs no entry here: name it `*.full.test.ts`. */
-export const fullPatterns: readonly string[] = [
+export const slowPatterns: readonly string[] = [
   // Fault sweeps.
   'test/simulation/crash/{crash,fair-queue,liveness,pairs,seeds}.test.ts',
   '{functions/cli/state-copy/copy-state,shared/store/sides/ownership}.test.ts',
@@ -49,13 +50,15 @@ export const fullPatterns: readonly string[] = [
   'test/ministack/endpoint.test.ts',
 ];
 
-/** Short files that run for minutes. Without recorded times Vitest starts small files last, leaving a core idle. */
-export const longPatterns: readonly string[] = [
-  'test/scenarios/{quick/!(list),others.full,canaries.full}.test.ts',
-  'test/e2e/{cli,stories/*.full,workflows/story.full,runners/moving-tip.full}.test.ts',
-  'test/simulation/{property/{preview,protected},crash/crash,interleaving/interleave,model/promotion.full}.test.ts',
-  'test/{aws/small-account.full,contract/workload.full,e2e/install.full,e2e/mutants,mutation/gate-mutants}.test.ts',
-  'test/e2e/kubernetes/{differential,example,hook-rules}.full.test.ts',
+/** Slow files that run before a merge, although an area of the night has their folder. */
+export const storyPatterns: readonly string[] = [
+  // Real Terraform, PostgreSQL and Chromium.
+  'functions/tool-job/terraform/real.full.test.ts',
+  'test/e2e/{postgres/story,ui/console}.full.test.ts',
+  // The emulated installation, with its IAM roles.
+  'test/e2e/{security,ui/access.full,webhooks}.test.ts',
+  // The bundled CLI.
+  'test/e2e/{cli-gate,upgrade-folder}.test.ts',
 ];
 
 /** The files that match, relative to the repository root and with forward slashes. */
@@ -64,6 +67,13 @@ export const filesMatching = (patterns: readonly string[]): string[] =>
 
 export const testFiles: readonly string[] = filesMatching(['{events,functions,infra,shared,test}/**/*.test.ts']);
 
-const listed = new Set(filesMatching(fullPatterns));
+const isSlow = (file: string): boolean => file.endsWith('.full.test.ts') || isMatched(file, slowPatterns);
 
-export const suiteOf = (file: string): Suite => (file.endsWith('.full.test.ts') || listed.has(file) ? 'full' : 'quick');
+/** The area of the night that runs a test file. Undefined if the file runs before a merge. */
+export const nightAreaOf = (file: string): AreaName | undefined =>
+  isSlow(file) && !isMatched(file, storyPatterns) ? areaOwning(file) : undefined;
+
+export function suiteOf(file: string): Suite {
+  if (!isSlow(file)) return 'quick';
+  return nightAreaOf(file) === undefined ? 'full' : 'night';
+}

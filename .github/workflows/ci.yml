@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [quick, "full:1/3", "full:2/3", "full:3/3", deployed]
+        part: [quick, full]
     # The image has git, Python, Chromium and a Node.js that runs npm. `npm ci` installs Node.js 24.
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest';
 import type { JobProgress } from '../../shared/model/iac/job-progress.ts';
 import { isInstalled } from '../../test/support/installed-tools.ts';
 import { hasCluster } from '../../test/support/kubernetes/cluster.ts';
-import { frugalGo } from '../../test/support/tools/frugal-go.ts';
 import { type JobFixture, openJobFixture, workOn } from './job.fixture.ts';
 import { openReleaseFixture, configMap as template } from './kubernetes/helm/release.fixture.ts';
 import { configMap, object, openLineFixture } from './kubernetes/manifests/line.fixture.ts';
@@ -50,7 +49,7 @@ describe.each((['terraform', 'tofu'] as const).filter(isInstalled))('%s', (tool)
           sensitive = true
         }`,
     });
-    const work = workOn(source, { tool, do: 'plan-and-apply', environment: frugalGo });
+    const work = workOn(source, { tool, do: 'plan-and-apply' });
     const slow = { total: 2, active: 1, addresses: ['terraform_data.slow'] };
     const apply = watching({ ...slow, done: 1 }, () => writeFileSync(join(jobs.folder, 'create'), ''));
     const applied = await jobs.job(work, apply.meanwhile);

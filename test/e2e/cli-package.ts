@@ -24,7 +24,7 @@ export async function packCli(timing: Timing): Promise<CliPackage> {
     for (const file of ['package.json', 'functions/cli/lockkeeper.mjs', 'functions/cli/node-version.mjs'])
       cpSync(join(root, file), join(made, file));
     symlinkSync(join(root, 'node_modules'), join(made, 'node_modules'));
-    const bundle = await builtOnce('cli', (dist) => bundleCli(root, dist, 'silent', plugins));
+    const bundle = await builtOnce('cli', (dist) => bundleCli(root, dist, 'silent', [withTimingFromFile]));
     cpSync(bundle, join(made, 'dist'), { recursive: true });
     writeFileSync(join(made, 'dist', 'cli', 'timing.json'), JSON.stringify(timing));
   });
@@ -45,17 +45,3 @@ const withTimingFromFile: Plugin = {
         Object.assign(localTiming, JSON.parse(readFileSync(new URL('timing.json', import.meta.url), 'utf8')));`,
     })),
 };
-
-const importingFirst = (filter: RegExp, file: string): Plugin => ({
-  name: 'importing-first',
-  setup: (build) =>
-    build.onLoad({ filter }, ({ path }) => ({
-      loader: 'ts',
-      contents: `import ${JSON.stringify(join(root, file))};\n${readFileSync(path, 'utf8')}`,
-    })),
-});
-
-const plugins: Plugin[] = [
-  withTimingFromFile,
-  importingFirst(/workers.tool-job\.ts$/, 'test/support/tools/frugal-cluster-tools.ts'),
-];

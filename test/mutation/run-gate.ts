@@ -1,5 +1,4 @@
 /** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
-import '../support/cheap-processes.ts';
 import { findTaggedFiles } from '../tags.ts';
 import type { GateMutant } from './gate-mutant.ts';
 import { gateMutants } from './gate-mutants.ts';

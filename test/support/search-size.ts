@@ -1,4 +1,4 @@
-/** How many cases a search draws, or how long it may take: `short` in CI and at night, and `long` in `npm run test:searches`. */
+/** How many cases a search draws, or how long it may take: `short` in both tiers of CI, and `long` in `npm run test:searches`. */
 export const searchSize = ({ short, long }: { readonly short: number; readonly long: number }): number =>
   process.env['LOCKKEEPER_SEARCH'] === 'long' ? long : short;
 

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { isInstalled } from '../../../test/support/installed-tools.ts';
-import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 import { inTurn } from '../stack/fixed-archives.ts';
 import { stackFolderName } from '../stack/stack-folder.ts';
@@ -29,7 +28,7 @@ function openRepository() {
       workOn(await fixture.source(files), {
         tool: 'terragrunt',
         root: { path, varFiles: [] },
-        environment: { ...frugalGo, TG_TF_PATH: 'terraform' },
+        environment: { TG_TF_PATH: 'terraform' },
         ...more,
       }),
     );

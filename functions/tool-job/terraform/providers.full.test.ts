@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { missingForRoots } from '../../../test/support/installed-tools.ts';
-import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { type JobFixtureOptions, openJobFixture, workOn } from '../job.fixture.ts';
 import { launcherOf, macLockFile, platform, publishProvider } from './provider.fixture.ts';
 
@@ -22,7 +21,7 @@ function openRoot(tool: 'terraform' | 'tofu' | 'terragrunt', unpacks: JobFixture
     'stack/.terraform.lock.hcl': macLockFile(provider, sha256(publishProvider(folder, provider))),
   };
   writeFileSync(join(folder, 'rc'), `provider_installation {\n filesystem_mirror { path = "${folder}/packed" }\n}`);
-  const environment = { ...frugalGo, TF_CLI_CONFIG_FILE: join(folder, 'rc') };
+  const environment = { TF_CLI_CONFIG_FILE: join(folder, 'rc') };
   const job = async (more: Partial<ToolWork> = {}) =>
     fixture.job(workOn(await fixture.source(files), { tool, environment, cacheKey: planKey, lock: false, ...more }));
   const cached = () => globSync(join(folder, 'cache/unpacked/*/terraform-provider-archive'));

@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackPlan, Tool, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { isInstalled } from '../../../test/support/installed-tools.ts';
-import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 
 /** The tests run with each installed tool. recorded.full.test.ts covers cases that real tools cannot produce. */
@@ -29,7 +28,6 @@ function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {})
   ): Promise<ToolWork> =>
     workOn(await fixture.source({ 'stack/main.tf': backend + main, ...files }), {
       tool,
-      environment: frugalGo,
       ...more,
     });
 

@@ -10,7 +10,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { missingForRoots } from '../../../test/support/installed-tools.ts';
-import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 import { macLockFile, publishProvider } from './provider.fixture.ts';
 
@@ -25,7 +24,7 @@ function openRoot(tool: Tool) {
     'stack/backend.tf': `terraform {\n backend "local" { path = "${fixture.folder}/state" }\n}`,
   };
   const job = async (more: Partial<ToolWork> = {}): Promise<ToolOutcome> =>
-    fixture.job(workOn(await fixture.source(files), { tool, environment: frugalGo, ...more }));
+    fixture.job(workOn(await fixture.source(files), { tool, ...more }));
   async function plan(more: Partial<ToolWork> = {}): Promise<StackPlan> {
     const outcome = await job(more);
     return outcome.did === 'planned' ? outcome.plan : expect.fail(JSON.stringify(outcome));

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { stateId } from '../../../shared/model/iac/state-facts.ts';
 import type { Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { isInstalled } from '../../../test/support/installed-tools.ts';
-import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const isMissing = !['terraform', 'tofu', 'terragrunt'].every(isInstalled);
@@ -14,7 +13,7 @@ function openRoot(tool: Tool) {
   const backend = (name: string): string => `terraform {\n backend "local" { path = "${fixture.folder}/${name}" }\n}`;
   const files: Record<string, string> = { 'stack/backend.tf': backend('state'), 'stack/terragrunt.hcl': '' };
   const job = async (more: Partial<ToolWork> = {}): Promise<ToolOutcome> =>
-    fixture.job(workOn(await fixture.source(files), { tool, environment: frugalGo, ...more }));
+    fixture.job(workOn(await fixture.source(files), { tool, ...more }));
   return { state: `${fixture.folder}/state`, backend, files, job };
 }
 

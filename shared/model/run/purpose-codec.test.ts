@@ -23,7 +23,7 @@ const to = { plan: { name: 'data', path: 'data.yaml' }, line: 'store' };
 const confirmed = true;
 const rollsBack = { to: { run: 'a', round: 1 }, from: { run: 'b', commit: 'c' }, include: ['db'] };
 
-/** The intent, flags and format of each variant. Up to format 9, db10a583 stores the same. */
+/** The intent, flags and format of each variant. Up to format 9, 0.2.0 stores the same. */
 const released: readonly (readonly [Purpose, string, object, number])[] = [
   [{ name: 'release' }, 'follow', {}, 1],
   [{ name: 'partial-release', selection }, 'follow', { selection }, 8],

@@ -7,7 +7,6 @@ import { line } from '../../../shared/drift/readers/reader.fixture.ts';
 import { parseStateFile } from '../../../shared/iac/terraform/state-file.ts';
 import { instancesIn } from '../../../shared/iac/terraform/state-parts.ts';
 import { missingForRoots } from '../../support/installed-tools.ts';
-import { frugalGoServer } from '../../support/tools/frugal-go.ts';
 import { commitFiles, scratchFolder } from '../../support/tools/git/repository.ts';
 import { type Caller, caller, generousTiming } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
@@ -53,7 +52,6 @@ async function repositoryFor(tool: string, url: string, folder: string): Promise
   const env = {
     TF_CLI_CONFIG_FILE: join(folder, 'tfrc'),
     TF_REATTACH_PROVIDERS: await startAwsProvider(url, folder),
-    ...frugalGoServer,
   };
   commitFiles(user.folder, {
     '.gitignore': '.lockkeeper\n',

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { onTestFinished } from 'vitest';
-import { frugalGoServer } from '../../support/tools/frugal-go.ts';
 
 /**
  * Starts the mirror's AWS provider once for a test, so that no command has to hash and start its 1.3 GB. MiniStack is every endpoint, and
@@ -24,7 +23,6 @@ export async function startAwsProvider(miniStack: string, home: string): Promise
       HOME: home,
       AWS_EC2_METADATA_DISABLED: 'true',
       ...endpoints,
-      ...frugalGoServer,
       ...Object.fromEntries(logs),
     },
     stdio: ['ignore', 'pipe', 'ignore'],

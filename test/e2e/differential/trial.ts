@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
 import { awsTiming } from '../../../infra/constructs/timing.ts';
-import { frugalGo } from '../../support/tools/frugal-go.ts';
 import { cloneOf, commitFiles } from '../../support/tools/git/repository.ts';
 import { packCli } from '../cli-package.ts';
 import { type Layouts, libraries, localBackend, unrelated } from './layouts.ts';
@@ -35,7 +34,6 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
     TG_TF_PATH: tool,
     CHECKPOINT_DISABLE: '1',
     AWS_EC2_METADATA_DISABLED: 'true',
-    ...frugalGo,
   };
   const env = {
     ...settings,

@@ -5,7 +5,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { missingForRoots } from '../../support/installed-tools.ts';
 import { hasCluster, testCluster } from '../../support/kubernetes/cluster.ts';
 import { lacksPostgres, query, startPostgresSim } from '../../support/postgres/neon.ts';
-import { frugalGo } from '../../support/tools/frugal-go.ts';
 import { commitFiles, type Files, scratchFolder } from '../../support/tools/git/repository.ts';
 import { caller, generousTiming } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
@@ -63,7 +62,7 @@ function repositoryFor(folder: string, namespace: string): Files {
     settings,
     `provider_installation {\n  filesystem_mirror { path = "${process.env['PROVIDER_MIRROR']}" }\n}\n`,
   );
-  const stacks = { env: { TF_CLI_CONFIG_FILE: settings, CHECKPOINT_DISABLE: '1', ...frugalGo } };
+  const stacks = { env: { TF_CLI_CONFIG_FILE: settings, CHECKPOINT_DISABLE: '1' } };
   const rules = '[{ name: web, match: { line: web }, then: allow, including: [code] }]';
   return {
     '.gitignore': '.lockkeeper\n',

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { variants } from '../../simulation/model/variants.ts';
-import { collectScript } from '../../support/spare-time/collect.ts';
+import { runScript } from '../../support/run-script.ts';
 import { gateMutants } from '../gate-mutants.ts';
 import { coreMutants, protocolMutants } from './protocol.ts';
 import { simulate } from './simulate.ts';
@@ -15,7 +15,7 @@ const delegated = protocolMutants.flatMap(({ caughtBy, ...mutant }) =>
 
 let violations: Record<string, readonly string[]>;
 beforeAll(async () => {
-  violations = await collectScript('test/mutation/protocol/run.ts');
+  violations = await runScript('test/mutation/protocol/run.ts');
 }, 600_000);
 
 test('all 58 core safeguards have a mutant', () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { areaNames } from '../../night/areas.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const readme = '# x\n\n```\nnpm ci && npm start\n```\n\n```\nnpm ci && npm test\n```\n';
@@ -38,17 +39,27 @@ function ci({
   const script = (path: string, body: string): void =>
     writeFileSync(join(folder, path), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   const quick = tests || `echo ' Test Files  9 passed (9)'; echo '${summary}'`;
-  const summaries = `case "$*" in test) ${quick};; *:full*) echo ' Tests  100 passed (100)';; esac`;
-  script('bin/npm', `echo "$* CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`);
+  const summaries = `case "$*" in test) ${quick};; *:full | *:night) echo ' Tests  100 passed (100)';; esac`;
+  script(
+    'bin/npm',
+    `echo "$*\${LOCKKEEPER_NIGHT_AREA:+ in $LOCKKEEPER_NIGHT_AREA} CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`,
+  );
   script('.ci/tools', 'npm tools');
   script('test/ministack/ministack.sh', '"$@" on MiniStack');
-  const { status, stdout, stderr } = spawnSync(join(folder, '.ci/run'), part ? [part] : [], {
+  const { status, stdout, stderr } = spawnSync(join(folder, '.ci/run'), part ? part.split(' ') : [], {
     cwd: tmpdir(),
     encoding: 'utf8',
     env: { HOME: folder, PATH: `${folder}/bin:${process.env['PATH']}`, SECONDS: String(began) },
   });
   const calls = readFileSync(join(folder, 'asked'), 'utf8').replace(/^pack .* (?=CI=)/m, 'pack ');
   return { status, stdout, stderr, asked: calls.split('\n').slice(0, -1), last: stdout.trimEnd().split('\n').at(-1) };
+}
+
+/** What a part runs, apart from installing and packing. */
+function checksOf(part: string): string[] {
+  const { status, asked } = ci({ part });
+  expect({ status, installs: asked.includes('ci CI=true') }).toEqual({ status: 0, installs: true });
+  return asked.map((call) => call.replace(' CI=true', '')).filter((call) => !['ci', 'tools', 'pack'].includes(call));
 }
 
 describe('.ci/run', () => {
@@ -58,12 +69,13 @@ describe('.ci/run', () => {
       ['ci', 'tools'],
       ['run knip', 'run lint', 'run types -- --checkers 1', 'start', 'test'],
       ['pack'],
-      ['run bench -- --check', 'run synth', 'run test:full', 'run test:live on MiniStack', 'run test:ministack'],
+      ['run test:full'],
+      ['run synth'],
     ];
     expect([...stages.map(({ length }) => asked.splice(0, length).sort()), ...asked]).toEqual(
       stages.map((commands) => commands.map((command) => `${command} CI=true`)),
     );
-    expect({ status, last }).toEqual({ status: 0, last: '171 passed, 0 failed' });
+    expect({ status, last }).toEqual({ status: 0, last: '168 passed, 0 failed' });
     expect(stdout).not.toContain('Warning');
   });
 
@@ -71,22 +83,22 @@ describe('.ci/run', () => {
     'goes on after a failure of %s and ends with a failing status',
     (failing) => {
       const { status, last } = ci({ failing });
-      expect({ status, last }).toEqual({ status: 1, last: '170 passed, 1 failed' });
+      expect({ status, last }).toEqual({ status: 1, last: '167 passed, 1 failed' });
     },
   );
 
   it('counts failing tests and their step', () => {
     const { status, last } = ci({ failing: 'test', summary: ' Tests  2 failed | 54 passed (56)' });
-    expect({ status, last }).toEqual({ status: 1, last: '168 passed, 3 failed' });
+    expect({ status, last }).toEqual({ status: 1, last: '165 passed, 3 failed' });
   });
 
   it('fails when a suite fails before it counts anything', () => {
     const { status, last } = ci({ failing: 'test', summary: 'no such file' });
-    expect({ status, last }).toEqual({ status: 1, last: '114 passed, 1 failed' });
+    expect({ status, last }).toEqual({ status: 1, last: '111 passed, 1 failed' });
   });
 
   it('fails when the README no longer names a command as it is run here', () => {
-    expect(ci({ text: '# x\n\n`npm install && npm start`\n' }).last).toBe('170 passed, 1 failed');
+    expect(ci({ text: '# x\n\n`npm install && npm start`\n' }).last).toBe('167 passed, 1 failed');
   });
 
   it('fails for each way in which Vitest skips a test, names those tests, and lists the file with its time', () => {
@@ -105,7 +117,7 @@ describe('.ci/run', () => {
     );
     const vitest = `'${process.execPath}' '${join(root, 'node_modules/vitest/vitest.mjs')}'`;
     const { status, last, stdout } = ci({ tests: `${vitest} run --root '${project}'` });
-    expect({ status, last }).toEqual({ status: 1, last: '116 passed, 3 failed' });
+    expect({ status, last }).toEqual({ status: 1, last: '113 passed, 3 failed' });
     expect(stdout).toContain(
       'Skipped tests count as failed: 3\nsome.test.mjs > without a tool > one\nsome.test.mjs > two\nsome.test.mjs > three\n',
     );
@@ -117,16 +129,40 @@ describe('.ci/run', () => {
     expect(stdout.match(/\d+ s {2}f\d+/g)).toEqual(Array.from({ length: 15 }, (_, at) => `${20 - at} s  f${20 - at}`));
   });
 
-  it('warns after an hour, and still passes', () => {
-    const { status, last, stdout } = ci({ began: 3601 });
-    expect(stdout).toContain('Warning: this run took over 60 minutes.');
-    expect({ status, last }).toEqual({ status: 0, last: '171 passed, 0 failed' });
+  it('warns after 21 minutes, and still passes', () => {
+    const { status, last, stdout } = ci({ began: 1261 });
+    expect(stdout).toContain('Warning: this run took over 21 minutes.');
+    expect({ status, last }).toEqual({ status: 0, last: '168 passed, 0 failed' });
   });
 
-  it.each(['nightly', 'full:0/3', 'full:1', 'quick:1/2'])('refuses the part %s and lists the others', (part) => {
+  it.each([
+    ['nightly', 'There is no part nightly.'],
+    ['night helm', 'There is no area helm.'],
+    ['stacks quick', 'There is no area quick.'],
+    ['quick stacks', 'Pass one part at most.'],
+  ])('refuses `%s` before it installs anything, and lists the parts and areas', (part, reason) => {
     const { status, asked, stderr } = ci({ part });
     expect({ status, asked }).toEqual({ status: 2, asked: [] });
-    expect(stderr).toMatch(new RegExp(`^There is no part ${part}\\.\\nUsage: .*quick, full, deployed`, 's'));
+    expect(stderr.split('\n').slice(0, 2)).toEqual([reason, 'Usage: .ci/run [PART]']);
+    expect(stderr).toContain(`\nAreas: ${areaNames.join(' ')}\n`);
+  });
+});
+
+describe('.ci/run night', () => {
+  it('runs every area, with MiniStack, the live fakes and the budgets', () => {
+    const others = ['run test:ministack', 'run test:live on MiniStack', 'run bench -- --check'];
+    expect(checksOf('night').sort()).toEqual(
+      [...areaNames.map((area) => `run test:night in ${area}`), ...others].sort(),
+    );
+  });
+
+  it.each(['night stacks cli', 'stacks cli'])('runs only the areas of `%s`', (part) => {
+    expect(checksOf(part)).toEqual(['run test:night in stacks', 'run test:night in cli']);
+  });
+
+  it('goes on after an area has failed, and ends with a failing status', () => {
+    const { status, last } = ci({ part: 'night stacks cli', failing: 'run test:night' });
+    expect({ status, last }).toEqual({ status: 1, last: '204 passed, 2 failed' });
   });
 });
 
@@ -137,18 +173,25 @@ describe('the GitHub workflows', () => {
     expect(steps.at(-1)).toEqual({ run: '.ci/run ${{ matrix.part }}' });
     return strategy.matrix.part;
   };
-  const checksOf = (part: string): string[] => {
-    const { status, asked } = ci({ part });
-    expect({ status, installs: asked.includes('ci CI=true') }).toEqual({ status: 0, installs: true });
-    return asked.map((call) => call.replace(' CI=true', '')).filter((call) => !['ci', 'tools', 'pack'].includes(call));
-  };
 
-  it('run each check of a whole run once, with the slow suite in shares', () => {
-    const parts = partsOf('ci.yml');
-    const { length } = parts.filter((part) => part.startsWith('full'));
-    const shares = Array.from({ length }, (_, at) => `run test:full -- --shard=${at + 1}/${length}`);
-    const whole = checksOf('').flatMap((call) => (call === 'run test:full' ? shares : call));
-    expect(parts.flatMap(checksOf).sort()).toEqual(whole.sort());
+  it('run each check of a whole run once', () => {
+    expect(partsOf('ci.yml').flatMap(checksOf).sort()).toEqual(checksOf('').sort());
+  });
+
+  it('run every area of the night on a schedule, with the released commits', () => {
+    const { on, jobs } = workflow('night.yml');
+    expect(on).toEqual({ schedule: [expect.anything()], workflow_dispatch: null });
+    expect(jobs.area.strategy.matrix.area).toEqual(areaNames);
+    expect(jobs.area.steps[0].with['fetch-depth']).toBe(0);
+    expect(jobs.area.steps.at(-1)).toEqual({ run: '.ci/run night ${{ matrix.area }}' });
+  });
+
+  it('build and publish a release only after the check for a passing night', () => {
+    const { night, build, publish } = workflow('release.yml').jobs;
+    expect(night.steps.at(-1).run).toBe('infra/release/require-night.sh "$GITHUB_REF_NAME"');
+    expect(night.permissions.actions).toBe('read');
+    expect([build.needs, publish.needs]).toEqual(['night', 'build']);
+    expect([night.if, build.if, publish.if]).toEqual([undefined, undefined, undefined]);
   });
 
   it('run the long commands on a schedule', () => {

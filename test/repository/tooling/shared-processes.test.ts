@@ -12,8 +12,6 @@ test.each([
   ["process.chdir('/');", 'isolated'],
   ['globalThis.fetch = fake;', 'isolated'],
   ["describe.skipIf(!hasCluster())('a', () => {});", 'cluster'],
-  // In two pieces, or the test run would start this script.
-  [`await collect${'Script'}('test/a.ts');`, 'spare'],
   ["import { openStage } from '../test/e2e/stage.ts';", 'emulators'],
   ["import { openStage } from '../test/e2e/stage.ts';\nvi.stubEnv('A', 'b');", 'isolated'],
 ])('a file with %s stays out of the shared process', (line, isolation) => {

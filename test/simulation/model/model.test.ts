@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { collectScript } from '../../support/spare-time/collect.ts';
+import { runScript } from '../../support/run-script.ts';
 import type { Explored } from './explore.ts';
 import { settings } from './settings.ts';
 import { formatTrace } from './trace.ts';
@@ -10,7 +10,7 @@ const fewest = 50_000;
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 
 beforeAll(async () => {
-  seen = await collectScript('test/simulation/model/run-settings.ts');
+  seen = await runScript('test/simulation/model/run-settings.ts');
 }, slowest);
 
 test.each(settings.map(({ name }) => name))(

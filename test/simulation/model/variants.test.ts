@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { collectScript } from '../../support/spare-time/collect.ts';
+import { runScript } from '../../support/run-script.ts';
 import { survivors, variants } from './variants.ts';
 
 const slowest = 300_000;
@@ -7,7 +7,7 @@ const slowest = 300_000;
 let found: Readonly<Record<string, readonly string[]>>;
 
 beforeAll(async () => {
-  found = await collectScript('test/simulation/model/run-variants.ts');
+  found = await runScript('test/simulation/model/run-variants.ts');
 }, slowest);
 
 test.each(variants.map((variant) => [variant.name, variant] as const))('%s: the model finds it', (name, variant) => {

@@ -8,7 +8,6 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isInstalled } from '../installed-tools.ts';
-import { frugalGo } from '../tools/frugal-go.ts';
 import { type Api, apiAt, kubeconfigOf, type Login, loginOf, until } from './api.ts';
 import { simulateNodes } from './nodes.ts';
 
@@ -77,7 +76,7 @@ async function open(): Promise<Cluster> {
   const kubeconfig = readFileSync(file, 'utf8');
   const login = loginOf(kubeconfig);
   const api = apiAt(login);
-  const env = { ...frugalGo, PATH: process.env['PATH'], HOME: join(file, '..'), KUBECONFIG: file };
+  const env = { PATH: process.env['PATH'], HOME: join(file, '..'), KUBECONFIG: file };
   return {
     login,
     kubeconfig,

@@ -9,7 +9,6 @@ import { once } from 'node:events';
 import { openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { frugalGoServer } from '../tools/frugal-go.ts';
 import { apiAt, kubeconfigOf, type Login, until } from './api.ts';
 
 /** Those that fill, empty and report on a namespace. There is no scheduler, node or volume. */
@@ -45,7 +44,7 @@ function stopWithOwner(): void {
 function start(program: string, flags: Record<string, string | number>): ChildProcess {
   const log = openSync(join(folder, `${program}.log`), 'w');
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const env = { PATH: process.env['PATH'], ...frugalGoServer, ETCD_UNSUPPORTED_ARCH: process.arch };
+  const env = { PATH: process.env['PATH'], ETCD_UNSUPPORTED_ARCH: process.arch };
   const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', log, log] });
   children.add(child);
   return child.on('error', (error) => publish('failure', error.message));

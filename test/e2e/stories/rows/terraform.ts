@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { frugalGo } from '../../../support/tools/frugal-go.ts';
 import type { Release, Row } from '../row.ts';
 import { appFile } from './app-file.ts';
 
@@ -42,7 +41,7 @@ export const terraform: Row = {
     writeFileSync(settings, `provider_installation {\n  filesystem_mirror { path = "${mirror}" }\n}\n`);
     return {
       ...appFile(join(outside, 'shop')),
-      policy: { stacks: { env: { TF_CLI_CONFIG_FILE: settings, CHECKPOINT_DISABLE: '1', ...frugalGo } } },
+      policy: { stacks: { env: { TF_CLI_CONFIG_FILE: settings, CHECKPOINT_DISABLE: '1' } } },
       declare: (release) => ({
         line: { adapter: 'terraform', op: 'root', path: 'app' },
         files: { 'app/main.tf': rootOf(outside, release) },
