@@ -11,7 +11,7 @@ import type { CommandSpec } from './command-specs/spec.ts';
 import { type CommandName, commandTable } from './command-table.ts';
 import type { CommandHandler } from './commands/command.ts';
 import type { Context, FrontEndContext } from './model/context.ts';
-import type { Input, Invocation, Target } from './model/input.ts';
+import type { Input, Invocation, Selector, Target } from './model/input.ts';
 import { isReadingCommand } from './model/read-only.ts';
 import { type CommandResult, reportsOf } from './model/result.ts';
 import { markSimulated, simulatedNothing } from './output/simulated.ts';
@@ -38,7 +38,8 @@ export async function execute<Name extends CommandName>(
   registerStateSecrets(context);
   currentCommand.set(context.environment, context);
   const flags = typed as Partial<Invocation>;
-  const input = (await resolveSelectors(selectorsFor(selectors, flags), flags, context)) as InputOf<Name>;
+  const declared = selectorsFor(selectors, flags);
+  const input = (await resolveSelectors(declared, flags, context)) as InputOf<Name>;
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   await checkPullRequestUrl(name, input as Partial<Invocation>, context);
   const kept = name === 'plan' || name === 'apply' ? jobCommitNote(flags, context.environment) : undefined;
@@ -48,6 +49,11 @@ export async function execute<Name extends CommandName>(
   const backend = selectBackend(name, input, context, () => {
     usesState = true;
   });
+  if (declared.removes)
+    await (await import('./selectors/removal.ts')).checkRemoval(declared.removes, input as Selector, {
+      ...context,
+      backend,
+    });
   try {
     if (context.environment[pluginsVariable]?.trim())
       await (await import('./plugins/load.ts')).loadPlugins(

@@ -18,12 +18,9 @@ import { type Filter, filterOf } from './filter.ts';
 
 type Place = Pick<Context, 'cwd' | 'environment'>;
 
-/**
- * Replaces a git revision with its SHA, and a plan's name with its file. What cannot be resolved stays, for the command to report.
- * @throws LockkeeperError USAGE for a removal whose scope is in doubt.
- */
+/** Replaces a git revision with its SHA, and a plan's name with its file. What cannot be resolved stays, for the command to report. */
 export async function resolveSelectors<I extends Partial<Selector>>(
-  { uses, readsPlanFile, removes }: Selectors,
+  { uses, readsPlanFile }: Selectors,
   input: I,
   place: Place,
 ): Promise<I> {
@@ -31,9 +28,7 @@ export async function resolveSelectors<I extends Partial<Selector>>(
     readsPlanFile && input.plan ? fileOfPlan(input.plan, place) : undefined,
     uses.includes('sha') && input.sha ? shaOfRevision(input.sha, place) : undefined,
   ]);
-  const resolved = { ...input, ...(plan && { plan, planGiven: true }), ...(sha && { sha }) };
-  if (removes) await (await import('./removal.ts')).checkRemoval(removes, resolved, place);
-  return resolved;
+  return { ...input, ...(plan && { plan, planGiven: true }), ...(sha && { sha }) };
 }
 
 /**

@@ -2,12 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { codedError } from '../../../shared/errors/error.ts';
 import { parseCommandLine, parseInvocation } from '../command-line.ts';
 import { type CommandName, commandTable } from '../command-table.ts';
 import { newRepository } from '../first-use.fixture.ts';
+import type { Selector } from '../model/input.ts';
 import { jobCommitNote, selectorsFor, unusedSelectorNote } from './check.ts';
 import { checkRemoval } from './removal.ts';
-import { resolveSelectors } from './resolve.ts';
 
 const parse = (line: string) => parseInvocation(line.split(' '), '1');
 
@@ -141,11 +142,17 @@ it('an option before its command is not offered as its own correction', () => {
   expect(() => parse('--all resource prune')).toThrow("Unknown option '--all'. Put it after the command.");
 });
 
+const unreadable = () => Promise.reject(codedError('STORE_UNREACHABLE', 'The state cannot be read.'));
+const withoutState = {
+  reporter: { note() {}, progress: { show() {}, clear() {} } },
+  backend: { plansInScope: unreadable, readScope: unreadable },
+};
+
 describe('a removal in a job', () => {
   const [own, other] = ['a'.repeat(40), 'b'.repeat(40)];
   const onMain = { GITLAB_CI: 'true', CI_COMMIT_BRANCH: 'main', CI_COMMIT_SHA: own };
   const check = (flags: object, environment: Record<string, string>) =>
-    checkRemoval('by-ledger', flags, { cwd: tmpdir(), environment });
+    checkRemoval('by-ledger', flags as Selector, { ...withoutState, cwd: tmpdir(), environment });
 
   it.each([
     [{ sha: other }, onMain],
@@ -171,14 +178,15 @@ describe('a removal in a job', () => {
 });
 
 describe('a GitHub job that runs on the default branch', () => {
-  function resolve(line: string, event: string, payload = {}) {
+  async function resolve(line: string, event: string, payload = {}) {
     const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-event-'));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
     writeFileSync(join(cwd, 'event.json'), JSON.stringify(payload));
     const job = { GITHUB_ACTIONS: 'true', GITHUB_REF_NAME: 'main', GITHUB_EVENT_PATH: join(cwd, 'event.json') };
     const flags = parse(line);
     const selectors = selectorsFor(commandTable[flags.command as CommandName].selectors, flags);
-    return resolveSelectors(selectors, flags, { cwd, environment: { ...job, GITHUB_EVENT_NAME: event } });
+    const environment = { ...job, GITHUB_EVENT_NAME: event };
+    if (selectors.removes) await checkRemoval(selectors.removes, flags, { ...withoutState, cwd, environment });
   }
   const causedBy = (event: string, branch: string) => ({ workflow_run: { event, head_branch: branch } });
 
@@ -204,6 +212,6 @@ describe('a GitHub job that runs on the default branch', () => {
     ['resource prune --all', 'workflow_run', causedBy('push', 'main')],
     ['resource prune --all', 'schedule'],
   ])('may run `%s` for %s %j', async (...given) => {
-    await expect(resolve(...given)).resolves.toBeDefined();
+    await expect(resolve(...given)).resolves.toBeUndefined();
   });
 });
