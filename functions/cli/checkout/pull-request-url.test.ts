@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { git, scratchFolder } from '../../../test/support/tools/git/repository.ts';
 import { parseInvocation } from '../command-line.ts';
@@ -44,4 +46,28 @@ it('on an installation, a mirror’s path names the repository', async () => {
   };
   await expect(destroy('shop')).resolves.toBeUndefined();
   await expect(destroy('blog')).rejects.toThrow('but this repository is acme/shop');
+});
+
+it('a fork without a remote for its upstream takes that one’s URL from gh or the job, with a warning', async () => {
+  const cwd = scratchFolder();
+  git(cwd, 'init', '-q');
+  git(cwd, 'remote', 'add', 'origin', 'git@alias:kim/shop.git');
+  const viewed = { nameWithOwner: 'kim/store', parent: { id: 'R_1', name: 'shop', owner: { login: 'Acme' } } };
+  writeFileSync(join(cwd, 'gh'), `#!/bin/sh\necho '${JSON.stringify(viewed)}'\n`, { mode: 0o755 });
+  const reporter = { note: vi.fn(), progress: { show() {}, clear() {} } };
+  const destroy = (pull: string, environment: Record<string, string>) => {
+    const invocation = parseInvocation(['destroy', '--pr', `https://github.com/${pull}`], 'test');
+    return checkPullRequestUrl('destroy', invocation, { cwd, reporter, environment });
+  };
+  const job = { GITHUB_ACTIONS: 'true', GITHUB_REPOSITORY: 'acme/shop', GITHUB_REF: 'refs/pull/4/merge' };
+  await destroy('acme/shop/pull/4', { PATH: cwd });
+  await destroy('kim/store/pull/4', { PATH: cwd });
+  await destroy('acme/shop/pull/4', job);
+  expect(reporter.note).toHaveBeenCalledTimes(3);
+  const refusal = {
+    problem: { code: 'USAGE', hint: expect.stringMatching(/--pr \d or add it as a git remote. 0.2.0/) },
+  };
+  await expect(destroy('other/shop/pull/4', { ...job, PATH: cwd })).rejects.toMatchObject(refusal);
+  await expect(destroy('acme/shop/pull/5', job)).rejects.toMatchObject(refusal);
+  await expect(destroy('acme/shop/pull/4', {})).rejects.toMatchObject(refusal);
 });

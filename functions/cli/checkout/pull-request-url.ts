@@ -4,6 +4,7 @@ import type { Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import { localGit, remoteUrls } from './local-git.ts';
 import { parsePullRequest, withoutQuery } from './ref-forms.ts';
+import { isRelatedRepository } from './related-repository.ts';
 import { hostedAddress, remoteAddress } from './repository.ts';
 
 /** Leaves out the host, which may be an SSH alias, and the `repos` in Bitbucket Data Center's web addresses. */
@@ -38,10 +39,10 @@ export async function checkPullRequestUrl(
   const named = ownerAndName(withoutQuery(prUrl).replace(/(?:\/-)?\/[^/]+\/\d+(?:\/[a-z]*)?$/i, ''));
   if (own === undefined || (await remoteUrls(cwd)).some((url) => ownOf(url) === named)) return;
   const mismatch = `${source} names a pull request of ${named}, but this repository is ${own}.`;
-  if (deletes(command, flags))
+  if (deletes(command, flags) && !(await isRelatedRepository(named, pr, { cwd, environment })))
     throw usageError(
       mismatch,
-      `Run the command in that repository. If it is this one under another name, pass --pr ${pr}.`,
+      `Run the command in that repository. If it is this one’s upstream or another name of it, pass --pr ${pr} or add it as a git remote. 0.2.0 used only the URL’s number.`,
     );
   reporter.note(`${mismatch} Using this repository’s pull request ${pr}.`);
 }
