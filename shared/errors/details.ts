@@ -50,6 +50,9 @@ export const jobCauseOf = (problem: Problem | undefined): string | undefined =>
 /** Whether retrying cannot help: AWS denied the request, or a wait has passed its deadline. The line or run fails at once. */
 export const isPermanent = (problem: Problem): boolean => decode(commonFields, problem.details).permanent === true;
 
+/** Whether AWS refused a request for good, as it does under a permissions boundary that lacks the permission. */
+export const isDenied = (problem: Problem): boolean => problem.code === 'STORE_UNREACHABLE' && isPermanent(problem);
+
 /** The first of some problems as an error. If there are several, it lists them all in `details.problems`. */
 export function combinedError(problems: readonly Problem[]): LockkeeperError {
   const [first, second] = problems as [Problem, ...Problem[]];

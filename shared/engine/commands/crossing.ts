@@ -4,8 +4,12 @@
  *
  *     destroy:  record ─▶ look ─▶ run, or give way
  *     run:      record ─▶ look ─▶ run, or wait and look again
+ *
+ * If a permissions boundary denies the look, no `destroy` starts, so a run has none to wait for.
  */
 
+import { isDenied } from '../../errors/details.ts';
+import { problemOf } from '../../errors/error.ts';
 import type { StartRefusal } from '../../iac/jobs/runner-limits.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
@@ -34,6 +38,18 @@ const searchOf = ({ ports, run }: Job): ProviderSearch => ({
   read: scriptReader({ keys: ports.keys, objects: requireToolPorts(ports).objects }),
 });
 
+const unlessDenied = <T>(read: Promise<T>): Promise<T | undefined> =>
+  read.catch((error: unknown) => {
+    if (!isDenied(problemOf(error))) throw error;
+    return undefined;
+  });
+
+const cannotLook: StartRefusal = {
+  message:
+    'AWS denies the line worker `dynamodb:Query` on the table’s index `repo`. Unlike 0.2.0, it checks there that no other scope uses what a `destroy` command removes. Allow that in its permissions boundary, and run again.',
+  permanent: true,
+};
+
 /** Refuses a `destroy` if a line that needs its target came after the removal was prepared. Only that step can pass it on. */
 export async function lateUser(job: Job, entry: FoundCommand['entry']): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
@@ -43,9 +59,10 @@ export async function lateUser(job: Job, entry: FoundCommand['entry']): Promise<
   });
   const user = await findResourceUser(job, teardownsOf(entry.command));
   if (user) return refusal(user.why);
-  const { live } = await readNeighbours(ports, run, []);
+  const neighbours = await unlessDenied(readNeighbours(ports, run, []));
+  if (!neighbours) return cannotLook;
   const leaver = { scope, holder: ledger, entry, awaited: (await readAwaited(ports, scope, entry))?.entry };
-  const others = live.filter((one) => one.scope !== scope);
+  const others = neighbours.live.filter((one) => one.scope !== scope);
   const { provider } = await findProvider(searchOf(job), leaver, others);
   return provider && refusal(`Line ${provider.line} of ${holderLabel(provider, run)} now provides the same thing`);
 }
@@ -53,7 +70,7 @@ export async function lateUser(job: Job, entry: FoundCommand['entry']): Promise<
 /** Holds a run back while another scope's `destroy` works on its target, or on a resource whose outputs it receives. */
 export async function removalAhead(job: CommandContext & Job, entry: Entry): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
-  const others = (await listScopes(ports.table, run)).filter((one) => one.scope !== scope);
+  const others = ((await unlessDenied(listScopes(ports.table, run))) ?? []).filter((one) => one.scope !== scope);
   const leavers = (await inBatches(others, (one) => runningDestroys(job, one.scope))).flat();
   if (leavers.length === 0) return undefined;
   const [search, used] = [searchOf(job), namesOf(await readUsedResources(job))];

@@ -3,6 +3,7 @@ import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { kubeconfigSecret } from '../../engine/stacks/inputs.ts';
 import { targetingOf } from '../../engine/stacks/targeting.ts';
+import { isDenied } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sourcesPrefix, storeEncryptedObject, teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
@@ -192,7 +193,9 @@ async function withSource(
   const isKept = work === 'apply' && lines.some(({ spec }) => declaresDestroy(ports, spec));
   // Whoever works on the fix has edits in their checkout.
   const only = lines.some(({ spec }) => spec.commit ?? spec.rollback) ? 'committed' : undefined;
-  const { source, archive } = await storeSource(ports, run, run.commit, isKept ? teardownPrefix : sourcesPrefix, only);
+  const { source, archive } = await (isKept
+    ? keepSource(ports, run, only)
+    : storeSource(ports, run, run.commit, sourcesPrefix, only));
   const archivesOf = (spec: LineSpec): Uint8Array[] => (archive && usesToolJob(spec) ? [archive] : []);
   const checked = protects.length > 0 ? await withUncommittedFiles(ports, run, lines, archivesOf) : lines;
   const watched = archive ? withWatchedFiles(ports, checked, archive, plan) : checked;
@@ -202,6 +205,14 @@ async function withSource(
     source,
     lines: codeOf ? watched.map((line) => ({ ...line, spec: { ...line.spec, ...codeOf(line.spec) } })) : watched,
   };
+}
+
+/** A permissions boundary may deny the prefix. A `destroy` command then gets its files from the commit. */
+async function keepSource(ports: Ports, run: Run, only: 'committed' | undefined): ReturnType<typeof storeSource> {
+  const kept = await storeSource(ports, run, run.commit, teardownPrefix, only);
+  if (!('problem' in kept.source && isDenied(kept.source.problem))) return kept;
+  ports.log.warn('access to teardown/ is denied, so a destroy command will need its commit', { run: run.id });
+  return storeSource(ports, run, run.commit, sourcesPrefix, only);
 }
 
 async function storeSource(

@@ -34,3 +34,10 @@ test('a request error includes the operation, response and cause', () => {
   });
   expect(awsRequestError('reading', broken('ECONNREFUSED')).message).toBe('reading failed (Error): ECONNREFUSED');
 });
+
+test('a denial by a permissions boundary names the list of what it must allow', () => {
+  const denied = answered('AccessDenied', 403);
+  expect(awsRequestError('writing', denied).problem.hint).not.toContain('boundary');
+  denied.message = 'not authorized because no permissions boundary allows the s3:PutObject action';
+  expect(awsRequestError('writing', denied).problem.hint).toMatch(/0\.2\.0.*Permissions boundaries/);
+});

@@ -36,8 +36,10 @@ export function awsRequestError(what: string, error: unknown): LockkeeperError {
   const summary = status === undefined ? name : `${name}, HTTP ${status}`;
   const problem = { code: 'STORE_UNREACHABLE', message: `${what} failed (${summary}): ${message}` } as const;
   if (!permanent.test(exceptionName(error))) return new LockkeeperError(problem, { cause: error });
-  const hint =
-    'AWS refused the request. Restore the permission or resource that it names, then run `lockkeeper run retry`.';
+  const boundary = /permissions boundary/i.test(message)
+    ? ' A boundary that was written for 0.2.0 must allow more: see “Permissions boundaries” in docs/reference/installation.md.'
+    : '';
+  const hint = `AWS refused the request. Restore the permission or resource that it names, then run \`lockkeeper run retry\`.${boundary}`;
   return permanentError({ ...problem, hint }, { cause: error });
 }
 
