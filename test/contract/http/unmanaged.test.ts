@@ -237,7 +237,11 @@ describe('a masked value', () => {
     const { api, state } = server({ size: 1, secret, auth: { secret, note: '*** read this ***' } }, merging);
     const line = { ...put, fields: { size: 2, secret: { keep: true } } };
     expect((await connect(api, line).read()).warnings?.[0]?.message).toContain('`/secret` and `/auth/secret`');
-    await expect(applied(api, line)).rejects.toThrow('could erase');
+    const advice = typeof secret === 'number' ? /update\.omit/ : /update\.masked.*0\.2\.0 sent such an update/;
+    await expect(applied(api, line)).rejects.toMatchObject({
+      message: expect.stringContaining('could erase'),
+      problem: { hint: expect.stringMatching(advice) },
+    });
     const keeps = typeof secret === 'number' ? { omit: ['secret', '/auth/secret'] } : { masked: 'omit' };
     await (await applied(api, { ...line, update: { method: 'PUT', ...keeps } }))();
     expect(state.sent).toEqual([2, 1].map((size) => ({ size, auth: { note: '*** read this ***' } })));

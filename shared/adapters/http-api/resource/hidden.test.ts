@@ -29,5 +29,8 @@ test.each([
   const send = async ({ path }: { path: string }) =>
     path === `/repos/shop/web/${list}` ? Promise.reject(missing) : {};
   const call = { http: { send }, provider: { git: { base_url: 'https://git.example/api/v1' } } } as unknown as OpCall;
-  await expect(requireVisibleOwner(`/repos/shop/web/${object}`, call)).rejects.toThrow('turned off');
+  await expect(requireVisibleOwner(`/repos/shop/web/${object}`, call)).rejects.toMatchObject({
+    message: expect.stringContaining('turned off'),
+    problem: { code: 'PROVIDER_AUTH', hint: expect.stringMatching(/resource forget.*0\.2\.0 counted this as deleted/) },
+  });
 });

@@ -1,4 +1,4 @@
-import { hasCode } from '../../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../../errors/error.ts';
 import { goneOrHidden, orAbsent } from '../../../http/absent.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { apiOf, baseOf } from '../api-block.ts';
@@ -41,6 +41,12 @@ export async function requireVisibleOwner(path: string, call: OpCall): Promise<v
   } catch (thrown) {
     // A token with a narrow scope gets 403 here, which says nothing about the object.
     if (statusOf(thrown) === 403 && hasCode(thrown, 'PROVIDER_AUTH')) return;
-    throw statusOf(thrown) === 404 ? goneOrHidden(parent, list && 'deleted, its feature is turned off,') : thrown;
+    throw statusOf(thrown) === 404 ? mayBeHidden(parent, list && 'deleted, its feature is turned off,') : thrown;
   }
 }
+
+const mayBeHidden = (parent: string, fate: string | undefined): LockkeeperError =>
+  new LockkeeperError({
+    ...goneOrHidden(parent, fate).problem,
+    hint: 'If it was deleted, run `lockkeeper resource forget <line>`. Otherwise restore the access, and run again. 0.2.0 counted this as deleted, even if the object remained.',
+  });

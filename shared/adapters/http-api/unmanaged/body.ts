@@ -110,7 +110,7 @@ function maskHint({ section, settings }: Update, refused: readonly Member[]): st
   if (refused.some(({ value }) => typeof value === 'number'))
     return `A number with so many digits cannot be read exactly. Store it as a string, or make the change at the provider. If it is not in a list, and the API keeps a field that is left out, name it in \`${section}.omit\`.`;
   return settings.masked === undefined
-    ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out, or to \`send\` if it recognizes its own mask or the text is the real value, and apply. Otherwise, or with a built-in recipe, make the change at the provider.`
+    ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out, or to \`send\` if it recognizes its own mask or the text is the real value, and apply. Otherwise, or with a built-in recipe, make the change at the provider. 0.2.0 sent such an update unchecked, and some APIs then lost the value.`
     : 'Give the line that value as a secret, or make the change at the provider.';
 }
 

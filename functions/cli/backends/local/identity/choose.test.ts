@@ -35,6 +35,12 @@ test('a copy, a fork or a successor to the name never gets another repository’
     await expect(choose(names)).rejects.toMatchObject({ code: 'STATE_IDENTITY' });
 });
 
+test.each([undefined, 'alias'])('a recreated repository is told how to go on, with the id %s', async (declared) => {
+  await expect(choose({ address: 'shop', declared, host: 'hub/3' })).rejects.toMatchObject({
+    problem: { hint: expect.stringContaining('LOCKKEEPER_STATE_REPOSITORY=id:shop. 0.2.0 went by the address alone') },
+  });
+});
+
 test.each(['lost', 'unsent'] as const)(
   'overlapping jobs record each name once, also if a write is %s',
   async (fate) => {

@@ -29,8 +29,9 @@ export async function chooseRepository(
   // Versions up to 0.2.0 stored the state under the address, without a record.
   const isAddressTaken = records.some(({ id }) => id === address);
   if (!isAddressTaken && (await historyOf(address)) !== 'none') return { id: address, is: 'known' };
+  const refusal = (id: string): LockkeeperError => belongsToOther(names, id, id === address);
   if (declared === undefined) {
-    if (isAddressTaken) throw belongsToOther(names, address);
+    if (isAddressTaken) throw refusal(address);
     return { id: address, is: 'new' };
   }
   const named = records.find((one) => hasId(one, declared));
@@ -38,18 +39,21 @@ export async function chooseRepository(
   const history = await historyOf(id);
   if (!named && history === 'none') return { id: isAddressTaken ? declared : address, is: 'new' };
   if (named?.host && !host) return { id, is: 'unconfirmed' };
-  if (named?.host || history === 'unrelated') throw belongsToOther(names, id);
+  if (named?.host || history === 'unrelated') throw refusal(id);
   return { id, is: 'known' };
 }
 
 const ownIdAdvice = ({ host, address }: Names): string =>
   `If this is a copy or a fork, give it its own id on the default branch: \`state: { store: postgres, id: '${sha256(`copy ${host ?? address}`).slice(0, 32)}' }\`.`;
 
-const belongsToOther = (names: Names, id: string): LockkeeperError =>
+const sinceRelease =
+  ' 0.2.0 went by the address alone, but a repository that was created again looks like one that took a renamed one’s name.';
+
+const belongsToOther = (names: Names, id: string, hasItsAddress: boolean): LockkeeperError =>
   codedError(
     'STATE_IDENTITY',
     `The state under this repository’s ${names.declared ? '`state.id`' : 'address'} was written by another repository. Nothing was changed.`,
-    `${ownIdAdvice(names)} If it replaces that repository, set LOCKKEEPER_STATE_REPOSITORY=id:${id}.`,
+    `${ownIdAdvice(names)} If it replaces that repository, set LOCKKEEPER_STATE_REPOSITORY=id:${id}.${hasItsAddress ? sinceRelease : ''}`,
   );
 
 export const unconfirmedError = (names: Names, id: string): LockkeeperError =>
