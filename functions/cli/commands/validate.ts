@@ -12,7 +12,7 @@ import { policyDenials } from '../../../shared/policy/denials.ts';
 import { unknownLineWarnings } from '../../../shared/policy/drift-rules.ts';
 import { type OpenHours, openHours } from '../../../shared/policy/guards/open-hours.ts';
 import { planReferenceWarnings } from '../../../shared/policy/plan-references.ts';
-import { policyOf } from '../../../shared/policy/policy.ts';
+import { environmentPolicy, policyOf } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { verifyLineProblems } from '../../../shared/policy/verify-rules.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -90,6 +90,7 @@ export function validate(
     ...(read.plan ? previewWarnings(read.plan, active, input) : []),
   ];
   const windows = windowSummaries(policy?.policy, Date.now());
+  const shown = rules ? workloadNotes(active, rules) : [];
   const [problem] = problems;
   return {
     exit: problem ? 2 : 0,
@@ -124,11 +125,11 @@ export function validate(
       const where = environments.map(({ name, lines }) => `${plain(name)} (${count(lines, 'line')})`).join(', ');
       const valid = [`${plain(input.plan)} is valid: ${where}`, ...others.map(({ path }) => `${path} is valid`)];
       const denied = deniedIn(environments).map((text) => `${screen.paint('bad', '!')} ${plain(text)}\n`);
-      const hours = windows.map((one) =>
-        wrapLines(`${screen.paint('done', '=')} ${plain(hoursText(one), 4000)}\n`, screen.columns),
+      const facts = [...windows.map(hoursText), ...shown].map((text) =>
+        wrapLines(`${screen.paint('done', '=')} ${plain(text, 4000)}\n`, screen.columns),
       );
       return (
-        findings + [...valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`), ...hours, ...denied].join('')
+        findings + [...valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`), ...facts, ...denied].join('')
       );
     },
   };
@@ -144,6 +145,18 @@ const windowSummaries = (policy: Policy | undefined, now: number): WindowSummary
 const hoursText = ({ environment, zone, open, hoursPerWeek, seasonal }: WindowSummary): string =>
   `${environment} is open ${count(hoursPerWeek, 'hour')} a week: ${open.join('; ')} (${zone}).` +
   (seasonal ? ' That changes with daylight saving, because its windows are in different zones.' : '');
+
+/** Names the environments whose plans reveal values that `drift.show` does not list. */
+function workloadNotes(active: readonly ActiveEnvironment[], policy: Policy): string[] {
+  const names = active
+    .filter(({ lines }) => lines.some(({ adapter, op }) => registry.find(adapter, op)?.stack?.inCluster))
+    .filter(({ name }) => !environmentPolicy(policy, name).drift.hidesWorkloads)
+    .map(({ name }) => name);
+  const advice = 'To hide them, as 0.2.0 did, set `drift.show_workloads: false`.';
+  return names.length === 0
+    ? []
+    : [`Plans and comments show images and replica counts in ${listed(names, 'and')}. ${advice}`];
+}
 
 /** One sentence that names the environments in which the policy would refuse a run, if there are any. */
 export function deniedIn(environments: readonly EnvironmentSummary[]): string[] {
