@@ -118,6 +118,21 @@ describe.skipIf(!hasCluster())('a Helm release', { timeout: 600_000 }, () => {
     expect(await shop.data('settings')).toEqual({ colour: 'blue' });
   });
 
+  it('deletes what leaves an adopted release, except a claim and an object that was adopted by itself', async () => {
+    const shop = await openReleaseFixture({ line: { adopts: true } });
+    const [stays, leaves, data] = [configMap('stays'), configMap('leaves'), claim.replace('NAME', 'data')];
+    const chart = join(shop.folder, 'by-hand');
+    writeFiles(chart, { 'Chart.yaml': chartYaml, 'templates/all.yaml': [stays, leaves, data].join('---\n') });
+    await shop.helm('install', 'shop', chart, '--create-namespace');
+    await shop.cluster.api.create(shop.path('configmaps'), { metadata: { name: 'loose' } });
+    await shop.release({ templates: { stays, leaves, data, loose: configMap('loose') } });
+
+    expect(summary(await shop.release({ templates: { stays } }))).toEqual(['delete ConfigMap leaves']);
+    const paths = ['configmaps/leaves', 'configmaps/loose', 'persistentvolumeclaims/data'];
+    const live = await Promise.all(paths.map((one) => shop.cluster.api.get(shop.path(one))));
+    expect(live.map((one) => one?.metadata.name)).toEqual([undefined, 'loose', 'data']);
+  });
+
   it("explains a time-out, and restores the previous revision with the autoscaler's replicas", async () => {
     const shop = await openReleaseFixture({ line: { waits: true } });
     onTestFinished(shop.cluster.simulateNodes(shop.namespace));
