@@ -86,6 +86,26 @@ describe('the adapter package', () => {
     expect(() => run('typescript/bin/tsc', '-p', '.')).toThrow(/Command failed/);
   });
 
+  it('compiles code for 0.3.0 that narrows a PlanValue and uses null as one', () => {
+    const code = `
+      import type { Op, Params, PlanValue } from 'lockkeeper/adapter';
+      function describe(value: PlanValue): string {
+        if (typeof value !== 'object' || value === null) return String(value);
+        return 'from' in value ? String(value.from) : Object.keys(value).join();
+      }
+      export const describeAll = (params: Params): string[] => Object.values(params).map(describe);
+      export const title = (params: Params): string => describe(params['title'] ?? null);
+      export const op: Pick<Op, 'defaults' | 'writesEnvironment'> = {
+        defaults: (params) => ({ ...params, title: params['title'] ?? describeAll(params).join() }),
+        writesEnvironment: ({ target }) => (typeof target === 'object' ? describe(target) : target?.toString()),
+      };
+    `;
+    const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', target: 'es2024', types: [] };
+    writeFileSync(join(place, 'author', 'narrow.ts'), code);
+    writeFileSync(join(place, 'author', 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['narrow.ts'] }));
+    expect(run('typescript/bin/tsc', '-p', '.')).toBe('');
+  });
+
   it('provides the contract suite and an in-memory provider', () => {
     expect(run('vitest/vitest.mjs', 'run', '--root', '.')).toMatch(/Tests\s+\d{2} passed/);
   });

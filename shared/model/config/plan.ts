@@ -7,7 +7,10 @@ import type { Path, PositionOf } from '../../yaml/path.ts';
 
 export type Scalar = string | number | boolean;
 
-/** A parameter value. `null` occurs only in a Helm line's `values`. */
+/**
+ * A parameter value. `null` occurs only in a Helm line's `values`, so a custom op never receives it.
+ * 0.2.0's type had no `null`: where code narrows with `typeof value !== 'object'`, add `|| value === null`.
+ */
 export type PlanValue =
   | Scalar
   | null
