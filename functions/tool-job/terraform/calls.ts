@@ -9,7 +9,7 @@ import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
 import type { ToolDiagnostic } from './events.ts';
 import { canGoWithoutProviders, lockedProviders, withoutProviders } from './locked-providers.ts';
-import { withRuntimeSettings } from './runtime-settings.ts';
+import { runtimeSettings } from './runtime-settings.ts';
 import { variableFiles } from './variable-files.ts';
 
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
@@ -70,14 +70,17 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     return needsNone ? lockedProviders(job).map(({ address }) => address) : [];
   }
   const start = (args: readonly string[], more: CallOptions & Pick<ToolCall, 'lines'>): Promise<ToolExit> =>
-    withRuntimeSettings(args, work.environment, (settings) =>
-      run({
-        program,
-        args: withEarlyVariables(args, varFiles, program, version),
-        ...more,
-        environment: { ...settings, ...withoutProviders(unusedProviders(args)), ...environment, ...more.environment },
-      }),
-    );
+    run({
+      program,
+      args: withEarlyVariables(args, varFiles, program, version),
+      ...more,
+      environment: {
+        ...runtimeSettings(args, work.environment),
+        ...withoutProviders(unusedProviders(args)),
+        ...environment,
+        ...more.environment,
+      },
+    });
   /** Whether a command failed for a provider that `init` passed over, and `init` has now installed it. */
   async function reinstalled(end: ToolExit, diagnostics: readonly ToolDiagnostic[] = []): Promise<boolean> {
     const providers = assumed;
