@@ -25,6 +25,7 @@ import { drivers } from './drivers.ts';
 import { installTool } from './install/install.ts';
 import { withSignInAdvice, writeSignIn } from './process/cloud-sign-in.ts';
 import { jobIdVariable } from './process/detached.ts';
+import { sparingLoopback } from './process/loopback.ts';
 import type { PrivateFolder } from './process/private-folder.ts';
 import { createProcessRunner } from './process/run-tool.ts';
 import { sharingAnswers } from './process/same-answer.ts';
@@ -156,7 +157,8 @@ function createContext(
         TMPDIR: tmp,
         [jobIdVariable]: folder.jobId,
       };
-      return sharingAnswers(runs({ cwd, environment, ending, graceMs, guard: folder.guard }), environment.PATH);
+      const run = runs({ cwd, environment, ending, graceMs, guard: folder.guard });
+      return sharingAnswers(sparingLoopback(run, environment), environment.PATH);
     },
   };
 }

@@ -155,7 +155,7 @@ test('a local job inherits proxies and authorities, with the password masked, un
   };
   const command = { text: 'echo $HTTPS_PROXY $no_proxy $NO_PROXY $PIP_CERT $KEY', environment: { NO_PROXY: 'b' } };
   const { last } = await machineWith({}, inheritedVariables(machine)).run(locked, '', { command });
-  expect(last).toMatch(/127.0.0.1:1 b \/ca$/);
+  expect(last).toMatch(/127.0.0.1:1 (b,localhost,\S+) \1 \/ca$/);
   expect(last).not.toContain('CANARY');
 });
 
