@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { unescape as decodePercents } from 'node:querystring';
 import { retry } from '../../shared/async/retry.ts';
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
+import { maxToolWarnings } from '../../shared/iac/jobs/outcome-codec.ts';
 import { sha256 } from '../../shared/json/sha256.ts';
 import type { StateFacts } from '../../shared/model/iac/state-facts.ts';
 import type {
@@ -19,12 +20,12 @@ import { openUnpackedCache, type UnpackedPlace } from './cache/unpacked.ts';
 import { unpackSource } from './checkout/source.ts';
 import { publicDiagnostic } from './diagnostics/public-diagnostic.ts';
 import { ToolFailed } from './diagnostics/tool-failed.ts';
-import { createToolLog } from './diagnostics/tool-log.ts';
+import { createToolLog, type ToolLog } from './diagnostics/tool-log.ts';
 import type { JobContext } from './driver/driver.ts';
 import { drivers } from './drivers.ts';
 import { installTool } from './install/install.ts';
 import { withSignInAdvice, writeSignIn } from './process/cloud-sign-in.ts';
-import { jobIdVariable } from './process/detached.ts';
+import { detachedWarning, jobIdVariable } from './process/detached.ts';
 import { sparingLoopback } from './process/loopback.ts';
 import type { PrivateFolder } from './process/private-folder.ts';
 import { createProcessRunner } from './process/run-tool.ts';
@@ -57,6 +58,19 @@ export interface JobRuntime {
 /** Runs the work and returns its outcome. Never throws, and always removes the job's folder. */
 export async function executeWork(work: JobWork, runtime: JobRuntime): Promise<JobOutcome> {
   const log = createToolLog(work);
+  let outcome: JobOutcome;
+  const ended: string[] = [];
+  try {
+    outcome = await runDriver(work, runtime, log);
+  } finally {
+    await runtime.folder.remove((programs) => ended.push(...programs));
+  }
+  if (ended.length === 0) return outcome;
+  const others = outcome.warnings?.slice(0, maxToolWarnings - 1) ?? [];
+  return { ...outcome, warnings: [...others, detachedWarning(ended.map((name) => log.mask(name)))] };
+}
+
+async function runDriver(work: JobWork, runtime: JobRuntime, log: ToolLog): Promise<JobOutcome> {
   for (const password of proxyPasswords(runtime.inherited)) log.addSecret(password);
   const warnings: ToolWarning[] = [];
   let observed: StateFacts | undefined;
@@ -90,7 +104,6 @@ export async function executeWork(work: JobWork, runtime: JobRuntime): Promise<J
     return { format: 1, toolOutput, ...noted(), ...withoutSecrets(work, failed.failure), message, diagnostics };
   } finally {
     endReports?.();
-    await runtime.folder.remove();
   }
 }
 

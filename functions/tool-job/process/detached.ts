@@ -1,6 +1,9 @@
 /** Ends the processes that a job started and that left its process groups, such as build daemons. Needs Linux's /proc. */
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, readlink } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import type { ToolWarning } from '../../../shared/model/iac/tool-work.ts';
+import { foreignText } from '../../../shared/text/foreign-text.ts';
 
 /** Every program of a job gets this variable, with a random value that only the job's processes inherit. */
 export const jobIdVariable = 'LOCKKEEPER_JOB_ID';
@@ -8,13 +11,49 @@ export const jobIdVariable = 'LOCKKEEPER_JOB_ID';
 /** A process can fork between the search and the signal, so the search is repeated. One that is stuck in the kernel must not hold up the job. */
 const maxRounds = 100;
 
-/** Kills the processes that carry the job's id, with their descendants, and waits until they are gone. Never throws. */
-export async function endDetached(jobId: string): Promise<void> {
+/**
+ * Kills the processes that carry the job's id, with their descendants, and waits until they are gone. Never throws.
+ * @returns the program of each.
+ */
+export async function endDetached(jobId: string): Promise<string[]> {
+  const ended = new Map<number, string>();
   for (let round = 0; round < maxRounds; round++) {
     const found = await processesOf(jobId);
-    if (!found.map(kill).includes(true)) return;
+    const programs = await Promise.all(found.map(runningProgram));
+    const killed = found.map(kill);
+    for (const [index, pid] of found.entries()) if (killed[index] && programs[index]) ended.set(pid, programs[index]);
+    if (!killed.includes(true)) break;
     await setTimeout(10);
   }
+  return [...ended.values()];
+}
+
+const maxNamed = 5;
+
+/** @param programs as {@link endDetached} returns them, masked. */
+export function detachedWarning(programs: readonly string[]): ToolWarning {
+  const names = [...new Set(programs)].sort();
+  const shown = names.slice(0, maxNamed).map((name) => foreignText(name.slice(0, 40)));
+  const what =
+    programs.length === 1 ? 'a detached process that was' : `${programs.length} detached processes that were`;
+  return {
+    code: 'TOOL_WARNING',
+    message: `The job ended ${what} still running: ${shown.join(', ')}${names.length > maxNamed ? ' and others' : ''}. Start a process in the line that needs it, or before Lockkeeper runs.`,
+  };
+}
+
+/** The bit of SIGKILL in a mask of signals. */
+const killBit = 0x100;
+
+/**
+ * The name of a process's executable. Its arguments and its title can hold secrets, the title even cut short, which masking would miss.
+ * Undefined if it has ended, or was killed with its process group and is about to.
+ */
+async function runningProgram(pid: number): Promise<string | undefined> {
+  const pending = /^ShdPnd:\s*\w*(\w{4})$/m.exec(await procFile(pid, 'status'))?.[1] ?? '0';
+  if (Number.parseInt(pending, 16) & killBit) return undefined;
+  const file = await readlink(`/proc/${pid}/exe`).catch(() => undefined);
+  return file && basename(file).replace(/ \(deleted\)$/, '');
 }
 
 /** Every process, with its `jobIdVariable` as `name=value`. */

@@ -21,8 +21,8 @@ export interface PrivateFolder {
   readonly jobId: string;
   /** Removes the folder if this process crashes. */
   readonly guard: Pick<Watchdog, 'watch' | 'unwatch'>;
-  /** Never throws, so that a failed cleanup cannot hide the job's outcome. */
-  remove(): Promise<void>;
+  /** Never throws, so that a failed cleanup cannot hide the job's outcome. @param onEnded gets the programs of the processes that it ended. */
+  remove(onEnded?: (programs: readonly string[]) => void): Promise<void>;
 }
 
 export const commonFolderName = 'lockkeeper-tool';
@@ -44,8 +44,9 @@ export function createPrivateFolder(tmp: string, guardGraceMs?: number, name = c
   const jobId = randomUUID();
   const guard = startWatchdog(path, guardGraceMs, jobId);
   writeFileSync(join(path, `${ownerPrefix}${guard.pid ?? process.pid}`), '');
-  async function remove(): Promise<void> {
-    await endDetached(jobId);
+  async function remove(onEnded?: (programs: readonly string[]) => void): Promise<void> {
+    const ended = await endDetached(jobId);
+    onEnded?.(ended);
     if (await tryRemove(path)) guard.release();
     else guard.abandon();
   }

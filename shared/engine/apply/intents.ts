@@ -5,6 +5,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Remembered } from '../../model/op/resource.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
@@ -90,6 +91,15 @@ export function previousUndoOutcome({
   const { run: _run, ...lists } = undoOutcome;
   return lists;
 }
+
+/** The warnings of an outcome, with more. Empty if there are none. */
+export function moreWarnings(earlier: UndoOutcome, more: readonly string[] = []): Pick<UndoOutcome, 'warnings'> {
+  return more.length === 0 ? {} : { warnings: [...new Set([...(earlier.warnings ?? []), ...more])] };
+}
+
+/** Such warnings as a field of the line's result. */
+export const removalWarnings = (messages: readonly string[] = []): Pick<LineResult, 'warnings'> =>
+  messages.length === 0 ? {} : { warnings: messages.map((message) => ({ code: 'TOOL_WARNING', message })) };
 
 /** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
 export async function replaceEntry(

@@ -7,7 +7,7 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { teardownsOf } from '../../model/ledger/teardown.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { previousUndoOutcome } from '../apply/intents.ts';
+import { moreWarnings, previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
 import { destroyCommandEffect } from '../remove/removal-effects.ts';
 import { sourceProblem } from '../stacks/job.ts';
 import { forgetCommand } from '../stacks/state-problem.ts';
@@ -99,7 +99,8 @@ async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
   if ('later' in ended) return ended;
   const { problem, record } = ended;
   if (problem) return failTeardown(job, { ...due, command: marked }, { ...ended, problem });
-  return finishTeardown(job, due, outcomeOf(job, due), record && { ...record, ended: ports.clock.now() });
+  const outcome = { ...outcomeOf(job, due), warnings: ended.warnings };
+  return finishTeardown(job, due, outcome, record && { ...record, ended: ports.clock.now() });
 }
 
 /** Tells several teardowns apart by their values, and warns of one that may have missed something. */
@@ -154,13 +155,13 @@ function variablesFor(
 }
 
 type Failure = Pick<EndedCommand, 'outcome' | 'stored'> &
-  Partial<Pick<EndedCommand, 'record'>> & { readonly problem: Problem };
+  Partial<Pick<EndedCommand, 'record' | 'warnings'>> & { readonly problem: Problem };
 
 /** The teardown goes to the end of the list, so that the next removal gets to the others. */
 async function failTeardown(
   job: DestroyJob,
   { entry, command, teardown, rest }: Due,
-  { outcome, record, problem, stored }: Failure,
+  { outcome, record, problem, stored, warnings }: Failure,
 ): Promise<JobOutcome> {
   const isSkipped = outcome === 'not-run' && job.run.progress.stopping;
   const teardowns = isSkipped ? [teardown, ...rest] : [...rest, { ...teardown, hasFailed: true as const }];
@@ -168,20 +169,26 @@ async function failTeardown(
   if (isSkipped) return { result: { ...emptyResult, status: 'skipped' } };
   const values = teardown.origin === 'succeeded' ? '' : shownTeardown(job.ports, teardown);
   const whose = values && ` It had the values of a run that did not succeed: ${values}.`;
-  return failed(job, { ...problem, message: `${problem.message}${whose}` }, stored);
+  return failed(job, { ...problem, message: `${problem.message}${whose}` }, stored, warnings);
 }
 
-function failed(job: DestroyJob, cause: Problem, command: LineResult['command'] = {}): JobOutcome {
+function failed(
+  job: DestroyJob,
+  cause: Problem,
+  command: LineResult['command'] = {},
+  noticed: readonly Problem[] = [],
+): JobOutcome {
   const giveUp = `Fix the cause and remove it again. To skip the command instead, run ${forgetCommand(job.ledger.line, job.run)} first.`;
   const problem: Problem = {
     code: 'DESTROY_FAILED',
     message: `The \`destroy\` command did not succeed. ${cause.message}`,
     hint: [cause.hint, giveUp].filter(Boolean).join(' '),
   };
-  const { destroyed, kept } = previousUndoOutcome(job);
+  const { destroyed, kept, warnings = [] } = previousUndoOutcome(job);
   const done = {
     ...(destroyed.length > 0 && { notes: { destroyed: destroyed.join(', ') } }),
     ...(kept.length > 0 && { kept }),
+    ...removalWarnings([...warnings, ...noticed.map(({ message }) => message)]),
   };
   return { result: { ...emptyResult, status: 'destroy_failed', problem, command, ...done } };
 }
@@ -189,6 +196,7 @@ function failed(job: DestroyJob, cause: Problem, command: LineResult['command'] 
 interface Outcome {
   readonly destroyed?: string;
   readonly kept?: string;
+  readonly warnings?: EndedCommand['warnings'];
 }
 
 /** One write removes the teardown, stores the outcome and closes the job's record. The entry goes with its last teardown. */
@@ -209,6 +217,10 @@ async function finishTeardown(
       ...earlier,
       destroyed: [...new Set(earlier.destroyed.concat(outcome.destroyed ?? []))],
       kept: [...new Set(earlier.kept.concat(outcome.kept ?? []))],
+      ...moreWarnings(
+        earlier,
+        outcome.warnings?.map(({ message }) => message),
+      ),
       run: run.id,
     },
     ...(external && { external }),

@@ -20,7 +20,7 @@ import { endAcceptance } from '../../store/overrides/acceptance.ts';
 import { consumeOverride, readOverride } from '../../store/overrides/override.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { entryCalls } from '../apply/entry-call.ts';
-import { previousUndoOutcome } from '../apply/intents.ts';
+import { previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
 import { pendingStep } from '../apply/manual-step.ts';
 import type { UndoJob, Undone } from '../kinds/line-kind.ts';
 import { lineKinds } from '../kinds/line-kinds.ts';
@@ -83,7 +83,7 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
           notRestored,
           kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))],
         })
-      : destroyed({ ...undone, kept }, line.spec.id),
+      : { ...destroyed({ ...undone, kept }, line.spec.id), ...removalWarnings(undone.warnings) },
   };
 };
 

@@ -249,7 +249,7 @@ async function removeEntryAndClaim(
 }
 
 async function removeEntry(context: LedgerContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
-  const { destroyed, kept, changedOutside, restored, notFound } = undone;
+  const { destroyed, kept, changedOutside, restored, notFound, warnings } = undone;
   return {
     ...undone,
     ledger: await replaceEntry(context, entry, undefined, {
@@ -258,6 +258,7 @@ async function removeEntry(context: LedgerContext, entry: Entry, undone: UndoRes
       changedOutside,
       ...(restored && { restored }),
       ...(notFound && { notFound }),
+      ...(warnings && { warnings }),
     }),
   };
 }

@@ -17,7 +17,7 @@ import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { noteDeleted, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { type LedgerContext, previousUndoOutcome } from '../apply/intents.ts';
+import { type LedgerContext, moreWarnings, previousUndoOutcome } from '../apply/intents.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -131,7 +131,9 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   const outcome = isLeft ? { kept: [...kept, text] } : { kept, destroyed: [text] };
   if (resolved.stack.root.stack !== undefined)
     await noteDeleted(job.ports, knownState(entry.stack as StackEntry), job.scope, entry);
-  return release(job, entry, claim, outcome, ran.record);
+  const noticed = (ran.outcome.warnings ?? []).flatMap(({ code, message }) => (code === 'TOOL_WARNING' ? message : []));
+  const warnings = noticed.map((message) => `Line ${line.spec.id}: ${ports.redactor.mask(message)}`);
+  return release(job, entry, claim, { ...outcome, warnings }, ran.record);
 }
 
 /** Records the state and closes the job that found it in one write, then starts over: another line may declare the state that it led to. */
@@ -175,6 +177,7 @@ async function release(
     ...earlier,
     kept: [...earlier.kept, ...(more.kept ?? [])],
     destroyed: [...earlier.destroyed, ...(more.destroyed ?? [])],
+    ...moreWarnings(earlier, more.warnings),
   };
   const ledger = await removeEntry(job, entry, outcome, record);
   await unlistStack(job.ports, stateKeys(knownState(entry.stack as StackEntry), job.scope), entry);

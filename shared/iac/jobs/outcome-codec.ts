@@ -167,13 +167,15 @@ export const stackResult = z.discriminatedUnion('did', [
   applied,
 ]) as z.ZodType as z.ZodType<StackResult>;
 
+export const maxToolWarnings = 10;
+
 const envelope = z.object({
   format: z.literal(1),
   words: z.string(),
   seen: stateFacts.optional(),
   warnings: z
     .array(z.object({ code: z.enum(toolWarnings), message: text }))
-    .max(10)
+    .max(maxToolWarnings)
     .optional(),
 });
 

@@ -178,6 +178,8 @@ export interface UndoOutcome {
   readonly notFound?: readonly string[];
   /** Restored to their previous values. These stay in the ledger. */
   readonly restored?: readonly string[];
+  /** What the tool jobs of the removal noticed, as masked sentences. */
+  readonly warnings?: readonly string[];
 }
 
 /** The part of the ledger that one line owns; one table item. */

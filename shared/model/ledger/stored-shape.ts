@@ -246,7 +246,7 @@ export const isValidLedgerLine: Shape = record(
     protected: boolean,
     told: record(
       { run: text, destroyed: texts, kept: texts, changedOutside: texts },
-      { restored: texts, notFound: texts },
+      { restored: texts, notFound: texts, warnings: texts },
     ),
     external: isToolRecord,
     left: abandonedJob,
