@@ -12,7 +12,7 @@ import { canGoWithoutProviders, lockedProviders, withoutProviders } from './lock
 import { runtimeSettings } from './runtime-settings.ts';
 import { variableFiles } from './variable-files.ts';
 
-export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
+export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment' | 'lines' | 'mergesErrors'>;
 
 /** Providers whose files are in place, but which the tool has not yet verified. */
 interface AssumedProviders {
@@ -69,7 +69,7 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     const needsNone = (command === 'workspace' || subcommand === 'pull') && canGoWithoutProviders(job);
     return needsNone ? lockedProviders(job).map(({ address }) => address) : [];
   }
-  const start = (args: readonly string[], more: CallOptions & Pick<ToolCall, 'lines'>): Promise<ToolExit> =>
+  const start = (args: readonly string[], more: CallOptions): Promise<ToolExit> =>
     run({
       program,
       args: withEarlyVariables(args, varFiles, program, version),

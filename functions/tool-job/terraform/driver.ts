@@ -22,7 +22,7 @@ import { contentOf, plannedState } from './planned-state.ts';
 import { detectVersion, type PreparedRoot, prepareRoot } from './prepare.ts';
 import { withCachedProviders } from './provider-cache.ts';
 import { rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './saved-plan.ts';
-import { deleteWorkspace, workspaceOf } from './workspace.ts';
+import { deleteWorkspace, isSimulated, workspaceOf } from './workspace.ts';
 
 /** Terraform and OpenTofu, which take the same arguments and write the same documents. */
 export function terraformDriver(job: StackContext): StackDriver {
@@ -65,7 +65,7 @@ export function terraformDriver(job: StackContext): StackDriver {
         calls,
         planFile,
         reported,
-        save && ((bytes, json) => save(prepared.workspace === 'simulated' ? Buffer.of() : bytes, json)),
+        save && ((bytes, json) => save(isSimulated(prepared.workspace) ? Buffer.of() : bytes, json)),
         ahead,
       );
       if (created.changes.length > 0) rejectPlanOfSpareFolder(job, calls);
@@ -90,7 +90,9 @@ export function terraformDriver(job: StackContext): StackDriver {
       (file) => file && existsSync(file) && plannedState(file) === undefined,
     );
     const content = isOpaque ? undefined : contentOf(job, text);
-    return facts && { ...facts, ...definedFields({ content }) };
+    return (
+      facts && { ...facts, ...definedFields({ content }), ...(prepared.workspace === 'deleted' && { deleted: true }) }
+    );
   }
 
   /** A plan file is tied to its backend, so the preview of a new workspace is planned again there and must show the approved changes. */
@@ -119,7 +121,7 @@ export function terraformDriver(job: StackContext): StackDriver {
 
   /** An HCP workspace also holds variables, permissions and history, so it stays. */
   async function removeWorkspace(): Promise<void> {
-    if (prepared.workspace !== 'simulated' && !isHcp(prepared.backend)) await deleteWorkspace(job, calls);
+    if (!isSimulated(prepared.workspace) && !isHcp(prepared.backend)) await deleteWorkspace(job, calls);
   }
 
   return {

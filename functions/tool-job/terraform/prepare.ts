@@ -55,7 +55,7 @@ export async function prepareRoot(job: StackContext, calls: Calls): Promise<Prep
       message: `The ${backend.type} backend of ${root.path} does not lock its state. Set ${setting}.`,
     });
   const isOpen = name === undefined || !isSuccess(first) || isHcp(backend);
-  return { backend, workspace: isOpen ? 'existing' : await openWorkspace(job, calls, name) };
+  return { backend, workspace: isOpen ? 'existing' : await openWorkspace(job, calls, backend, name) };
 }
 
 /** A committed `.terraform` folder must not choose the state: the line does. */

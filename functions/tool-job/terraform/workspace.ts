@@ -1,15 +1,20 @@
 /** Creates and deletes named workspaces. Only apply jobs do either: a plan's role may be read-only. */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { splitInitArgs } from '../../../shared/iac/terraform/backend.ts';
+import { type Backend, splitInitArgs } from '../../../shared/iac/terraform/backend.ts';
 import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/iac/terraform/commands.ts';
 import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed } from './call-result.ts';
 import type { CallOptions, Calls } from './calls.ts';
 
-/** `simulated`: it does not exist, and the job works on an empty local state under its name. */
-export type WorkspaceStatus = 'existing' | 'created' | 'simulated';
+/**
+ * `simulated`: it is not listed, and the job works on an empty local state under its name. `deleted`: the same in a destroy, if the list
+ * is known to be complete.
+ */
+export type WorkspaceStatus = 'existing' | 'created' | 'simulated' | 'deleted';
+
+export const isSimulated = (status: WorkspaceStatus): boolean => status === 'simulated' || status === 'deleted';
 
 /** Undefined for the default workspace. */
 export function workspaceOf({ work }: Pick<StackContext, 'work'>): string | undefined {
@@ -23,7 +28,12 @@ export const overrideFile = 'zz_lockkeeper_override.tf.json';
 export const noWorkspace: CallOptions = { environment: { TF_WORKSPACE: '' } };
 
 /** @throws ToolFailed `init-failed`, `busy` */
-export async function openWorkspace(job: StackContext, calls: Calls, name: string): Promise<WorkspaceStatus> {
+export async function openWorkspace(
+  job: StackContext,
+  calls: Calls,
+  backend: Backend,
+  name: string,
+): Promise<WorkspaceStatus> {
   const { work, log } = job;
   async function run(what: string, args: readonly string[], options: CallOptions): Promise<string> {
     const end = await calls.call(args, options);
@@ -36,12 +46,27 @@ export async function openWorkspace(job: StackContext, calls: Calls, name: strin
     await run('workspace new', ['workspace', 'new', '-no-color', name], noWorkspace);
     return 'created';
   }
+  const isDeleted = work.destroys && (await isListComplete(calls, backend));
   // Remote backends write an empty state as soon as any command opens a missing workspace.
   const local = { path: join(job.folder, 'empty.tfstate'), workspace_dir: join(job.folder, 'workspaces') };
   writeFileSync(join(job.root, overrideFile), JSON.stringify({ terraform: { backend: { local } } }));
   const { rest } = splitInitArgs(work.environment['TF_CLI_ARGS_init'] ?? '');
   await run('init', [...initArgs, '-reconfigure'], { environment: { TF_CLI_ARGS_init: rest } });
-  return 'simulated';
+  return isDeleted ? 'deleted' : 'simulated';
+}
+
+/** Two backends list only the default workspace, without an error, if they cannot see the others. */
+async function isListComplete({ call }: Calls, { type, config }: Backend): Promise<boolean> {
+  // Deleting the last workspace leaves this folder. Without it, the states are on another machine or disk.
+  if (type === 'local') return existsSync(String(config?.['workspace_dir']));
+  if (type !== 's3') return true;
+  // Only the debug log tells that the bucket refused the listing. It can hold secrets, so it is not kept.
+  const environment = { ...noWorkspace.environment, TF_LOG: 'debug', TF_LOG_CORE: 'debug', TF_LOG_PATH: '' };
+  let isRefused = false;
+  function lines(line: string): void {
+    isRefused ||= line.includes('AccessDenied');
+  }
+  return isSuccess(await call(workspaceListArgs, { environment, lines, mergesErrors: true })) && !isRefused;
 }
 
 /** Deletes the line's workspace. Without `-force` the tool refuses one that still tracks resources. A failure is only a warning. */

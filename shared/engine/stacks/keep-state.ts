@@ -69,7 +69,7 @@ export function lossOf({ stack }: Entry, found: StateFacts): Pick<ObservedState,
   const { unsure: _unsure, lost, ...recorded } = knownState(stack as StackEntry);
   if (found.fixed || !isEmptyState(found)) return {};
   const change = compareStates(recorded, found);
-  return lost || change === 'emptied' || change === 'missing' ? { lost: 'emptied' } : {};
+  return lost || change === 'emptied' || change === 'missing' ? { lost: found.deleted ? 'missing' : 'emptied' } : {};
 }
 
 /** Says what a destroy of such a state leaves open. It cannot tell a destroy by hand from `state rm`. */
@@ -78,6 +78,10 @@ export function lossText({ label, stack }: Entry): string {
   const advice = `restore the state and run \`${tool} destroy\` in ${root.path}, or delete them by hand`;
   return `${label} (its state was already empty; unless its resources were destroyed before, they remain: ${advice})`;
 }
+
+/** The tool deletes a workspace that still has resources only by force, but nothing tells afterwards whether it was forced. */
+export const deletedWorkspaceText = ({ label }: Entry): string =>
+  `The workspace of ${label} was already deleted, so nothing was destroyed. If it was deleted without a destroy, its resources remain: delete them by hand.`;
 
 /** Whether something that left this empty state in place of the recorded one may have been a destroy. */
 async function mayBeDestroyed(
@@ -88,7 +92,7 @@ async function mayBeDestroyed(
 ): Promise<boolean> {
   const recorded = knownState(stack);
   if (hasMoved(recorded, found)) return false;
-  if (found.fixed) return true;
+  if (found.fixed || found.deleted) return true;
   // A destroy keeps the lineage and raises the serial. Pulumi has no serial.
   if (change === 'emptied') return recorded.serial === undefined || (found.serial ?? 0) > recorded.serial;
   return wasDeleted(ports, { ...recorded, ...definedFields({ location: found.location }) }, scope);

@@ -29,7 +29,15 @@ import { exclusionText } from './excluded.ts';
 import { withFormerSecrets } from './former-secrets.ts';
 import { checkStackRunnable, type ResolvedStack, type StackCommand, stackRequest, stackSpecOf } from './job.ts';
 import { stateSequence } from './judge-state.ts';
-import { findHeir, heirText, judgeDestroy, lossOf, lossText, wasThereBefore } from './keep-state.ts';
+import {
+  deletedWorkspaceText,
+  findHeir,
+  heirText,
+  judgeDestroy,
+  lossOf,
+  lossText,
+  wasThereBefore,
+} from './keep-state.ts';
 import { failureProblem, lostProblem, wroteNothing } from './problem.ts';
 import { progressNotes } from './progress.ts';
 import { relyingScopes } from './relying-scopes.ts';
@@ -132,7 +140,8 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   if (resolved.stack.root.stack !== undefined)
     await noteDeleted(job.ports, knownState(entry.stack as StackEntry), job.scope, entry);
   const noticed = (ran.outcome.warnings ?? []).flatMap(({ code, message }) => (code === 'TOOL_WARNING' ? message : []));
-  const warnings = noticed.map((message) => `Line ${line.spec.id}: ${ports.redactor.mask(message)}`);
+  const gone = lost === 'missing' ? [deletedWorkspaceText(entry)] : [];
+  const warnings = [...noticed, ...gone].map((message) => `Line ${line.spec.id}: ${ports.redactor.mask(message)}`);
   return release(job, entry, claim, { ...outcome, warnings }, ran.record);
 }
 
@@ -159,7 +168,11 @@ async function destroyAccepted(
 }
 
 /** A destroy is no release, so the entry keeps its rank among those with this state. */
-const unreleasedState = ({ run }: StackUndoContext, entry: Entry, found: StateFacts): ObservedState => ({
+const unreleasedState = (
+  { run }: StackUndoContext,
+  entry: Entry,
+  { deleted: _deleted, ...found }: StateFacts,
+): ObservedState => ({
   ...found,
   sequence: stateSequence(entry),
   scope: entry.stack?.observed?.scope ?? run.scope,

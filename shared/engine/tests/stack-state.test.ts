@@ -237,6 +237,33 @@ describe.each([
     expect(lines[0]?.notes?.['destroyed']).toMatch(/already empty; unless .* they remain: .*destroy` in infra\/net/);
   });
 
+  test.each([
+    ['destroy', false],
+    ['prune', false],
+    ['destroy', true],
+  ])(
+    'a %s warns of a workspace that the tool finds deleted, or fails in another backend (%s)',
+    async (intent, isElsewhere) => {
+      const { self, harness, apply, command, problem, entries } = open(where);
+      await apply([inWorkspace]);
+      if (intent === 'prune') await apply([]);
+      self.states.set(workspace, empty('new'));
+      const { tool } = self.runner;
+      self.runner.tool = (work, at) => {
+        const { observed, ...outcome } = tool(work, at) as ToolOutcome;
+        const location = isElsewhere && { location: '0123456789ab' };
+        return { ...outcome, ...(observed && { observed: { ...observed, ...location, deleted: true } }) };
+      };
+      const run = await command(intent === 'prune' ? prune : { intent: 'destroy' });
+      const isWarned = (await harness.report(run.id)).warnings.some(({ message }) =>
+        message.includes('already deleted'),
+      );
+      expect([(await problem(run))?.code, isWarned, entries().length]).toEqual(
+        isElsewhere ? ['STATE_CHANGED', false, 1] : [undefined, true, 0],
+      );
+    },
+  );
+
   describe.each<[string, (state: FakeState) => FakeState]>([
     ['is gone', () => empty('new')],
     ['was replaced by an empty copy', (state) => ({ ...destroyed(state), serial: state.serial })],

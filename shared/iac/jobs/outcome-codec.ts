@@ -26,6 +26,7 @@ export const stateFacts = z.object({
   parts: z.array(digest).max(maxParts).optional(),
   content: z.string().max(200).optional(),
   fixed: z.literal(true).optional(),
+  deleted: z.literal(true).optional(),
 });
 const outputs = z.record(
   z.string(),

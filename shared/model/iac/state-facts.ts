@@ -17,6 +17,8 @@ export interface StateFacts {
   readonly parts?: readonly string[];
   /** A release in a cluster. It cannot be moved or copied, so only its location and lineage together identify it. */
   readonly fixed?: true;
+  /** Destroys only, and never recorded: the tool has read the backend, and that has no such workspace. */
+  readonly deleted?: true;
 }
 
 export const maxSampled = 100;

@@ -10,8 +10,8 @@ export interface ObservedState extends StateFacts {
   readonly scope: string;
   /** A job has run since and its outcome is unknown, so it may have filled the state. `deleting`: it may also have emptied it, as a destroy does. */
   readonly unsure?: true | 'deleting';
-  /** The state was already empty when a destroy began. Its resources may have been destroyed, or only removed with `state rm`. */
-  readonly lost?: 'emptied';
+  /** The state was already empty when a destroy began. Its resources may have been destroyed, or only removed with `state rm`. `missing`: its workspace was gone too. */
+  readonly lost?: 'emptied' | 'missing';
 }
 
 /** The inputs that a stack was released with. A destroy uses the same ones. */
