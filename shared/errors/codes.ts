@@ -201,6 +201,10 @@ export const codes = {
     'a stack or command of a protected run uses files that are not in its commit',
     'Approve only if you mean to run these files. Otherwise commit, stash or ignore them, and apply again.',
   ),
+  FILES_LEFT_OUT: note(
+    'a run that an `allow` rule covers uses the files of its commit, without the uncommitted ones',
+    'To release these files, commit them. To silence this warning, add them to .gitignore.',
+  ),
   PLUGIN_INVALID: refused(
     'a plugin in LOCKKEEPER_PLUGINS is missing, fails to load or has invalid exports',
     'Correct the plugin or LOCKKEEPER_PLUGINS, as docs/guides/adapters.md#load-it-as-a-plugin describes.',

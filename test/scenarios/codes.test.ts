@@ -21,6 +21,7 @@ const exempt: readonly string[] = Object.values({
     'STATE_REQUIRED',
     'GIT_FAILED',
     'FILES_UNCOMMITTED',
+    'FILES_LEFT_OUT',
     'INIT_INCOMPLETE',
     'RECIPE_NOT_MERGED',
     'PLUGIN_INVALID',

@@ -22,12 +22,13 @@ export async function codeAt(
   run: PlanLocation,
   commit: string | undefined,
   lines: readonly ActiveLine[],
+  only?: 'committed',
 ): Promise<Code> {
   const running = lines.filter((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
   const archive =
     commit === undefined || running.length === 0
       ? undefined
-      : await ports.codeHost.archive(run.repository, commit).catch((error: unknown) => {
+      : await ports.codeHost.archive(run.repository, commit, only).catch((error: unknown) => {
           if (!hasCode(error, 'SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'GIT_FAILED')) throw error;
         });
   if (!archive) return { digests: [], words: new Map() };

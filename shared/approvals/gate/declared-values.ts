@@ -150,7 +150,8 @@ export async function valuesOfRun(
     .filter(({ spec }) => writing.has(spec.id))
     .flatMap(({ spec }) => codeValues(spec));
   const edits = changesIn(wordMark, plan, refused).filter(({ line }) => writing.has(line.id));
-  const { words } = await codeAt(ports, run, run.commit, [...new Set(edits.map(({ line }) => line))]);
+  const only = run.settings.files === 'committed' ? 'committed' : undefined;
+  const { words } = await codeAt(ports, run, run.commit, [...new Set(edits.map(({ line }) => line))], only);
   const edited = edits.filter((one) => hasEdit(words, one)).map(({ value }) => value);
   return new Set([...written, ...valuesIn(declared), ...removalsIn(plan, writing, refused), ...code, ...edited]);
 }

@@ -44,11 +44,11 @@ export async function whyRulesAreTooNew(
     if ((await isAllowedAt(released)) || (await isAllowedAt(await pushedAlone(ports, run)))) return undefined;
   } catch (error) {
     if (!hasCode(error, 'GIT_FAILED') && !hasCode(error, 'PROVIDER_NOT_FOUND')) throw error;
-    return `the rules of ${last} cannot be read (in CI, check out the whole history)`;
+    return `the rules of ${last} cannot be read (since 0.3.0 they must allow it too: in CI, check out the whole history)`;
   }
   return released === undefined
     ? `it is the plan’s first release to ${run.environment}`
-    : `the policy of ${last} has other rules, windows or another promotion order`;
+    : `the policy of ${last} has other rules, windows or another promotion order (since 0.3.0 a policy counts once it is released: approve this release)`;
 }
 
 /** What a release has to pass besides the rules: the environment's windows, and the way that leads to it. */

@@ -267,7 +267,7 @@ async function recordReceiptAndEnd(
     traitsOf(run).releasesCommit &&
     report.selection &&
     report.lines.every(({ status }) => status === 'unchanged') &&
-    run.round === 1;
+    run.round === (run.settings.files === 'working' ? 2 : 1);
   const applied =
     isRemoval(run.kind) || !traitsOf(run).recordsHistory || isEmptyPart || isOvertaken(run, head)
       ? head.history

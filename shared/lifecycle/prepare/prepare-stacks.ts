@@ -15,6 +15,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { type EncryptedArtifact, type LineSpec, type StackSpec, usesToolJob } from '../../model/run/run-line.ts';
 import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
 import { outputsIn, secretsIn } from '../../plan/references.ts';
@@ -31,11 +32,13 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import type { PlannedLine } from './claimed-files.ts';
 import { clusterLimits } from './cluster-limits.ts';
+import { triesCommitFirst } from './commit-alone.ts';
+import { destroyLines } from './destroy-lines.ts';
 import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
 import { releasesOfRemoval } from './scope-releases.ts';
 import { failsItsLines } from './unavailable-files.ts';
-import { withUncommittedFiles } from './uncommitted-files.ts';
+import { linesWithUncommitted, withUncommittedFiles } from './uncommitted-files.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
@@ -136,22 +139,30 @@ export async function withStacks(
  * other code host errors are thrown.
  */
 async function storeSources(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids' | 'mode'>,
+  ports: Ports,
   run: Run,
   commits: readonly string[],
-): Promise<{ readonly sources: Record<string, CommitSource>; readonly archives: ReadonlyMap<string, Uint8Array> }> {
+  linesAt: (commit: string) => readonly LineSpec[],
+): Promise<
+  Pick<RunSettings, 'files'> & {
+    readonly sources: Record<string, CommitSource>;
+    readonly archives: ReadonlyMap<string, Uint8Array>;
+  }
+> {
   const sources = { ...run.settings.sources };
   const archives = new Map<string, Uint8Array>();
+  let { files } = run.settings;
   for (const commit of new Set(commits)) {
-    const { source, archive } = await storeSource(ports, run, commit);
-    sources[commit] = source;
+    const stored = await storeSource(ports, run, commit, linesAt(commit));
+    sources[commit] = stored.source;
+    files ??= stored.files;
     // Only a local one can be a working tree, and a function's memory is limited.
-    if (archive && ports.mode === 'local') archives.set(commit, archive);
+    if (stored.working && ports.mode === 'local') archives.set(commit, stored.working);
   }
-  return { sources, archives };
+  return { sources, archives, ...definedFields({ files }) };
 }
 
-interface SourcedLines {
+interface SourcedLines extends Pick<RunSettings, 'files'> {
   readonly lines: readonly PhaseLine[];
   /** The files of the run's commit, if a line needs them. */
   readonly archive?: Uint8Array | undefined;
@@ -171,14 +182,19 @@ export async function withRunSource(
 ): Promise<Pick<RunSettings, 'sources'> & SourcedLines> {
   let sources: RunSettings['sources'];
   let archive: Uint8Array | undefined;
+  let files: RunSettings['files'];
   const prepared = new Map<string, PhaseLine>();
   for (const [commit, own] of Map.groupBy(lines, ({ spec }) => spec.commit ?? run.commit)) {
     const stored = await withSource(ports, { ...run, commit }, own, plan, work, settings);
     if (stored.source) sources = { ...run.settings.sources, ...sources, [commit]: stored.source };
-    if (commit === run.commit) archive = stored.archive;
+    if (commit === run.commit) ({ archive, files } = stored);
     for (const line of stored.lines) prepared.set(line.spec.id, line);
   }
-  return { ...definedFields({ sources }), archive, lines: lines.map((line) => prepared.get(line.spec.id) ?? line) };
+  return {
+    ...definedFields({ sources, files }),
+    archive,
+    lines: lines.map((line) => prepared.get(line.spec.id) ?? line),
+  };
 }
 
 async function withSource(
@@ -187,52 +203,75 @@ async function withSource(
   lines: readonly PhaseLine[],
   plan: readonly PlannedLine[],
   work: 'plan' | 'apply',
-  { ruled, protects = run.settings.protects ?? [] }: RunSettings,
+  settings: RunSettings,
 ): Promise<SourcedLines & { readonly source?: CommitSource }> {
+  const { ruled, protects = run.settings.protects ?? [] } = settings;
   if (!lines.some(({ spec }) => usesToolJob(spec) && spec.deferred === undefined)) return { lines };
   const isKept = work === 'apply' && lines.some(({ spec }) => declaresDestroy(ports, spec));
   // Whoever works on the fix has edits in their checkout.
   const only = lines.some(({ spec }) => spec.commit ?? spec.rollback) ? 'committed' : undefined;
-  const { source, archive } = await (isKept
-    ? keepSource(ports, run, only)
-    : storeSource(ports, run, run.commit, sourcesPrefix, only));
-  const archivesOf = (spec: LineSpec): Uint8Array[] => (archive && usesToolJob(spec) ? [archive] : []);
-  const checked = protects.length > 0 ? await withUncommittedFiles(ports, run, lines, archivesOf) : lines;
+  const users = lines.map(({ spec }) => spec).filter(usesToolJob);
+  const settled = withSettings(run, settings);
+  const { source, archive, working, ...files } = await (isKept
+    ? keepSource(ports, settled, users, only)
+    : storeSource(ports, settled, run.commit, users, sourcesPrefix, only));
+  const archivesOf = (spec: LineSpec): Uint8Array[] => (working && usesToolJob(spec) ? [working] : []);
+  const checked =
+    protects.length > 0 ? await withUncommittedFiles(ports, withSettings(run, files), lines, archivesOf) : lines;
   const watched = archive ? withWatchedFiles(ports, checked, archive, plan) : checked;
   const codeOf = archive && ruled && codeFilesIn(ports, run, archive).digestOf;
   return {
     archive,
     source,
+    ...files,
     lines: codeOf ? watched.map((line) => ({ ...line, spec: { ...line.spec, ...codeOf(line.spec) } })) : watched,
   };
 }
 
 /** A permissions boundary may deny the prefix. A `destroy` command then gets its files from the commit. */
-async function keepSource(ports: Ports, run: Run, only: 'committed' | undefined): ReturnType<typeof storeSource> {
-  const kept = await storeSource(ports, run, run.commit, teardownPrefix, only);
+async function keepSource(
+  ports: Ports,
+  run: Run,
+  lines: readonly LineSpec[],
+  only?: 'committed',
+): Promise<StoredSource> {
+  const kept = await storeSource(ports, run, run.commit, lines, teardownPrefix, only);
   if (!('problem' in kept.source && isDenied(kept.source.problem))) return kept;
   ports.log.warn('access to teardown/ is denied, so a destroy command will need its commit', { run: run.id });
-  return storeSource(ports, run, run.commit, sourcesPrefix, only);
+  return storeSource(ports, run, run.commit, lines, sourcesPrefix, only);
 }
 
+interface StoredSource extends Pick<RunSettings, 'files'> {
+  readonly source: CommitSource;
+  /** What was stored. */
+  readonly archive?: Uint8Array;
+  /** The same, unless the run leaves uncommitted files out: this one has them. */
+  readonly working?: Uint8Array;
+}
+
+/** @param lines those that may run on it. */
 async function storeSource(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
+  ports: Ports,
   run: Run,
   commit: string,
+  lines: readonly LineSpec[],
   prefix: string = sourcesPrefix,
   only?: 'committed',
-): Promise<{ readonly source: CommitSource; readonly archive?: Uint8Array }> {
+): Promise<StoredSource> {
   try {
-    const archive = await ports.codeHost.archive(run.repository, commit, only);
-    return {
-      archive,
-      source: await storeEncryptedObject(ports, `${prefix}${run.id}/`, ports.ids.fresh(), archive),
-    };
+    const working = await ports.codeHost.archive(run.repository, commit, only);
+    const users = (): string[] => linesWithUncommitted(ports, lines, working);
+    const isAlone = run.settings.files === 'committed' || (await triesCommitFirst(ports, run, users));
+    const archive = isAlone ? await ports.codeHost.archive(run.repository, commit, 'committed') : working;
+    const source = await storeEncryptedObject(ports, `${prefix}${run.id}/`, ports.ids.fresh(), archive);
+    return { source, archive, working, ...(isAlone && { files: 'committed' }) };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || !failsItsLines(error.problem)) throw error;
     return { source: { problem: error.problem } };
   }
 }
+
+const withSettings = (run: Run, settings: RunSettings): Run => changedRun(run, { settings });
 
 /** Collects the sources, secret addresses and tool settings for the stacks and commands of a removal. */
 export async function stacksOfRemoval(
@@ -241,7 +280,7 @@ export async function stacksOfRemoval(
   taken: readonly LedgerLine[],
   policy?: Policy,
 ): Promise<{
-  readonly sources: Pick<RunSettings, 'sources' | 'protectedEnvironments'>;
+  readonly sources: Pick<RunSettings, 'sources' | 'protectedEnvironments' | 'files'>;
   readonly tools: readonly string[];
   give(lines: readonly PhaseLine[]): Promise<PhaseLine[]>;
 }> {
@@ -261,7 +300,10 @@ export async function stacksOfRemoval(
   const { kept, archives: keptArchives } = await readableCheckouts(ports, teardowns);
   const commits = new Map(taken.map((line) => [line.line, commitsToRemove(line, kept)]));
   const current = await releasesOfRemoval(ports, run, entries);
-  const { sources, archives } = await storeSources(ports, run, [...commits.values(), current.releasesAt ?? []].flat());
+  const needed = [...commits.values(), current.releasesAt ?? []].flat();
+  const users = (commit: string): LineSpec[] =>
+    destroyLines(taken.filter(({ line }) => commits.get(line)?.includes(commit))).map(({ spec }) => spec);
+  const { sources, archives, ...files } = await storeSources(ports, run, needed, users);
   // Only a removal that needs approval is planned, which is when the caller has the policy.
   const isProtectedRemoval = policy !== undefined || run.settings.gated;
   const archivesOf = ({ id }: LineSpec): Uint8Array[] =>
@@ -274,6 +316,7 @@ export async function stacksOfRemoval(
   return {
     sources: {
       sources: { ...sources, ...kept },
+      ...files,
       // A `destroy` command gets no credential of what these environments use.
       ...(destroying.size > 0 && protectedByPolicy(known)),
     },
@@ -286,7 +329,9 @@ export async function stacksOfRemoval(
       const given = (await withStacks(ports, run, configured, known, ({ id }) => holding.has(id))).map((line) =>
         line.spec.stack ? { ...line, spec: { ...line.spec, stack: { ...line.spec.stack, ...current } } } : line,
       );
-      return isProtectedRemoval ? [...(await withUncommittedFiles(ports, run, given, archivesOf, keptOf))] : given;
+      return isProtectedRemoval
+        ? [...(await withUncommittedFiles(ports, withSettings(run, files), given, archivesOf, keptOf))]
+        : given;
     },
   };
 }

@@ -20,7 +20,8 @@ const maxNamedFiles = 10;
 
 /**
  * Adds the warning FILES_UNCOMMITTED to each line that would use such files. If they are not those that were approved, the plan is stale.
- * @param archivesOf the checkouts that a line runs on. At most one is the working tree.
+ * In a run that leaves them out, the warning is FILES_LEFT_OUT.
+ * @param archivesOf the checkouts that a line would run on. At most one is the working tree.
  * @param keptOf those that its teardowns have kept. Each may have been the working tree of its run.
  */
 export async function withUncommittedFiles(
@@ -33,16 +34,21 @@ export async function withUncommittedFiles(
   if (ports.mode !== 'local') return lines;
   const opened = new Map<Uint8Array, WorkingTree | undefined>();
   const checked = lines.map((line) => {
-    const warningsOf = (archives: readonly Uint8Array[], what: string): Problem[] =>
+    const differencesIn = (archives: readonly Uint8Array[]): Difference[] =>
       archives.flatMap((archive) => {
         if (!opened.has(archive)) opened.set(archive, openIfChanged(archive));
         const working = opened.get(archive);
-        return (working && warningFor(ports, line.spec, working, what)) ?? [];
+        return (working && differenceFor(ports, line.spec, working)) ?? [];
       });
     const hint = `Approve only if you mean to run these files. To replace those of the last successful run, run \`${recreateCommand([line.spec.id], run)}\` without uncommitted changes.`;
     const found = [
-      ...warningsOf(archivesOf(line.spec), 'the working tree'),
-      ...warningsOf(keptOf(line.spec), 'the kept working tree of an earlier run').map((one) => ({ ...one, hint })),
+      ...differencesIn(archivesOf(line.spec)).map((one) =>
+        run.settings.files === 'committed' ? leftOutWarning(one) : usedWarning(one, 'the working tree'),
+      ),
+      ...differencesIn(keptOf(line.spec)).map((one) => ({
+        ...usedWarning(one, 'the kept working tree of an earlier run'),
+        hint,
+      })),
     ];
     const added = [...new Map(found.map((warning) => [JSON.stringify(warning), warning])).values()];
     const warnings = [...(line.spec.warnings ?? []), ...added];
@@ -51,6 +57,35 @@ export async function withUncommittedFiles(
   if (run.approval.consumed) await markStaleIfChanged(ports, run, checked);
   return checked;
 }
+
+/** The ids of the lines that would use uncommitted files of this checkout. */
+export function linesWithUncommitted(ports: Ports, lines: readonly LineSpec[], archive: Uint8Array): string[] {
+  const working = openIfChanged(archive);
+  return lines.filter((spec) => working && differenceFor(ports, spec, working)).map(({ id }) => id);
+}
+
+/** The uncommitted files that one line would use. */
+interface Difference {
+  readonly line: string;
+  /** Abbreviated. */
+  readonly commit: string;
+  readonly digest: string;
+  /** The first of them, masked. */
+  readonly files: readonly UncommittedFile[];
+  readonly list: string;
+}
+
+const usedWarning = ({ line, commit, digest, files, list }: Difference, what: string): Problem => ({
+  code: 'FILES_UNCOMMITTED',
+  message: `Line ${line} uses ${what}, which differs from commit ${commit}: ${list}.`,
+  details: { line, digest, files },
+});
+
+const leftOutWarning = ({ line, commit, files, list }: Difference): Problem => ({
+  code: 'FILES_LEFT_OUT',
+  message: `Line ${line} uses the files of commit ${commit}, because rules do not cover uncommitted changes. Left out: ${list}.`,
+  details: { line, files },
+});
 
 interface WorkingTree {
   readonly tree: SourceTree;
@@ -64,12 +99,7 @@ function openIfChanged(archive: Uint8Array): WorkingTree | undefined {
   return changed.length === 0 ? undefined : { tree: sourceTree(checkout), commit: checkout.commit ?? '', changed };
 }
 
-function warningFor(
-  ports: Ports,
-  spec: LineSpec,
-  { tree, commit, changed }: WorkingTree,
-  what: string,
-): Problem | undefined {
+function differenceFor(ports: Ports, spec: LineSpec, { tree, commit, changed }: WorkingTree): Difference | undefined {
   const used = filesUsedBy(ports, spec, tree);
   // A deleted file always counts, because the line's files are found in a tree that no longer has it.
   const files = changed.filter(
@@ -87,11 +117,8 @@ function warningFor(
   const named = shown.map(({ path, change }) => `${path} (${change})`).join(', ');
   const rest = files.at(-1)?.path === '.' ? 'many' : files.length - shown.length;
   const more = rest === 0 ? '' : ` and ${rest} more`;
-  return {
-    code: 'FILES_UNCOMMITTED',
-    message: `Line ${spec.id} uses ${what}, which differs from commit ${commit.slice(0, 7)}: ${named}${more}.`,
-    details: { line: spec.id, digest: sha256(JSON.stringify([files, contents])), files: shown },
-  };
+  const digest = sha256(JSON.stringify([files, contents]));
+  return { line: spec.id, commit: commit.slice(0, 7), digest, files: shown, list: `${named}${more}` };
 }
 
 /** Undefined if the line can read any file, as a command can. A removal's line has no parameters to tell. */

@@ -68,6 +68,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     protects: texts,
     heldOnly: z.boolean(),
     ruled: flag,
+    files: text,
     reviewsOnce: flag,
     previewed: z.object({}),
     protectedEnvironments: texts,

@@ -19,6 +19,11 @@ export interface RunSettings {
   readonly heldOnly?: boolean;
   /** One of them had rules or Conftest policies, so evaluating a request needs the policy even without decisions. */
   readonly ruled?: true;
+  /**
+   * Local runs with uncommitted files. `committed`: the lines leave them out, so that an `allow` rule can cover the plan. `working`: none
+   * did, so the lines use them. Absent: they use them too, and the commit has not been tried alone.
+   */
+  readonly files?: 'committed' | 'working';
   /** All of them have `approve_on_pull_request`. */
   readonly reviewsOnce?: true;
   /** With that, in a merge preview: the id of the merge result's files, and the `onFailure` that its release would have. */

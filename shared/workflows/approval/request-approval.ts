@@ -41,6 +41,7 @@ import { whyNothingGoesBack } from './empty-rollback.ts';
 import { enterApprovalState, publishApprovalRequest } from './open-request.ts';
 import { goesOnWithout, saveBlockedLines } from './plannable-lines.ts';
 import { evaluateRecheck } from './recheck.ts';
+import { switchFiles } from './switch-files.ts';
 
 /**
  * Builds the plan document and requests approval (P7). A plan with blocked or failed lines ends the run, unless it has
@@ -51,6 +52,7 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   const lines = blockConflictingLines(await maskLines(ports, planned));
   const since = staleRequestProblem(run, lines);
   if (since) return closeEarly(ports, run, 'stale', since.message, since);
+  if (await switchFiles(ports, run, lines)) return;
   if (roundStatus(run, lines) === 'failed') {
     if (!goesOnWithout(run, lines)) return endFailedPlan(ports, run, lines);
     await saveBlockedLines(ports, planned, lines);

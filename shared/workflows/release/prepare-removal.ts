@@ -22,6 +22,7 @@ import type { WithPurpose } from '../../model/run/purpose.ts';
 import { hasPurpose, removedLine } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
@@ -88,13 +89,14 @@ export async function planRemoval(
 ): Promise<void> {
   const selected = selectForRemoval(run, ledger);
   const entries = selected.flatMap((line) => line.entries);
-  const removal = await removalLines(ports, run, ledger, selected, { policy });
+  const gate = await approvalSettings(ports, policy, protects, run);
+  const removal = await removalLines(ports, changedRun(run, { settings: gate }), ledger, selected, { policy });
   const passing = keepsResources(run) ? [] : await findHeirs(ports, run, selected);
   const lines = withPassedTeardowns(run, removal.lines, passing).map(({ spec }) => ({ spec, after: [] }));
   const approval = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
     skipSnapshotIfCommitGone,
   );
-  const settings = { ...(await approvalSettings(ports, policy, protects, run)), ...removal.sources };
+  const settings = { ...gate, ...removal.sources };
   const entered = await enterPhase(ports, run, { phase: 'planning', lines, change: { settings, approval }, fence: 0 });
   if (entered) await logEvent(ports, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
 }
@@ -114,7 +116,10 @@ async function removalLines(
   ledger: readonly LedgerLine[],
   selected: readonly LedgerLine[],
   { policy, approved }: { readonly policy?: Policy; readonly approved?: ApprovedEffects | undefined },
-): Promise<{ readonly lines: readonly PhaseLine[]; readonly sources: Pick<RunSettings, 'sources' | 'awsRoles'> }> {
+): Promise<{
+  readonly lines: readonly PhaseLine[];
+  readonly sources: Pick<RunSettings, 'sources' | 'awsRoles' | 'files'>;
+}> {
   // A stack picks its saved plan by the approval. Without that, it would take the plan of a recheck.
   const withApproval = (lines: readonly PhaseLine[]): PhaseLine[] =>
     lines.map(({ spec, after }) => ({

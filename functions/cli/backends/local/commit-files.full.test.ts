@@ -68,8 +68,8 @@ async function project(kind: keyof typeof lines, verdict?: 'allow' | 'review') {
   };
 }
 
-const warningsOf = ({ report }: CommandResult): string =>
-  (report?.warnings ?? []).flatMap(({ code, message }) => (code === 'FILES_UNCOMMITTED' ? message : [])).join();
+const warningsOf = ({ report }: CommandResult, wanted = 'FILES_UNCOMMITTED'): string =>
+  (report?.warnings ?? []).flatMap(({ code, message }) => (code === wanted ? message : [])).join();
 
 const hasTerraform = isInstalled('terraform');
 
@@ -108,6 +108,68 @@ describe('a protected run', () => {
     commit({});
     git('push', '--quiet', 'origin', 'main');
     expect([(await run('apply --env production')).exit, ran()]).toEqual([0, 'create;create;alter;']);
+  });
+
+  it.each(hasTerraform ? (['command', 'stack'] as const) : (['command'] as const))(
+    'that a rule allows releases and removes a %s with the files of its commit alone',
+    async (kind) => {
+      const { run, write, commit, git, ran, approve } = await project(kind, 'allow');
+      await approve(await run('apply --env production'));
+      commit({
+        'infra/sql/1': 'alter;',
+        'infra/main_override.tf': 'resource "terraform_data" "migrated" { triggers_replace = 2 }',
+      });
+      git('push', '--quiet', 'origin', 'main');
+      write({ 'infra/sql/1': 'drop;', 'infra/sql/2': 'truncate;', 'infra/broken.tf': '{', 'canary-clerk-key.txt': '' });
+      const applied = await run('apply --env production');
+      expect([applied.exit, ran(), warningsOf(applied)]).toEqual([
+        0,
+        kind === 'stack' ? 'alter;' : 'create;alter;',
+        '',
+      ]);
+      expect(warningsOf(applied, 'FILES_LEFT_OUT')).toContain('infra/sql/1 (edited), infra/sql/2 (untracked)');
+      expect(JSON.stringify(applied.document)).not.toContain('canary');
+
+      const removed = await run('destroy --env production');
+      expect([removed.exit, ran()]).toEqual([0, kind === 'stack' ? undefined : 'alter;']);
+    },
+  );
+
+  it('leaves a working tree that no rule covers to a person, and allows the next commit without it', async () => {
+    const { run, write, git, ran, approve } = await project('command', 'allow');
+    write({ 'infra/sql/2': 'extra;' });
+    const asked = await run('apply --env production');
+    expect([asked.exit, warningsOf(asked, 'FILES_LEFT_OUT')]).toEqual([2, '']);
+    expect([(await approve(asked)).exit, ran()]).toEqual([0, 'create;extra;']);
+
+    write({ 'infra/sql/1': 'alter;' });
+    git('commit', '--quiet', '--all', '--message', 'Alter');
+    git('push', '--quiet', 'origin', 'main');
+    expect([(await run('apply --env production')).exit, ran()]).toEqual([0, 'create;extra;alter;']);
+  });
+
+  it.skipIf(!hasTerraform)('does not take back uncommitted files that a person has released', async () => {
+    const { run, write, approve } = await project('stack', 'allow');
+    await approve(await run('apply --env production'));
+    write({ 'infra/fix.tf': 'resource "terraform_data" "fix" {}' });
+    expect((await approve(await run('apply --env production'))).exit).toBe(0);
+    const { report } = await run('apply --env production');
+    expect(report?.lines.map(({ status }) => status)).toEqual(['unchanged', 'unchanged']);
+  });
+
+  it('never leaves out an edit of the plan file', async () => {
+    const { run, write, commit, git, folder, ran, approve } = await project('command', 'allow');
+    await approve(await run('apply --env production'));
+    commit({ 'infra/sql/1': 'alter;' });
+    git('push', '--quiet', 'origin', 'main');
+    const plan = readFileSync(join(folder, 'release.plan.yaml'), 'utf8');
+    write({ 'release.plan.yaml': plan.replace('cat infra/sql/* >>', 'echo build 7 >>') });
+    const asked = await run('apply --env production');
+    expect([asked.exit, ran()]).toEqual([2, 'create;']);
+    expect(JSON.stringify(asked.report)).toMatch(
+      /release.plan.yaml differs from commit \w+ \(since 0.3.0 .*commit the edit/,
+    );
+    expect([(await approve(asked)).exit, ran()]).toEqual([0, 'create;build 7\n']);
   });
 
   it.each([
