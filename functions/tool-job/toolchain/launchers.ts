@@ -11,11 +11,12 @@ const leavePath = (bin: string): string =>
   `_bin=${shellQuote(`${bin}:`)}; case $PATH in *"$_bin"*) PATH=\${PATH%%"$_bin"*}\${PATH#*"$_bin"} ;; esac`;
 
 /**
- * Records its choice in `folder/chosen`, or creates `folder/failed`. Calls that start together each install a copy, so none waits for a lock.
+ * Records its choice in `folder/chosen`, or creates `folder/failed`. If it could not install the manager, `folder/found` has the machine's version.
+ * Calls that start together each install a copy, so none waits for a lock.
  * @param own the machine's program of that name.
  */
 export function managerScript(pin: Pin, folder: string, own: string | undefined): string {
-  const { name, version, accepts } = pin;
+  const { name, version, accepts, oldestMajor = 0 } = pin;
   const { steps, bin } = installers[name];
   return `#!/bin/sh
 _folder=${shellQuote(folder)} _own=${shellQuote(own ?? '')}
@@ -32,8 +33,8 @@ choose() {
   if (cd "$copy" && ${steps(pin).join(' &&\n    ')}) >"$copy.log" 2>&1; then record "$copy/${bin}/${name}"; return; fi
   cat "$copy.log"
   echo ${shellQuote(`Cannot install ${name} ${version}.`)}
-  # An older major version could ignore the lock file.
-  [ -n "$found" ] && [ "\${found%%.*}" -ge ${Number.parseInt(version, 10) || 0} ] || return
+  printf %s "$found" >"$_folder/found"
+  [ -n "$found" ] && [ "\${found%%.*}" -ge ${Math.min(oldestMajor, Number.parseInt(version, 10) || 0)} ] || return
   echo "Using this machine's ${name} $found instead." && record "$_own"
 }
 [ -s "$_folder/chosen" ] || (choose) </dev/null >&2 || { : >"$_folder/failed"; exit 127; }

@@ -21,6 +21,8 @@ export interface Pin extends Release {
   readonly name: ManagerName;
   /** The path of the file that names the manager. */
   readonly file: string;
+  /** An older major version would ignore the lock file, so it never stands in for one that cannot be installed. */
+  readonly oldestMajor?: number | undefined;
 }
 
 type ReadFile = (name: string) => string;
@@ -30,14 +32,16 @@ interface Manager {
   /** Matches a pyproject.toml that it can install without a lock file. */
   readonly project?: RegExp;
   release(read: ReadFile): Release;
+  /** Only for a manager that goes on without a lock file that is too new for it. The others refuse such a file themselves. */
+  oldestReader?(read: ReadFile): number;
 }
 
 const ofMajor = (version: string): Release => ({ version, accepts: `${version.split('.')[0]}.*` });
 const exactly = (version: string): Release => ({ version, accepts: version });
 
 export const managers: Readonly<Record<ManagerName, Manager>> = {
-  pnpm: { lockFiles: ['pnpm-lock.yaml', 'pnpm-workspace.yaml'], release: pnpmRelease },
-  yarn: { lockFiles: ['yarn.lock', '.yarnrc.yml'], release: yarnRelease },
+  pnpm: { lockFiles: ['pnpm-lock.yaml', 'pnpm-workspace.yaml'], release: pnpmRelease, oldestReader: oldestPnpm },
+  yarn: { lockFiles: ['yarn.lock', '.yarnrc.yml'], release: yarnRelease, oldestReader: oldestYarn },
   bun: { lockFiles: ['bun.lock', 'bun.lockb'], release: bunRelease },
   uv: { lockFiles: ['uv.lock'], project: /^\[project\]/m, release: uvRelease },
   poetry: { lockFiles: ['poetry.lock'], project: /^\[tool\.poetry\b/m, release: poetryRelease },
@@ -54,7 +58,7 @@ const managerNames = Object.keys(managers) as ManagerName[];
 /** Every pnpm since 9 writes the format 9.0. Those after 10 fail on a dependency's build script that was not approved. */
 function pnpmRelease(read: ReadFile): Release {
   const lock = read('pnpm-lock.yaml');
-  const format = Number(/^lockfileVersion: *['"]?(\d+(?:\.\d+)?)/m.exec(lock)?.[1] ?? 9);
+  const format = pnpmFormat(lock) ?? 9;
   if (format < 6) return ofMajor('7.33.7');
   if (format < 7) return ofMajor('8.15.9');
   const settings = read('pnpm-workspace.yaml');
@@ -63,6 +67,23 @@ function pnpmRelease(read: ReadFile): Release {
   // Before 10.5, pnpm ignores the settings in this file.
   const hasSettings = /^(?!packages:|catalogs?:)\w+:/m.test(settings);
   return { version: '10.34.11', accepts: hasSettings ? '10.[5-9].*|10.[1-9][0-9].*' : '9.*|10.*' };
+}
+
+function pnpmFormat(lock: string): number | undefined {
+  const format = /^lockfileVersion: *['"]?(\d+(?:\.\d+)?)/m.exec(lock)?.[1];
+  return format === undefined ? undefined : Number(format);
+}
+
+function oldestPnpm(read: ReadFile): number {
+  const lock = read('pnpm-lock.yaml');
+  const format = pnpmFormat(lock) ?? 0;
+  if (format > 9 || /^---/m.test(lock)) return 10;
+  if (format >= 7) return 9;
+  return format >= 6 ? 8 : 0;
+}
+
+function oldestYarn(read: ReadFile): number {
+  return /^__metadata:/m.test(read('yarn.lock')) ? 2 : 0;
 }
 
 /** Bun reads a text lock file from 1.1.39. */
@@ -115,9 +136,12 @@ function declaredIn(tree: SourceTree, folder: string, name: ManagerName): Pin | 
 }
 
 function lockedIn(tree: SourceTree, folder: string, name: ManagerName): Pin | undefined {
-  const { lockFiles, release } = managers[name];
+  const { lockFiles, release, oldestReader } = managers[name];
   const file = lockFiles.find((one) => tree.folders.get(folder)?.has(one));
-  return file ? { name, ...release(filesIn(tree, folder)), file: posix.join(folder, file) } : undefined;
+  const read = filesIn(tree, folder);
+  return file
+    ? { name, ...release(read), file: posix.join(folder, file), oldestMajor: oldestReader?.(read) }
+    : undefined;
 }
 
 function projectIn(tree: SourceTree, folder: string, name: ManagerName): Pin | undefined {
@@ -142,7 +166,8 @@ export function pinsOf(tree: SourceTree, folder: string): Pin[] {
   function pinFrom(start: string, name: ManagerName): Pin | undefined {
     const folders = foldersUp(start);
     const declared = folders.map((path) => declaredIn(tree, path, name)).find(Boolean);
-    return declared ?? folders.map((path) => lockedIn(tree, path, name)).find(Boolean);
+    const locked = folders.map((path) => lockedIn(tree, path, name)).find(Boolean);
+    return declared ? { ...declared, oldestMajor: locked?.oldestMajor } : locked;
   }
   return managerNames.flatMap(
     (name) =>

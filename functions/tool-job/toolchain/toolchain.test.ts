@@ -80,6 +80,31 @@ test.each([
   expect((await machineWith(scripts).run(locked, 'pnpm')).last).toBe(expected);
 });
 
+const declares = (packageManager: string): Texts => ({ 'package.json': JSON.stringify({ packageManager }) });
+
+test.each<[string, string, Texts]>([
+  ['pnpm', '9.15.0', { ...declares('pnpm@10.4.1'), ...locked }],
+  ['pnpm', '8.0.0', declares('pnpm@10.4.1')],
+  ['yarn', '3.8.7', { ...declares('yarn@4.1.0'), 'yarn.lock': '__metadata:\n  version: 8' }],
+  ['poetry', '1.8.5', { 'poetry.lock': 'lock-version = "2.1"' }],
+])('without a registry, the machine’s %s %s stands in, with one warning', async (name, version, files) => {
+  const setup = { text: name, environment: {} };
+  expect(await machineWith({ [name]: `echo ${version}` }).run(files, name, { setup })).toMatchObject({
+    did: 'applied',
+    last: version,
+    warnings: [{ message: expect.stringMatching(`could not install.* used this machine's ${name} ${version}`) }],
+  });
+});
+
+test.each<[string, string, Texts]>([
+  ['pnpm', '8.0.0', { ...declares('pnpm@10.4.1'), ...locked }],
+  ['yarn', '1.22.19', { 'yarn.lock': '__metadata:\n  version: 8' }],
+])('%s %s does not, because it would ignore the lock file', async (name, version, files) => {
+  const outcome = await machineWith({ [name]: `echo ${version}` }).run(files, name);
+  expect(outcome).toMatchObject({ message: expect.stringContaining(`${name} ${version} would ignore the lock file`) });
+  expect(outcome.warnings).toBeUndefined();
+});
+
 test('a manager that `setup` puts on the PATH is used', async () => {
   const { run, bin } = machineWith({ npm, other: 'echo mine' });
   expect((await run(locked, 'pnpm', { setup: { text: `mv ${bin}/other ${bin}/pnpm`, environment: {} } })).last).toBe(

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { toolCacheVariable } from '../../../shared/iac/jobs/job-environment.ts';
 import { setupFolder } from '../../../shared/iac/usage/setup-folder.ts';
@@ -34,25 +35,50 @@ export function openToolchain(job: ToolchainJob, tree: SourceTree, fallback?: Pi
     return { ...variables, PATH: writeLaunchers(pins, root, [...bins, ...path]).join(':') };
   }
   let prepared: Promise<Record<string, string>> | undefined;
+  const hasFailed = ({ name }: Pin): boolean => existsSync(join(root, name, 'failed'));
+  /** The machine's version of a manager that could not be installed. The commit's code can write that file. */
+  const versionInstead = ({ name }: Pin): string | undefined =>
+    /^\d{1,4}(?:\.\d{1,4}){0,2}/.exec(orUndefined(() => readFileSync(join(root, name, 'found'), 'utf8')) ?? '')?.[0];
+  const warned = new Set<Pin>();
+  function warnOfStandIns(): void {
+    for (const pin of pins) {
+      const found = !warned.has(pin) && !hasFailed(pin) && versionInstead(pin);
+      if (!found) continue;
+      warned.add(pin);
+      job.warn({
+        code: 'TOOL_WARNING',
+        message: `${notInstalled(pin)} It used this machine's ${pin.name} ${found} instead.`,
+      });
+    }
+  }
   return {
     runIn(cwd, variables): RunTool {
       const run = job.runIn(cwd, variables);
       return async (call) => {
         prepared ??= prepare();
         const inherited = notSetIn({ ...(variables ?? job.work.environment), ...call.environment }, network);
-        return run({ ...call, environment: { ...inherited, ...(await prepared), ...call.environment } });
+        const environment = { ...inherited, ...(await prepared), ...call.environment };
+        return run({ ...call, environment }).finally(warnOfStandIns);
       };
     },
     advice() {
-      const failed = pins.find(({ name }) => existsSync(join(root, name, 'failed')));
-      return failed ? missingManager(failed, job.work.tool === 'command' ? 'commands' : 'stacks') : '';
+      const failed = pins.find(hasFailed);
+      return failed
+        ? missingManager(failed, versionInstead(failed), job.work.tool === 'command' ? 'commands' : 'stacks')
+        : '';
     },
   };
 }
 
-const missingManager = ({ name, version, file }: Pin, section: string): string =>
-  ` ${basename(file)} asks for ${name} ${version}, which the job could not install. That needs ${installers[name].needs}.` +
-  ` Put ${name} on the PATH or, in an installation, set \`${section}.image\` to an image that has it.`;
+const notInstalled = ({ name, version, file }: Pin): string =>
+  `${basename(file)} asks for ${name} ${version}, which the job could not install. That needs ${installers[name].needs}.`;
+
+function missingManager(pin: Pin, found: string | undefined, section: string): string {
+  const tooOld = found
+    ? ` This machine's ${pin.name} ${found} would ignore the lock file, so since 0.3.0 it is not used.`
+    : '';
+  return ` ${notInstalled(pin)}${tooOld} Put ${found ? 'a newer ' : ''}${pin.name} on the PATH or, in an installation, set \`${section}.image\` to an image that has it.`;
+}
 
 /** Ignores case, because an inherited `https_proxy` would win over the line's `HTTPS_PROXY`. */
 function notSetIn(own: object, inherited: Readonly<Record<string, string>>): Record<string, string> {
