@@ -9,7 +9,7 @@ import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
 import type { ToolDiagnostic } from './events.ts';
 import { canGoWithoutProviders, lockedProviders, withoutProviders } from './locked-providers.ts';
-import { runtimeSettings } from './runtime-settings.ts';
+import { memoryLimitWarning, withRuntimeSettings } from './runtime-settings.ts';
 import { variableFiles } from './variable-files.ts';
 
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment' | 'lines' | 'mergesErrors'>;
@@ -70,16 +70,15 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     return needsNone ? lockedProviders(job).map(({ address }) => address) : [];
   }
   const start = (args: readonly string[], more: CallOptions): Promise<ToolExit> =>
-    run({
-      program,
-      args: withEarlyVariables(args, varFiles, program, version),
-      ...more,
-      environment: {
-        ...runtimeSettings(args, work.environment),
-        ...withoutProviders(unusedProviders(args)),
-        ...environment,
-        ...more.environment,
-      },
+    withRuntimeSettings(args, work.environment, async (settings) => {
+      const end = await run({
+        program,
+        args: withEarlyVariables(args, varFiles, program, version),
+        ...more,
+        environment: { ...settings, ...withoutProviders(unusedProviders(args)), ...environment, ...more.environment },
+      });
+      if (end.end === 'timed-out' && 'GOMEMLIMIT' in settings) job.warn(memoryLimitWarning);
+      return end;
     });
   /** Whether a command failed for a provider that `init` passed over, and `init` has now installed it. */
   async function reinstalled(end: ToolExit, diagnostics: readonly ToolDiagnostic[] = []): Promise<boolean> {

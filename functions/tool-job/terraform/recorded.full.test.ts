@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { type Called, mixed, type Play, recordedTool, version } from '../../../test/support/tools/terraform/play.ts';
 import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
@@ -449,13 +449,20 @@ describe('a cancelled tool', () => {
       { graceMs: hour },
     );
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const memory = vi.spyOn(process, 'availableMemory').mockReturnValue(8 * 1024 ** 3);
+    onTestFinished(() => memory.mockRestore());
     const outcome = await job({}, async () => {
       await until(() => calls().some(({ call }) => call === 'plan'));
       vi.advanceTimersByTime(hour);
       await until(() => calls().some(({ call }) => call === 'interrupt ignored'));
       vi.advanceTimersByTime(hour);
     });
-    expect(failed(outcome)).toMatchObject({ cause: 'timed-out' });
+    expect(failed(outcome)).toMatchObject({
+      cause: 'timed-out',
+      warnings: expect.arrayContaining([
+        { code: 'TOOL_WARNING', message: expect.stringMatching(/GOMEMLIMIT=2GiB.*GOGC: "100"/) },
+      ]),
+    });
     for (const { pid } of calls()) expect(isAlive(pid)).toBe(false);
     expect(fixture.leftBehind()).toEqual([]);
   });
