@@ -69,6 +69,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     heldOnly: z.boolean(),
     ruled: flag,
     files: text,
+    commitUnchanged: z.boolean(),
     reviewsOnce: flag,
     previewed: z.object({}),
     protectedEnvironments: texts,

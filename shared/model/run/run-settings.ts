@@ -24,6 +24,8 @@ export interface RunSettings {
    * did, so the lines use them. Absent: they use them too, and the commit has not been tried alone.
    */
   readonly files?: 'committed' | 'working';
+  /** With that, in CI: the commit alone was planned, and changes nothing. */
+  readonly commitUnchanged?: boolean;
   /** All of them have `approve_on_pull_request`. */
   readonly reviewsOnce?: true;
   /** With that, in a merge preview: the id of the merge result's files, and the `onFailure` that its release would have. */

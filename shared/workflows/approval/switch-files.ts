@@ -4,7 +4,8 @@
  *
  *     absent ──would wait or fail──▶ committed ──not allowed──▶ working
  *
- * Most runs start at `committed`. Nothing leads back, so a run plans at most twice more.
+ * Most runs start at `committed`. If the commit alone changes nothing, a person may mean to release their edits, so the run goes on to
+ * `working`. CI has no such edits: there it returns to `committed`, once, if only the uncommitted files keep a rule from allowing the plan.
  */
 import { assessPlan } from '../../approvals/assess-plan.ts';
 import { limitRuling } from '../../approvals/gate/limit-ruling.ts';
@@ -29,37 +30,51 @@ import { isoNow } from '../../time/timestamps.ts';
 
 /** Starts a round that plans with the other files, if these do not serve. Returns whether it did. */
 export async function switchFiles(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<boolean> {
-  const files = isRechecking(run) ? undefined : await otherFiles(ports, run, lines);
-  if (files === undefined) return false;
+  const settings = isRechecking(run) ? undefined : await otherFiles(ports, run, lines);
+  if (settings === undefined) return false;
   await saveRunOrRetry(ports, run, {
     phase: 'preparing',
     round: run.round + 1,
     since: isoNow(ports.clock),
-    settings: { files },
+    settings,
     progress: { step: freedStep(run) },
   });
   await queueStep(ports, run);
   return true;
 }
 
-async function otherFiles(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<RunSettings['files']> {
-  if (run.settings.files !== 'committed')
-    return lines.some(runsUncommitted) && (await mayUseCommitAlone(ports, run)) ? 'committed' : undefined;
+type Choice = Pick<RunSettings, 'files' | 'commitUnchanged'>;
+
+async function otherFiles(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<Choice | undefined> {
+  const { files, commitUnchanged } = run.settings;
+  if (files === undefined)
+    return lines.some(runsUncommitted) && (await mayUseCommitAlone(ports, run)) ? { files: 'committed' } : undefined;
   // A release that has begun keeps its files.
-  return (await hasApplied(ports, run)) || (await isAllowed(ports, run, lines)) ? undefined : 'working';
+  if (await hasApplied(ports, run)) return undefined;
+  if (files === 'working') {
+    const mayReturn = commitUnchanged && !run.approval.consumed;
+    return mayReturn && (await judge(ports, run, lines)) === 'limited' ? { files: 'committed' } : undefined;
+  }
+  const verdict = await judge(ports, run, lines);
+  if (verdict === 'allowed' || (verdict === 'unchanged' && commitUnchanged)) return undefined;
+  return { files: 'working', commitUnchanged: verdict === 'unchanged' && ports.stateDatabase !== undefined };
 }
 
-/** False for a plan without changes: then only the uncommitted files could be what the user means to release. Records no ruling. */
-async function isAllowed(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<boolean> {
+/** `limited`: rules cover the plan, but something keeps them from releasing it, such as uncommitted files. Records no ruling. */
+async function judge(
+  ports: Ports,
+  run: Run,
+  lines: readonly RunLine[],
+): Promise<'unchanged' | 'allowed' | 'limited' | 'uncovered'> {
   const policy = await policyIfValid(ports, run.repository);
-  if (!policy || roundStatus(run, lines) === 'failed') return false;
+  if (!policy || roundStatus(run, lines) === 'failed') return 'uncovered';
   const plan = await buildAndStorePlan(ports, run, lines);
   const { document } = plan;
-  if (!wouldWrite(document)) return false;
+  if (!wouldWrite(document)) return 'unchanged';
   const facts = await gatherFacts(ports, run, lines, document, [policy]);
   const ruling = await judgeDocument(ports, run, policy, document, facts);
-  if (ruling.verdict !== 'allow') return false;
+  if (ruling.verdict !== 'allow') return 'uncovered';
   const { objection } = (await assessPlan(ports, run, 1, plan)).findings;
   const tooNew = objection ?? (isRemoval(run.kind) ? undefined : await whyRulesAreTooNew(ports, run, document, facts));
-  return (await limitRuling(ports, run, document, ruling, tooNew)).verdict === 'allow';
+  return (await limitRuling(ports, run, document, ruling, tooNew)).verdict === 'allow' ? 'allowed' : 'limited';
 }
