@@ -30,7 +30,7 @@ async function upgraded() {
   return stacks;
 }
 
-describe('an installation upgraded from 0d2bb3fc', () => {
+describe('an installation upgraded from early 0.1.0', () => {
   it('applies the saved Terraform plan of a pending approval without planning again', async () => {
     const { harness, jobs, state } = await upgraded();
     const pending = await harness.run(runIn('awaiting'));

@@ -1,4 +1,4 @@
-/** The fixture is `kubectl get secrets -l owner=helm -o json` after db10a583 had installed a chart with two objects. */
+/** The fixture is `kubectl get secrets -l owner=helm -o json` after 0.2.0 had installed a chart with two objects. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { isOurRevision } from '../../../functions/tool-job/kubernetes/helm/history.ts';

@@ -33,7 +33,7 @@ export interface SharedInstallation extends Pick<SharedFixture, 'commits' | 'pul
 export async function openSharedInstallation(
   checkout: string,
   options: HarnessOptions = {},
-  /** The checkout's name for the mode. Up to 5683c354 it was `deployed`. */
+  /** The checkout's name for the mode. Up to 0.1.0 it was `deployed`. */
   mode = 'installation',
 ): Promise<SharedInstallation> {
   const { createHarness, commitOf, planOf, planPath, mona }: typeof import('../../support/harness/harness.ts') =

@@ -62,7 +62,7 @@ const sorted = (...lists: (readonly string[])[]): string[] => lists.flat().sort(
 const everything = sorted(production, previews.shop.live, previews.billing.live, [orphan]);
 
 // The commands mostly wait, so the tests overlap.
-describe.concurrent('a state folder in which 5683c354 kept two plans in one ledger', { timeout: 600_000 }, () => {
+describe.concurrent('a state folder in which 0.1.0 kept two plans in one ledger', { timeout: 600_000 }, () => {
   it.for([
     ['shop', 'billing'],
     ['billing', 'shop'],

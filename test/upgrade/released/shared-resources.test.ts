@@ -6,7 +6,7 @@ import { about, dayMs, upgraded } from './upgraded-installation.ts';
 const usedByProduction = about.filter((story) => story.startsWith('production uses'));
 const shared = ['reports', 'mode=on'];
 
-describe.each([0, 200])('an installation upgraded from 5683c354 after %i idle days', (days) => {
+describe.each([0, 200])('an installation upgraded from 0.1.0 after %i idle days', (days) => {
   it.each(usedByProduction)('keeps what production uses when the pull request closes first: %s', async (story) => {
     const { close, live, destroyProduction, claims } = await upgraded(story, days);
     const before = live();

@@ -1,4 +1,4 @@
-/** Opens the recorded installations of 5683c354 with the current code. */
+/** Opens the recorded installations of 0.1.0 with the current code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
