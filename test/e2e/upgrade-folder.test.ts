@@ -1,33 +1,14 @@
-import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { localTiming } from '../../infra/constructs/timing.ts';
 import { isInstalled } from '../support/installed-tools.ts';
+import { type Pending, recordedCaller } from '../upgrade/released/recorded-caller.ts';
 import { acceptingPlansOf } from '../upgrade/released/recorded-terraform.ts';
 import { startStateBackend } from '../upgrade/released/state-backend.ts';
-import { caller } from './cli-caller.ts';
-import { packCli } from './cli-package.ts';
 
-/** The recorded repository, ten minutes after the release last wrote to it. */
-async function upgraded() {
-  const me = caller((await packCli(localTiming)).main);
-  onTestFinished(me.remove);
-  rmSync(join(me.folder, '.git'), { recursive: true });
-  execFileSync('tar', [
-    '-xzf',
-    join(import.meta.dirname, '../upgrade/released/0d2bb3fc/folder.tar.gz'),
-    '--no-same-owner',
-    '-C',
-    me.folder,
-  ]);
-  const recorded = JSON.parse(readFileSync(join(me.folder, 'recorded.json'), 'utf8'));
-  me.environment['NODE_OPTIONS'] =
-    `--import=${new URL('../upgrade/released/shifted-clock.mjs', import.meta.url)}?by=${recorded.now + 600_000 - Date.now()}`;
-  return { me, recorded };
-}
+const upgraded = () => recordedCaller<Record<'pending' | 'terraformPending', Pending>>('0d2bb3fc', 'folder.tar.gz');
 
-describe('a state folder written by 0d2bb3fc', { timeout: 600_000 }, () => {
+describe('a state folder written by early 0.1.0', { timeout: 600_000 }, () => {
   it('completes its waiting run and its pending approval, and destroys what the release created', async () => {
     const { me, recorded } = await upgraded();
     expect(await me.run('receipt', '--sim', '--export', 'csv')).toMatchObject({

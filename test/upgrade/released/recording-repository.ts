@@ -1,6 +1,6 @@
 /** A temporary repository in which a recorder runs a release's own CLI. */
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
@@ -59,4 +59,15 @@ export function recordingRepository(checkout: string): RecordingRepository {
       rmSync(folder, { recursive: true });
     },
   };
+}
+
+/** These name the recording machine, or can be made again. */
+export function removeLocalFiles(folder: string): void {
+  const patterns = [
+    '.lockkeeper/**/{lock.*,cache,state-secrets,state-key-*}',
+    '.git/logs',
+    '*.log',
+    '.{terraform.d,kube,config}',
+  ];
+  for (const path of globSync(patterns, { cwd: folder })) rmSync(join(folder, path), { recursive: true, force: true });
 }
