@@ -26,6 +26,15 @@ const advisedCommands = (text: string): string[] => [
   ),
 ];
 
+/** Where the advised commands run: in `own`, unless one has `--env` or is followed by "in a job of". */
+const advisedEnvironments = (text: string, own: string): string[] => [
+  ...new Set(
+    [...text.matchAll(/\blockkeeper ([^`\n]*)(?:`\s+in\s+a\s+job\s+of\s+([\w.-]*\w))?/g)]
+      .filter(([command]) => advisedCommands(command).length > 0)
+      .map(([, flags = '', ofJob]) => ofJob ?? /--env[ =]([\w.-]*\w)/.exec(flags)?.[1] ?? own),
+  ),
+];
+
 export const advisesCommand = (text: string): boolean =>
   [...advisedCommands(text), ...alternativesFor(text)].length > 0;
 
@@ -43,26 +52,36 @@ export async function withHostAdvice(result: CommandResult, input: Input, contex
   const needsForm = advisedCommands(advised).some(
     (name) => exit !== 0 || dispatchRules.get(name)?.subject !== 'record',
   );
-  const form = needsForm && (await adviceFor(report?.environment ?? input.env ?? 'preview', context));
+  const own = report?.environment ?? input.env ?? 'preview';
+  // The error's commands are what the reader has to run first.
+  const ofProblem = advisedEnvironments(problem ? (hints[0] ?? '') : '', own);
+  const environments = ofProblem.length > 0 ? ofProblem : advisedEnvironments(advised, own);
+  const form = needsForm && (await adviceFor(environments.length > 0 ? environments : [own], context));
   const hostAdvice = [...(form ? [form] : []), ...alternativesFor(advised)].join(' ');
   return hostAdvice ? { ...result, hostAdvice } : result;
 }
 
 async function adviceFor(
-  environment: string,
+  environments: readonly string[],
   { cwd, environment: variables }: JobContext,
 ): Promise<string | undefined> {
-  const hasJob = async (commit: string, path: string, id: string): Promise<boolean> =>
-    String((await fileAt(cwd, commit, path)) ?? '')
+  async function withJob(commit: string, path: string, idOf: typeof githubJobId): Promise<string[]> {
+    const rows = String((await fileAt(cwd, commit, path)) ?? '')
       .split('\n')
-      .some((row) => row.replace(/\s#.*|[\s"']/g, '') === `${id}:`);
+      .map((row) => row.replace(/\s#.*|[\s"']/g, ''));
+    return environments.filter((name) => rows.includes(`${idOf('run', name)}:`));
+  }
+  const choice = (names: readonly string[]): string =>
+    names.length > 1 ? `that it acts on, ${names.join(' or ')}` : String(names[0]);
   if (variables['GITHUB_ACTIONS'] === 'true') {
     // GitHub shows the form of the default branch.
     const tip = `refs/remotes/origin/${ciFacts(variables).defaultBranch ?? 'main'}`;
-    if (!(await hasJob(tip, githubPath, githubJobId('run', environment)))) return undefined;
-    return `To run an advised command on GitHub, open Actions → Lockkeeper → Run workflow, paste it, and choose the environment ${environment}.`;
+    const names = await withJob(tip, githubPath, githubJobId);
+    if (names.length === 0) return undefined;
+    return `To run an advised command on GitHub, open Actions → Lockkeeper → Run workflow, paste it, and choose the environment ${choice(names)}.`;
   }
-  const id = gitlabJobId('run', environment);
-  if (variables['GITLAB_CI'] !== 'true' || !(await hasJob('HEAD', gitlabPath, id))) return undefined;
-  return `To run an advised command on GitLab, open the manual job \`${id}\` in the latest pipeline of the merge request or branch, and paste it into the variable \`${commandVariable}\`.`;
+  const names = variables['GITLAB_CI'] === 'true' ? await withJob('HEAD', gitlabPath, gitlabJobId) : [];
+  if (names.length === 0) return undefined;
+  const ids = names.map((name) => `\`${gitlabJobId('run', name)}\``).join(' or ');
+  return `To run an advised command on GitLab, open the manual job ${ids} in the latest pipeline of the merge request or branch, and paste it into the variable \`${commandVariable}\`.`;
 }
