@@ -1,6 +1,17 @@
 import { expect, it, vi } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
-import { doctor } from './doctor.ts';
+import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
+import type { Context } from '../model/context.ts';
+import { doctor, doctorCommand } from './doctor.ts';
+
+it('tells the user of a state folder that it has nothing to check, and what to run instead', async () => {
+  const input = { plan: 'release.plan.yaml', sim: false, local: false, stateDir: '.lockkeeper' };
+
+  await expect(doctorCommand(input, { cwd: scratchFolder(), environment: {} } as Context)).rejects.toMatchObject({
+    code: 'USAGE',
+    problem: { message: expect.stringContaining('nothing to check'), hint: expect.stringContaining('validate') },
+  });
+});
 
 it('explains an unreachable AWS endpoint and a missing region', async () => {
   const credentials = {

@@ -37,7 +37,12 @@ export async function doctorCommand(input: NotifyCheck, context: Context): Promi
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
   if (url === undefined && !hasWorkflow) {
     const isLocal = input.installation === undefined && (input.local || policy?.installation === undefined);
-    return isLocal && hasNotify ? doctorResult(undefined, await notified()) : doctor(input, context, notified);
+    if (!isLocal) return doctor(input, context, notified);
+    if (hasNotify) return doctorResult(undefined, await notified());
+    throw usageError(
+      'doctor has nothing to check here. It checks an installation, a state in PostgreSQL, a GitHub workflow or notifications.',
+      'With a state folder, run `lockkeeper validate` and `lockkeeper plan` instead. Otherwise add --installation <name>, or set LOCKKEEPER_STATE.',
+    );
   }
   const setting = [...(await checkStateSetting(context)), ...deploymentFindingsInCi(policy)];
   if (url === undefined)
