@@ -92,6 +92,17 @@ changes:
     expect(text).toContain(`a new one. Add \`VERCEL_TOKEN\` to ${where}. Add --dry-run`);
   });
 
+  it('finds nothing to add to a preview job that does not validate the releases', async () => {
+    const { top, read } = await initCi('github', monorepo);
+    const earlier = parse(read(workflowPath));
+    earlier.jobs.preview.steps = earlier.jobs.preview.steps.filter(
+      (step: { with?: { command?: string } }) => step.with?.command !== 'validate',
+    );
+    writeFiles(top, { [workflowPath]: JSON.stringify(earlier) });
+
+    expect((await initCi('github', {}, [], top)).text).toContain('differs from a new one. Add --dry-run');
+  });
+
   it.each(['github', 'gitlab'] as const)(
     'for %s updates an unedited file, and keeps the commit that it pins',
     async (ci) => {

@@ -48,10 +48,12 @@ export function keptNote(path: string, text: string, generated: string, host: Ho
       .flatMap(({ secrets }) => secrets)
       .filter(isNeeded),
     ...stages.flatMap(({ programs }) => programs.map(({ program }) => program.name)),
-    ...stages.map(({ environment }) => environment),
     ...stages.flatMap(({ plans }) => (plans.length > 1 ? plans.map(({ name }) => name) : [])),
   ];
-  const missing = [...new Set(needed)].filter((name) => !wordsOf(text).has(name));
+  // An environment has jobs of its own, so no other job lacks it.
+  const missing = [...new Set([...needed, ...stages.map(({ environment }) => environment)])].filter(
+    (name) => !wordsOf(text).has(name),
+  );
   const elsewhere = [...new Set(needed)].filter((name) => !missing.includes(name));
   const parts = partsOf(text);
   const gaps = [...partsOf(generated)].flatMap(([id, words]) => {
@@ -71,6 +73,10 @@ export function keptNote(path: string, text: string, generated: string, host: Ho
 const wordsOf = (text: string): Set<string> =>
   new Set([...(text.match(/[\w.-]+/g) ?? []), ...(text.match(/\w+/g) ?? [])]);
 
+/** A step that only validates needs nothing of its job, although it may name any plan. */
+const withoutValidation = (_key: string, value: { with?: { command?: unknown } } | null): unknown =>
+  value?.with?.command === 'validate' ? undefined : value;
+
 /** The words of each part that has secrets of its own: GitHub's jobs, and the scopes in the header of GitLab's file. */
 function partsOf(text: string): Map<string, Set<string>> {
   const { jobs, env }: { jobs?: object; env?: object } = orUndefined(() => parse(text, { logLevel: 'error' })) ?? {};
@@ -78,7 +84,7 @@ function partsOf(text: string): Map<string, Set<string>> {
   return new Map(
     [...Object.entries(jobs ?? {}), ...scopes].map(([id, part]) => [
       id,
-      wordsOf(JSON.stringify([part, env]).replaceAll('\\n', ' ')),
+      wordsOf(JSON.stringify([part, env], withoutValidation).replaceAll('\\n', ' ')),
     ]),
   );
 }
