@@ -534,6 +534,7 @@ export const gateMutants: readonly GateMutant[] = [
   { name: 'a runner goes on after a takeover', edits: [setCondition('runner.claim-lost', 'true')], test: 'MUT-406' },
   { name: 'a runner takes over a live run', edits: [setCondition('runner.live-run', 'true')], test: 'MUT-407' },
   { name: 'a runner takes over another scope', edits: [setValue('runner.same-place', 'listed')], test: 'MUT-407' },
+  { name: 'any job runs a last check', edits: [setCondition('runner.check-needs', 'false')], test: 'MUT-4071' },
   { name: 'any state key is accepted', edits: [setValue('runner.wrong-key', 'undefined')], test: 'MUT-408' },
   {
     name: 'a plan reads the state key',

@@ -16,7 +16,7 @@ import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import { type Invocation, type RunCommand, type Selector, worksFromLedger } from '../model/input.ts';
-import type { Store, WaitingRun } from '../model/session.ts';
+import type { SoakEnds, Store, WaitingRun } from '../model/session.ts';
 import type { RunOutcome } from '../runs/outcome.ts';
 
 /**
@@ -72,6 +72,8 @@ export interface Writer extends State {
   readonly user: Decision['person'];
   /** Finishes runs that an earlier command left behind, except one awaiting approval of `exceptDigest`. An installation does this by itself. */
   resumeRuns(exceptDigest?: string): Promise<void>;
+  /** Runs the last check of a plan's soak if it is due, on PostgreSQL. An installation does this by itself. */
+  endSoak?(environment: string, plan: string): Promise<SoakEnds>;
   /** Returns the id of the run to wait for. */
   submit(run: Run, action: RunAction): Promise<string>;
   readonly decide: RecordDecision;

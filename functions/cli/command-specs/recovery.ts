@@ -92,7 +92,8 @@ export const recoveryCommands = {
     summary: 'Remove previews that are closed or have expired',
     details:
       'For a scheduled CI job on the default branch, with LOCKKEEPER_STATE_URL. Covers every plan and ' +
-      'unprotected environment, or only --env. Also repeats failed removals and finishes the runs of killed runners.',
+      'unprotected environment, or only --env. Also repeats failed removals and finishes the runs of killed runners. ' +
+      'With --env, it runs the last check of a soak that is due there.',
     options: [flag('--dry-run', 'show what it would do, and change nothing').default(false), ...jobOutput],
     selectors: {
       uses: ['env'],

@@ -11,6 +11,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { locateState } from '../backends/local/locate-state.ts';
 import { connectState } from '../backends/local/postgres/open.ts';
 import { checkRole } from '../backends/local/postgres/role.ts';
+import { runOwnChecks } from '../backends/local/soak/own-checks.ts';
 import { createStorage, localPollMs } from '../backends/local/storage.ts';
 import { runnerHost } from '../backends/local/workers/runner-host.ts';
 import { movedWarnings } from '../backends/moved-state.ts';
@@ -23,7 +24,7 @@ import { searchProviders } from '../clean-up/search-providers.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import type { RecoverableSession, Store } from '../model/session.ts';
+import type { RecoverableSession, SoakEnds, Store } from '../model/session.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { defaultWaitSeconds } from '../runs/poll-run.ts';
 
@@ -55,15 +56,22 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
     warnings.push(...(await movedWarnings(store.table, checkout.repository.id)));
     return checkJobRole(store, checkout, input.env, warn);
   });
+  let soaks: SoakEnds = { checks: [], warnings: [] };
   const previews = await (input.dryRun
     ? storage.read(clean)
-    : storage.write(checkout.folder, (sessions) => clean(sessions.current().store, sessions)));
+    : storage.write(checkout.folder, async (sessions) => {
+        const outcomes = await clean(sessions.current().store, sessions);
+        // Without --env, nothing says whose credentials the job has.
+        if (input.env !== undefined)
+          soaks = await runOwnChecks({ ...job, sessions }, { ...checkout, environment: input.env });
+        return outcomes;
+      }));
   const known = [...environmentsIn(policy), ...(declaredEnvironments(cwd, input.plan).declared ?? [])];
   if (input.env !== undefined && previews.length === 0 && !known.includes(input.env))
     warn(unknownEnvironment(input.env, known));
   const expired = await expireRows(url, input, context);
   const mode = { dryRun: input.dryRun === true, skipsPreviews };
-  return { ...cleanUpResult(redactor.maskJson(previews), warnings, expired, mode), removals };
+  return { ...cleanUpResult(redactor.maskJson(previews), warnings, soaks, expired, mode), removals };
 }
 
 /** Only a warning, because another plan file may declare it. */
@@ -147,12 +155,14 @@ function leftoverRows(previews: readonly ScopeOutcome[], warnings: readonly Prob
 
 function cleanUpResult(
   previews: readonly ScopeOutcome[],
-  warnings: readonly Problem[],
+  unchecked: readonly Problem[],
+  soaks: SoakEnds,
   expiredItems: number,
   { dryRun, skipsPreviews }: { readonly dryRun: boolean; readonly skipsPreviews: boolean },
 ): CommandResult {
   const total = (...actions: string[]): number => previews.filter(({ action }) => actions.includes(action)).length;
   const failed = total('failed');
+  const warnings = [...unchecked, ...soaks.warnings];
   const namesPlans = new Set(previews.map(({ plan }) => plan)).size > 1;
   const rows = previews.flatMap(({ action, plan, environment, scope, message, error }) => [
     plain(`${verbs[action]} ${scope} in ${environment}${namesPlans ? `, plan ${plan}` : ''}: ${message}`),
@@ -169,7 +179,10 @@ function cleanUpResult(
     ...(failed > 0
       ? [`${count(failed, 'preview')} could not be checked or removed. The next clean-up tries again.`]
       : []),
-    ...leftoverRows(previews, warnings),
+    ...leftoverRows(previews, unchecked),
+    ...soaks.checks.map(({ plan, environment, commit, outcome }) =>
+      plain(`The last check of commit ${commit.slice(0, 7)} in ${environment}, plan ${plan}, ended as ${outcome}.`),
+    ),
     ...(previews.some(({ reason }) => reason === 'lost')
       ? [
           'A lost preview may also have had variables or other resources that clean-up cannot list. Look for them at the providers.',
@@ -180,7 +193,13 @@ function cleanUpResult(
   return {
     exit: failed > 0 ? 1 : 0,
     ...(failed > 0 && { problem: { code: 'CLEAN_UP_INCOMPLETE', message: summary[1] as string } }),
-    document: { dryRun, previews, expiredItems, ...(warnings.length > 0 && { warnings }) },
+    document: {
+      dryRun,
+      previews,
+      expiredItems,
+      ...(soaks.checks.length > 0 && { soakChecks: soaks.checks }),
+      ...(warnings.length > 0 && { warnings }),
+    },
     text: (screen) =>
       wrapLines(lines.join('\n'), screen.columns) + (warnings.length > 0 ? `\n${findingsText(warnings, screen)}` : ''),
   };

@@ -1,6 +1,7 @@
+import type { Problem } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Objects } from '../../../shared/ports/objects.ts';
-import type { BasePorts } from '../../../shared/runtime/ports.ts';
+import type { BasePorts, Ports } from '../../../shared/runtime/ports.ts';
 
 /** The ports through which commands access state. */
 export type Store = BasePorts & { readonly objects: Objects };
@@ -13,6 +14,28 @@ export interface Session {
   readonly since: number;
   /** Set on a state that several runners share, where a process executes only the runs that it has claimed. */
   readonly runner?: Runner;
+  /** Set together with `runner`. */
+  readonly workers?: RunnerWorkers;
+}
+
+interface RunnerWorkers {
+  /** The ports that a job of this process gets. */
+  ports(): Ports;
+  /** Call before serving a run. The runner then takes up no other run of that scope and environment for its sake. */
+  isolate(run: string): void;
+}
+
+/** The last checks of soaks that ended during a command. */
+export interface SoakEnds {
+  readonly checks: readonly {
+    readonly plan: string;
+    readonly environment: string;
+    readonly commit: string;
+    readonly run: string;
+    readonly outcome: NonNullable<Run['outcome']>;
+  }[];
+  /** For each check that failed, or that this job could not run. */
+  readonly warnings: readonly Problem[];
 }
 
 export interface Runner {

@@ -74,7 +74,9 @@ export async function prepareLines(
   lease?: HeldLease,
 ): Promise<boolean> {
   const ledger = lease ? await readLedger(ports.table, runScope(run)) : [];
-  const entries = ledger.flatMap((line) => line.entries);
+  // Another environment's job may run a verification, which must not take that job's credentials (P15).
+  const unread = new Set(hasPurpose(run, 'verification') ? loaded.leftOut?.map(({ id }) => id) : []);
+  const entries = ledger.flatMap(({ line, entries }) => (unread.has(line) ? [] : entries));
   const deferred = new Map([...deferredLines(ports, run, loaded), ...deferredForHosts(ports, run, loaded)]);
   const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
   const secrets = await secretsFor(ports, run, inspected, loaded.policy, entries);

@@ -37,7 +37,7 @@ export function withoutTimerText(wait: Progress, next: string): string {
   if (!wait.hasChecks) return start;
   return wait.driver === 'folder'
     ? `${start} That command runs the last check first.`
-    : `${start} That apply names the last check, which a job of ${wait.in} must run first.`;
+    : `${start} That command runs the last check first, unless the check needs a job of ${wait.in}.`;
 }
 
 /** Warns of an open release whose commit has lost its evidence. */

@@ -77,7 +77,7 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
   return isVerifying(advanced) ? { is: 'verifying' } : findIn(advanced);
 }
 
-/** A runner executes no job of another environment (P15), and has none of its credentials. */
+/** The command has already run or awaited the check if it could. It lacks the upstream's credentials (P15). */
 function awaitsItsRunner({ commit }: Run, upstream: string, { candidate }: Stage): Finding {
   const message = `Commit ${commit.slice(0, 7)} has soaked in ${upstream}, and its last check has yet to finish there.`;
   const command = `lockkeeper run retry ${candidate?.verifier?.slice(0, 12)}`;
@@ -98,7 +98,8 @@ function explain(run: Run, upstream: string, stage: Stage, isSamePlan?: boolean)
     const progress = progressOf(candidate, stage, Date.parse(run.request.startedAt));
     if (progress.is !== 'stopped') return [waitText(progress), later];
     const command = `lockkeeper run retry ${progress.run.slice(0, 12)}`;
-    return [waitText(progress), `Merge a fix or, while no newer commit is in ${upstream}, run \`${command}\`.`];
+    const where = stage.driver === 'runners' ? ` in a job of ${upstream}` : '';
+    return [waitText(progress), `Merge a fix or, while no newer commit is in ${upstream}, run \`${command}\`${where}.`];
   }
   const apply = `Run \`lockkeeper apply --env ${upstream} --branch ${run.repository.defaultBranch}\` first.`;
   const next = run.request.intent === 'follow' ? later : apply;

@@ -195,17 +195,17 @@ test('an older job that runs late neither undoes a newer one nor ends its reques
 const markdownOf = ({ report }: CommandResult): string =>
   report ? renderComment({ ...report, state: {} }, { channel: 'summary' }).body : '';
 
-test('production’s runner leaves the last check of a soak to a runner of staging', async () => {
+test('production’s runner leaves a last check that reads a provider to a runner of staging', async () => {
   const { push, run, root, expireClaims } = await startRunners(server());
   const log = join(root, 'checks');
   const smoke = { id: 'smoke', adapter: 'command', op: 'run', run: `echo >> ${log}`, repeatable: true };
   const after = { environment: 'staging', soak: '1m', verify: ['smoke'] };
   const plan = { ...JSON.parse(planOf()), environments: ['staging', 'production'] };
-  plan.changes.push({ ...smoke, environments: ['staging'] });
+  plan.changes.push({ ...smoke, depends_on: ['db'], environments: ['staging'] });
   const policy = { version: 1, environments: { staging: { commands: {} }, production: { after } } };
   push('main', { [planFile]: JSON.stringify(plan), 'lockkeeper.yaml': JSON.stringify(policy) });
   const summary = markdownOf(await run('apply --env staging'));
-  expect(summary).toMatch(/Nothing starts by itself.*a job of staging must run first/);
+  expect(summary).toMatch(/Nothing starts by itself.*unless the check needs a job of staging/);
   expect(summary).not.toContain('goes on to');
   await expireClaims();
   await expireClaims();

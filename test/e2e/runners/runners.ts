@@ -85,13 +85,20 @@ export const planOf = (...names: readonly string[]): string =>
   });
 
 /** PostgreSQL looks in `pg_catalog` last if the search path says so. */
-const movableClock = (database: string): string => `
+export const movableClock = (database: string): string => `
   CREATE SCHEMA moved;
   CREATE TABLE moved.clock AS SELECT interval '0' AS ahead;
   CREATE FUNCTION moved.clock_timestamp() RETURNS timestamptz LANGUAGE sql SECURITY DEFINER
     RETURN pg_catalog.clock_timestamp() + (SELECT ahead FROM moved.clock);
   GRANT USAGE ON SCHEMA moved TO PUBLIC;
   ALTER DATABASE ${database} SET search_path = moved, pg_catalog`;
+
+/** The roles of `state init` have a search path of their own, which would hide that clock. */
+export const clockForRoles = `DO $$ DECLARE name text; BEGIN
+  FOR name IN SELECT rolname FROM pg_roles WHERE rolconfig @> '{search_path=pg_catalog}' LOOP
+    EXECUTE format('ALTER ROLE %I IN DATABASE %I SET search_path = moved, pg_catalog', name, current_database());
+  END LOOP;
+END $$`;
 
 const shell = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' };
 

@@ -37,24 +37,26 @@ export async function watchOtherRuns(sessions: RecoverableSession, place: Place)
 async function warningOf(store: Store, run: Run): Promise<Problem[]> {
   if (traitsOf(run).onlyReads) return [];
   const [id, commit] = [run.id.slice(0, 12), run.commit.slice(0, 7)];
-  const warning = (text: string): Problem[] => [
-    { code: 'OTHER_RUN_ENDED', message: `${text} See \`lockkeeper run receipt ${id}\`.` },
-  ];
   const hasFailed = run.outcome === 'failed';
-  if (isVerification(run))
-    return hasFailed
-      ? warning(
-          `The last check of commit ${commit} in ${run.environment} has just failed. \`lockkeeper status\` shows what that holds.`,
-        )
-      : [];
+  if (isVerification(run)) return hasFailed ? [failedCheckWarning(run)] : [];
   const report = await loadRunReport(store, run).catch(ignoreDamaged);
   const lines = (report?.lines ?? []).filter(({ status }) => written.has(status)).map((line) => line.id);
   if (lines.length === 0 && !hasFailed) return [];
   const changed = lines.length === 0 ? '' : ` It changed ${listed(lines)}.`;
-  return warning(
-    `Run ${id} (${traitsOf(run).word} of ${commit} in ${run.environment}) ended as ${run.outcome} during this command.${changed}`,
-  );
+  const text = `Run ${id} (${traitsOf(run).word} of ${commit} in ${run.environment}) ended as ${run.outcome} during this command.${changed}`;
+  return [warning(run, text)];
 }
+
+const warning = ({ id }: Run, text: string): Problem => ({
+  code: 'OTHER_RUN_ENDED',
+  message: `${text} See \`lockkeeper run receipt ${id.slice(0, 12)}\`.`,
+});
+
+export const failedCheckWarning = (run: Run): Problem =>
+  warning(
+    run,
+    `The last check of commit ${run.commit.slice(0, 7)} in ${run.environment} has just failed. \`lockkeeper status\` shows what that holds.`,
+  );
 
 function ignoreDamaged(error: unknown): undefined {
   if (!hasCode(error, 'NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION')) throw error;

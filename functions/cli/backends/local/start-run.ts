@@ -58,6 +58,7 @@ import {
   storePlanFile,
   storePlans,
 } from './select-plan.ts';
+import { runUpstreamCheck } from './soak/upstream-check.ts';
 import type { StorageOptions } from './state/local-storage.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
@@ -128,6 +129,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       const override =
         lineCommand && overrideForLineCommand(lineCommand, actingUser(sessions, context), isoNow(store.clock));
       const limited = { ...polling, ...leaseTimeout(request) };
+      if (intent === 'apply')
+        warnings.push(...(await runUpstreamCheck({ sessions, polling: limited, note: reporter.note }, run, context)));
       async function start(): Promise<Run> {
         const { store } = sessions.current();
         const key = store.ids.fresh();

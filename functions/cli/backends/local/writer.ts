@@ -12,6 +12,7 @@ import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import type { Person } from '../../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
+import { isHeldBack } from '../../../../shared/model/promotion/promotion.ts';
 import { purposeIf } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { isCancelled, type Run } from '../../../../shared/model/run/run.ts';
@@ -47,6 +48,8 @@ import { refreshBlockedRemovals, withCurrentPlans } from './current-plans.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
+import { runOwnChecks } from './soak/own-checks.ts';
+import { runUpstreamCheck } from './soak/upstream-check.ts';
 import { fetchRollbackCommits, startLocalRollback } from './start-rollback.ts';
 import { localPollMs } from './storage.ts';
 import { wakeAwaitingRuns } from './wake-awaiting.ts';
@@ -121,6 +124,7 @@ export function createLocalWriter(
     repository,
     resumeRuns: (exceptDigest) =>
       refreshRemovals().then(() => resumeInterruptedRuns(sessions, polling, note, exceptDigest)),
+    endSoak: (environment, plan) => runOwnChecks({ sessions, polling, note }, { repository, environment }, plan),
     waitForRun: (id) => followRun(sessions, id, polling),
     waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
     outcomeOf: (run, flags) => awaitOutcome(sessions, run, polling, flags, { providerPollMs: localEventPollMs }),
@@ -154,6 +158,9 @@ export function createLocalWriter(
         return run.id;
       }
       if (intent === 'retry' && wasContinued(named, run)) return run.id;
+      if (intent === 'retry' && run.phase === 'done' && isHeldBack(run))
+        for (const { message, hint = '' } of await runUpstreamCheck({ sessions, polling, note }, run, context))
+          note(`${message} ${hint}`.trim());
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);

@@ -21,6 +21,8 @@ import { attendedUntil, claimRun, isUnclaimed, releaseRunClaim, renewRunClaim, r
 export interface StartedRunner extends Runner {
   /** The state, with queues that drop the messages of runs that this runner has not claimed. */
   readonly store: LocalStore;
+  /** Marks a run for whose sake no other is taken up, because the command may not act in its scope and environment. */
+  isolate(run: string): void;
   /** Set once this runner must stop working. */
   failure(): unknown;
   /** The ids of the runs that it has claimed. */
@@ -40,6 +42,7 @@ const renewEveryMs = runClaimMs / 10;
 export function startRunner(base: LocalStore, gitFolder: string, { reporter, log, readOnly }: Context): StartedRunner {
   const id = base.ids.fresh();
   const own = new Map<string, OwnRun>();
+  const isolated = new Set<string>();
   const refusedAt = new Map<string, number>();
   let failure: unknown;
   const store: LocalStore = { ...base, queues: { ...base.queues, control, lines } };
@@ -88,7 +91,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
   /** A run may supersede or start another in its scope and environment, which then has no runner. */
   async function serveSibling(runId: string): Promise<void> {
     const run = await readRun(base.table, runId);
-    const isSibling = run && [...own.values()].some((one) => isSamePlace(one.run, run));
+    const isSibling = run && [...own.values()].some((one) => !isolated.has(one.run.id) && isSamePlace(one.run, run));
     if (isSibling && (await isUnclaimed(base, runId))) await serve(run);
   }
 
@@ -121,7 +124,8 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
   async function isBlocked(run: Run): Promise<boolean> {
     const lease = await readIntactLease(base, runScope(run));
     if (!lease || !isLive(lease, base.clock.now()) || lease.holder === run.id) return false;
-    const holder = own.has(lease.holder) ? undefined : await readIntactRun(base.table, lease.holder);
+    const holder =
+      own.has(lease.holder) || isolated.has(run.id) ? undefined : await readIntactRun(base.table, lease.holder);
     const isGone = holder && isSamePlace(holder, run) && (await attendedUntil(base, holder)) < base.clock.now();
     if (isGone && (await serve(holder)))
       reporter.note(`Run ${holder.id.slice(0, 12)} holds the lease, and its runner has stopped. Finishing it first.`);
@@ -154,6 +158,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
   return {
     store,
     serve,
+    isolate: (run) => void isolated.add(run),
     claimed: () => [...own.keys()],
     failure: () => failure,
     async close() {

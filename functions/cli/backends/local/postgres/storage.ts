@@ -48,7 +48,8 @@ export function createPostgresStorage(url: string, options: StorageOptions, cont
       function current(): Session {
         const error = failure ?? runner.failure();
         if (error !== undefined) throw error;
-        return { store: runner.store, holds: true, since: 0, runner };
+        const started = workers && { workers: { ports: workers.ports, isolate: runner.isolate } };
+        return { store: runner.store, holds: true, since: 0, runner, ...started };
       }
       const onError = (error: unknown): void => {
         failure ??= error;

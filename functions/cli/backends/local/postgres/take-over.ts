@@ -13,12 +13,15 @@ import { readShownOutputs } from '../../../../../shared/store/runs/shown-output.
 import { throwIfInterrupted } from '../../../model/interrupted.ts';
 import type { Place, RecoverableSession, Store } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, isSamePlace, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
+import { lackOf } from '../soak/own-checks.ts';
 import { attendedUntil } from './run-claim.ts';
 
 /** What a command is about to do, and where. */
 export interface Takeover extends Place {
   /** The intent of the run that it will start. */
   readonly intent: string;
+  /** The run that it names. */
+  readonly id?: string;
 }
 
 const pollMs = 250;
@@ -48,7 +51,7 @@ export async function takeOverScope(
   // Each is cancelled before any goes on, since the end of one wakes those that wait for its lease.
   for (const { id } of runs.map(parseRun)) {
     const run = await untilAbandoned(sessions, id, next, polling);
-    if (!run) continue;
+    if (!run || (await isCheckOfOtherJob(sessions, run, next))) continue;
     abandoned.push(run);
     const cancels = isUnwanted(run, next) && (await cancelAbandoned(sessions, run, 'The next runner'));
     if (isVerification(run)) note(`Running the last check of a soak first, as run ${id.slice(0, 12)}.`);
@@ -63,6 +66,13 @@ export async function takeOverScope(
     const run = await pollRun(sessions, id, unlimited);
     if (run.outcome === 'failed') for (const text of await failureNotes(sessions.current().store, run)) note(text);
   }
+}
+
+/** On GitHub, the job of one plan has none of the secrets of another plan's last check. */
+async function isCheckOfOtherJob(sessions: RecoverableSession, run: Run, next: Takeover): Promise<boolean> {
+  const { workers } = sessions.current();
+  if (!workers || !isVerification(run) || run.phase !== 'preparing' || run.id === next.id) return false;
+  return (await lackOf(workers.ports(), run)) !== undefined;
 }
 
 /** The run's own job is gone, so this job's log gets the output that the policy shows. An unreadable report stops nothing. */

@@ -1,4 +1,5 @@
 import { visibilityOf } from '../../../../../infra/constructs/timing.ts';
+import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { deadLetterJob } from '../../../../dead-letter/job.ts';
 import { lineJob } from '../../../../line-worker/job.ts';
 import { controlJob } from '../../../../run-controller/job.ts';
@@ -17,6 +18,8 @@ export interface WorkerOptions extends PortOptions {
 export interface Workers {
   /** When they started, in epoch ms. */
   readonly since: number;
+  /** Creates the ports of one job. */
+  ports(): Ports;
   /** Waits briefly for the control steps that follow a run's end or pause. */
   drain(): Promise<void>;
   /** Waits briefly for running jobs. Unfinished work stays queued for the next command. */
@@ -68,6 +71,7 @@ export async function startWorkers(
   }, sweepEveryMs);
   return {
     since,
+    ports: ports.create,
     drain: () => withinGrace(control.idle()),
     async stop() {
       clearInterval(sweep);
