@@ -83,3 +83,25 @@ changes:
 `,
   'infra/.terraform-version': 'v1.9.8 # pinned\n',
 };
+
+/** A chain whose first soak ends with a check that reads a secret. `eu` asks for a shorter soak, and for no check. */
+export const withLastCheck: Files = {
+  'lockkeeper.yaml': `version: 1
+events: { push: [staging, eu, production] }
+environments:
+  staging: { protected: true, commands: {} }
+  eu: { protected: true, after: { environment: staging, soak: 10m } }
+  production: { after: { environment: staging, soak: 30m, verify: [smoke] } }
+`,
+  'release.plan.yaml': `version: 1
+environments: [preview, staging, eu, production]
+changes:
+  - id: smoke
+    adapter: command
+    op: run
+    run: ./smoke
+    repeatable: true
+    environments: [staging]
+    env: { TOKEN: { secret: env://SMOKE_TOKEN } }
+`,
+};

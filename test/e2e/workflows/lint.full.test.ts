@@ -4,7 +4,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { initCi, monorepo, shopPlan } from '../../../functions/cli/init/create-workflow.fixture.ts';
+import { initCi, monorepo, shopPlan, withLastCheck } from '../../../functions/cli/init/create-workflow.fixture.ts';
 import { fences, root } from '../../repository/docs/fences.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
 import { type Files, scratchFolder, writeFiles } from '../../support/tools/git/repository.ts';
@@ -18,6 +18,7 @@ const withPolicy = (policy: string, path = 'release.plan.yaml'): Files => ({
 const projects: Readonly<Record<string, Files>> = {
   'a new project': {},
   'a monorepo with stacks': monorepo,
+  'a soak with a last check': withLastCheck,
   'only previews': withPolicy('events: { push: [] }'),
   'only releases': withPolicy('events: { pull_request: [] }'),
   'awkward names': withPolicy(

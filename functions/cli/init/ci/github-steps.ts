@@ -13,6 +13,9 @@ export const runner: object = { 'runs-on': 'ubuntu-latest' };
 export const expression = (text: string): string => `\${{ ${text} }}`;
 export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
+/** Unlike the default, this lets a job run after one that was skipped. */
+export const nothingFailed = '!failure() && !cancelled()';
+
 /** GitHub refuses secrets whose names begin with `GITHUB_`. */
 export const secretName = (variable: string): string => variable.replace(/^(?=GITHUB_)/i, 'SECRET_');
 

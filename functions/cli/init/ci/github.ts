@@ -6,12 +6,14 @@ import { githubPath } from '../../ci/workflow-names.ts';
 import { byHand } from '../../github-settings/settings.ts';
 import { commandInputs, commandJobs } from './github-commands.ts';
 import { choosesRollback, hasRollbackOption, rollbackInputs, rollbackJob } from './github-rollback.ts';
+import { soakJobs, timerEnvironment } from './github-soak.ts';
 import {
   ciEnvironment,
   expression,
   jobId,
   literal,
   lockkeeper,
+  nothingFailed,
   planEnvironment,
   prepare,
   readChecks,
@@ -22,7 +24,15 @@ import {
 } from './github-steps.ts';
 import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
-import { environmentsOf, type Pipeline, type Stage, type StagePlan, upstreamOf, variablesOf } from './pipeline.ts';
+import {
+  environmentsOf,
+  type Pipeline,
+  type Stage,
+  type StagePlan,
+  soakBefore,
+  upstreamOf,
+  variablesOf,
+} from './pipeline.ts';
 
 /** Without releases, the form has no inputs for a rollback. */
 function onSchedule(releases: readonly Stage[]): string {
@@ -32,9 +42,6 @@ function onSchedule(releases: readonly Stage[]): string {
       : '!(inputs.command || inputs.digest)';
   return `github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && ${isBlank})`;
 }
-
-/** Unlike the default, this lets a job run after one that was skipped. */
-const nothingFailed = '!failure() && !cancelled()';
 
 const readPullRequest = {
   name: 'Read the pull request',
@@ -155,6 +162,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
     'if-unplanned': expression("github.event_name != 'push'"),
   };
   const starts = `github.event_name == 'push' || ${onSchedule(releases)}`;
+  const soak = upstream ? soakJobs({ stage, plan, upstream, needs: idsOf(upstream), starts }, action) : [];
   const release: Entry = {
     id: first,
     comment: [
@@ -162,7 +170,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       'The daily run acts only on a merge that started no job. It has its own group, so it cancels no queued push.',
     ],
     body: {
-      needs: upstream && idsOf(upstream),
+      needs: upstream && [...idsOf(upstream), ...soak.map(({ id }) => id)],
       if: upstream ? expression(`${nothingFailed} && (${starts})`) : starts,
       ...runner,
       environment: planEnvironment(stage),
@@ -173,7 +181,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
     },
   };
   const rollback = rollbackJob(stage, plan, action);
-  if (second === undefined) return [release, rollback];
+  if (second === undefined) return [...soak, release, rollback];
   const digest = expression(`inputs.digest || needs.${first}.outputs.digest || needs.${rollback.id}.outputs.digest`);
   const isAwaiting = `(needs.${first}.outputs.status || needs.${rollback.id}.outputs.status) == 'awaiting' && vars.${byHand} != 'true'`;
   const isChosen = `inputs.digest && !inputs.command${approvalJobs(releases).length > 1 ? ` && inputs.job == '${second}'` : ''}`;
@@ -193,7 +201,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       steps: [...prepare(stage), lockkeeper(action, plan.variables, approve)],
     },
   };
-  return [release, rollback, approval];
+  return [...soak, release, rollback, approval];
 }
 
 function scheduledJob(
@@ -294,10 +302,10 @@ function secretGroups({ previews, releases, defaultBranch }: Pipeline): SecretGr
 
 function otherSteps({ releases }: Pipeline): string[] {
   const withoutReviewers = `A private repository needs a paid plan for environments, and Enterprise for reviewers. Without reviewers, the repository variable ${byHand}=true lets you approve under Run workflow.`;
-  const timers = releases.flatMap(({ after, ...stage }) =>
-    after?.soakMs
+  const timers = releases.flatMap((stage) =>
+    soakBefore(stage, releases) > 0
       ? [
-          `Give ${planEnvironment(stage)} a wait timer of ${Math.ceil(after.soakMs / 60_000)} minutes, for the soak. A private repository needs Enterprise for that. Without one, the daily job or Run workflow plans ${stage.environment} afterwards.`,
+          `Give ${timerEnvironment(stage, releases)} a wait timer of ${Math.ceil(soakBefore(stage, releases) / 60_000)} minutes, for the soak. A private repository needs Enterprise for that. Without one, the daily job or Run workflow plans ${stage.environment} afterwards.`,
         ]
       : [],
   );

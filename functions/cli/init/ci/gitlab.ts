@@ -6,7 +6,16 @@ import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import { commandVariable, gitlabJobId, gitlabPath } from '../../ci/workflow-names.ts';
 import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
-import { environmentsOf, type Pipeline, type Stage, type StagePlan, upstreamOf, variablesOf } from './pipeline.ts';
+import {
+  environmentsOf,
+  hasLastCheck,
+  type Pipeline,
+  type Stage,
+  type StagePlan,
+  soakBefore,
+  upstreamOf,
+  variablesOf,
+} from './pipeline.ts';
 import { installScript, type Runtime } from './programs.ts';
 
 const token = 'LOCKKEEPER_GITLAB_TOKEN';
@@ -163,28 +172,46 @@ function afterSoak(soakMs = 0): object {
 
 const dailyFlag = 'if [ "$CI_PIPELINE_SOURCE" = schedule ]; then set -- --if-unplanned; else set --; fi';
 
+/** It may fail, because the next job's apply judges the check. */
+const checkJob = (id: string, upstream: Stage, start: object): Entry =>
+  job(id, [`Runs the last check of the soak, with the variables of ${upstream.environment}.`], {
+    ...start,
+    allow_failure: true,
+    environment: { name: ciEnvironment(upstream, 'verify'), action: 'prepare' },
+    script: [...installTools(upstream), `lockkeeper env clean-up --env ${upstream.environment}`],
+  });
+
 function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline): Entry[] {
   const lastJob = (one: Stage): string => jobId(one.isProtected ? 'approve' : 'apply', one, plan);
   const upstream = upstreamOf(stage, plan, releases);
-  const soak = upstream && stage.after?.soakMs;
+  const soak = upstream && soakBefore(stage, releases);
   // On most days the upstream approval has nothing to do, and nobody starts it.
   const daily = {
     if: onSchedule,
     ...(upstream?.isProtected && { needs: [{ job: jobId('plan', upstream, plan), artifacts: false }] }),
   };
-  const start = {
+  const afterUpstream = {
     rules: [{ if: onPush, ...afterSoak(soak) }, daily],
     ...(upstream ? { needs: [{ job: lastJob(upstream), artifacts: false }] } : { dependencies: [] }),
   };
+  const checks =
+    upstream && hasLastCheck(upstream) ? [checkJob(jobId('verify', stage, plan), upstream, afterUpstream)] : [];
+  const start = checks[0]
+    ? { rules: [{ if: onDefaultBranch }], needs: [{ job: checks[0].id, artifacts: false }] }
+    : afterUpstream;
   const shared = { resource_group: ciEnvironment(stage, plan.name) };
   const environment = { name: ciEnvironment(stage, 'release') };
   const apply = `${dailyFlag}\nlockkeeper apply ${target(stage, plan)} --wait "$@"`;
   if (!stage.isProtected)
-    return [job(lastJob(stage), [], { ...start, ...shared, environment, script: [...installTools(stage), apply] })];
+    return [
+      ...checks,
+      job(lastJob(stage), [], { ...start, ...shared, environment, script: [...installTools(stage), apply] }),
+    ];
   const first = jobId('plan', stage, plan);
   // An optional job would not hold back the environment that follows.
   const isOptional = !releases.some(({ after }) => after?.environment === stage.environment);
   return [
+    ...checks,
     job(first, [`Plans ${stage.environment}. The plan is in this job's log.`], {
       ...start,
       ...shared,
@@ -312,7 +339,7 @@ function otherSteps({ previews, releases, defaultBranch }: Pipeline): string[] {
       ? [`For \`wait_for\`, releases need ${token} with the read_api scope. Put the awaited jobs in an earlier stage.`]
       : []),
     ...releases
-      .filter(({ after }) => (after?.soakMs ?? 0) > maxDelayMs)
+      .filter((stage) => soakBefore(stage, releases) > maxDelayMs)
       .map(
         ({ environment }) =>
           `GitLab cannot delay a job for the soak of ${environment}. Afterwards, start its job by hand or wait for the daily schedule.`,

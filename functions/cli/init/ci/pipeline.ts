@@ -2,10 +2,17 @@
 
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { ActiveLine, Plan } from '../../../../shared/model/config/plan.ts';
-import type { EnvironmentPolicy, PlanEvents, Policy, PolicyPlan } from '../../../../shared/model/config/policy.ts';
+import type {
+  EnvironmentPolicy,
+  PlanEvents,
+  Policy,
+  PolicyPlan,
+  Soak,
+} from '../../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
 import { notifySecrets } from '../../../../shared/policy/notify.ts';
 import { environmentPolicy, isProtected } from '../../../../shared/policy/policy.ts';
+import { soakIn } from '../../../../shared/policy/promotion.ts';
 import { requiredChecks } from '../../../../shared/policy/wait-for.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
 import { stateVariable } from '../../checkout/state-variables.ts';
@@ -32,6 +39,8 @@ export interface Stage {
   /** The interpreters that its lines start. */
   readonly runtimes: readonly Runtime[];
   readonly after?: EnvironmentPolicy['after'];
+  /** What a commit must pass here, for all the environments that follow. */
+  readonly soak?: Soak | undefined;
   readonly limits?: EnvironmentPolicy['previews'];
   /** The names in `wait_for`, also of other environments that its lines write to. */
   readonly checks: readonly string[];
@@ -73,6 +82,14 @@ export const upstreamOf = ({ after }: Stage, plan: StagePlan, releases: readonly
   releases.find(
     ({ environment, plans }) => environment === after?.environment && plans.some(({ name }) => name === plan.name),
   );
+
+/** Whether a soak in this stage ends with a check, which gets a job with the stage's secrets. */
+export const hasLastCheck = (stage: Stage | undefined): boolean =>
+  stage?.soak !== undefined && stage.soak.soakMs > 0 && stage.soak.verify.length > 0;
+
+/** How long a commit waits before it enters the stage, in ms: the longest soak that is asked of its upstream. */
+export const soakBefore = ({ after }: Stage, releases: readonly Stage[]): number =>
+  releases.find(({ environment }) => environment === after?.environment)?.soak?.soakMs ?? after?.soakMs ?? 0;
 
 export function pipelineOf(project: Project): Pipeline {
   const onPullRequest = stagesOf(project, 'pullRequest');
@@ -121,6 +138,7 @@ function stageOf({ root, policy }: Project, environment: string, plans: readonly
     programs,
     runtimes: runtimesOf(active.flatMap(({ lines }) => lines)),
     after: settings.after,
+    soak: soakIn(policy, environment),
     limits: settings.previews,
     checks: checksOf(
       policy,
