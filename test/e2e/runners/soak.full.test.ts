@@ -69,8 +69,10 @@ test('each environment’s first apply after the soak runs a check that needs no
   const canary = { protected: true, commands: {}, after: after('staging') };
   const chain = await startChain({ staging: twoStages.staging, canary, production: { after: after('canary') } });
   await chain.release('staging');
-  expect((await chain.job('canary', 'apply')).problem?.message).toContain('is soaking in staging');
+  const early = await chain.job('canary', 'apply');
+  expect(early.problem?.message).toContain('is soaking in staging');
   await chain.soak();
+  expect((await chain.run(`retry ${early.report?.run}`, chain.as('canary'))).report?.status).toBe('awaiting');
   await chain.release('canary');
   expect(chain.checks()).toEqual(['0', '0', '0']);
 

@@ -9,6 +9,7 @@ import { isVerification } from '../../../../shared/model/run/selection.ts';
 import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import type { Place, RecoverableSession, Store } from '../../model/session.ts';
+import { failedCheckWarning, otherRunWarning } from '../../output/other-run.ts';
 import { isSamePlace } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 
@@ -44,19 +45,8 @@ async function warningOf(store: Store, run: Run): Promise<Problem[]> {
   if (lines.length === 0 && !hasFailed) return [];
   const changed = lines.length === 0 ? '' : ` It changed ${listed(lines)}.`;
   const text = `Run ${id} (${traitsOf(run).word} of ${commit} in ${run.environment}) ended as ${run.outcome} during this command.${changed}`;
-  return [warning(run, text)];
+  return [otherRunWarning(run, text)];
 }
-
-const warning = ({ id }: Run, text: string): Problem => ({
-  code: 'OTHER_RUN_ENDED',
-  message: `${text} See \`lockkeeper run receipt ${id.slice(0, 12)}\`.`,
-});
-
-export const failedCheckWarning = (run: Run): Problem =>
-  warning(
-    run,
-    `The last check of commit ${run.commit.slice(0, 7)} in ${run.environment} has just failed. \`lockkeeper status\` shows what that holds.`,
-  );
 
 function ignoreDamaged(error: unknown): undefined {
   if (!hasCode(error, 'NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION')) throw error;

@@ -58,7 +58,6 @@ import {
   storePlanFile,
   storePlans,
 } from './select-plan.ts';
-import { runUpstreamCheck } from './soak/upstream-check.ts';
 import type { StorageOptions } from './state/local-storage.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
@@ -129,8 +128,10 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       const override =
         lineCommand && overrideForLineCommand(lineCommand, actingUser(sessions, context), isoNow(store.clock));
       const limited = { ...polling, ...leaseTimeout(request) };
-      if (intent === 'apply')
+      if (intent === 'apply' && sessions.current().runner) {
+        const { runUpstreamCheck } = await import('./soak/upstream-check.ts');
         warnings.push(...(await runUpstreamCheck({ sessions, polling: limited, note: reporter.note }, run, context)));
+      }
       async function start(): Promise<Run> {
         const { store } = sessions.current();
         const key = store.ids.fresh();

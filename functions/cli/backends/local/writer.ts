@@ -48,8 +48,6 @@ import { refreshBlockedRemovals, withCurrentPlans } from './current-plans.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
-import { runOwnChecks } from './soak/own-checks.ts';
-import { runUpstreamCheck } from './soak/upstream-check.ts';
 import { fetchRollbackCommits, startLocalRollback } from './start-rollback.ts';
 import { localPollMs } from './storage.ts';
 import { wakeAwaitingRuns } from './wake-awaiting.ts';
@@ -124,7 +122,12 @@ export function createLocalWriter(
     repository,
     resumeRuns: (exceptDigest) =>
       refreshRemovals().then(() => resumeInterruptedRuns(sessions, polling, note, exceptDigest)),
-    endSoak: (environment, plan) => runOwnChecks({ sessions, polling, note }, { repository, environment }, plan),
+    endSoak: async (environment, plan) =>
+      (await import('./soak/own-checks.ts')).runOwnChecks(
+        { sessions, polling, note },
+        { repository, environment },
+        plan,
+      ),
     waitForRun: (id) => followRun(sessions, id, polling),
     waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
     outcomeOf: (run, flags) => awaitOutcome(sessions, run, polling, flags, { providerPollMs: localEventPollMs }),
@@ -158,9 +161,11 @@ export function createLocalWriter(
         return run.id;
       }
       if (intent === 'retry' && wasContinued(named, run)) return run.id;
-      if (intent === 'retry' && run.phase === 'done' && isHeldBack(run))
+      if (intent === 'retry' && run.phase === 'done' && isHeldBack(run)) {
+        const { runUpstreamCheck } = await import('./soak/upstream-check.ts');
         for (const { message, hint = '' } of await runUpstreamCheck({ sessions, polling, note }, run, context))
           note(`${message} ${hint}`.trim());
+      }
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);

@@ -3,6 +3,7 @@
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
+import type { Runtime } from '../../ci/runtimes.ts';
 import { commandVariable, gitlabJobId, gitlabPath } from '../../ci/workflow-names.ts';
 import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
@@ -16,7 +17,7 @@ import {
   upstreamOf,
   variablesOf,
 } from './pipeline.ts';
-import { installScript, type Runtime } from './programs.ts';
+import { installScript } from './programs.ts';
 
 const token = 'LOCKKEEPER_GITLAB_TOKEN';
 const rollbackFlags = 'ROLLBACK_FLAGS';

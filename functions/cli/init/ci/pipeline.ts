@@ -16,8 +16,9 @@ import { soakIn } from '../../../../shared/policy/promotion.ts';
 import { requiredChecks } from '../../../../shared/policy/wait-for.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
 import { stateVariable } from '../../checkout/state-variables.ts';
+import { type Runtime, runtimesOf } from '../../ci/runtimes.ts';
 import { accessOf } from './access.ts';
-import { type PinnedProgram, programsOf, type Runtime, runtimesOf } from './programs.ts';
+import { type PinnedProgram, programsOf } from './programs.ts';
 
 export type ReadPlan = PolicyPlan & { readonly plan: Plan };
 

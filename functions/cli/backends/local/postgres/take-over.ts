@@ -13,7 +13,6 @@ import { readShownOutputs } from '../../../../../shared/store/runs/shown-output.
 import { throwIfInterrupted } from '../../../model/interrupted.ts';
 import type { Place, RecoverableSession, Store } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, isSamePlace, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
-import { lackOf } from '../soak/own-checks.ts';
 import { attendedUntil } from './run-claim.ts';
 
 /** What a command is about to do, and where. */
@@ -72,6 +71,7 @@ export async function takeOverScope(
 async function isCheckOfOtherJob(sessions: RecoverableSession, run: Run, next: Takeover): Promise<boolean> {
   const { workers } = sessions.current();
   if (!workers || !isVerification(run) || run.phase !== 'preparing' || run.id === next.id) return false;
+  const { lackOf } = await import('./check-needs.ts');
   return (await lackOf(workers.ports(), run)) !== undefined;
 }
 

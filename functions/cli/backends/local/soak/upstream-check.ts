@@ -9,10 +9,10 @@ import { environmentPolicy, isProtected } from '../../../../../shared/policy/pol
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { loadPolicy } from '../../../../../shared/store/repositories/load-policy.ts';
 import { upstreamRefusal } from '../../../../../shared/store/sides/environment-side.ts';
-import { runtimesOf } from '../../../init/ci/programs.ts';
+import { runtimesOf } from '../../../ci/runtimes.ts';
 import type { Context } from '../../../model/context.ts';
-import { failedCheckWarning } from '../other-runs.ts';
-import { type CheckPlan, loadCheck, ownJobReason } from './check-needs.ts';
+import { failedCheckWarning } from '../../../output/other-run.ts';
+import { type CheckPlan, loadCheck, ownJobReason } from '../postgres/check-needs.ts';
 import { type CheckJob, dueCandidate, runLastCheck } from './last-check.ts';
 
 type Apply = Parameters<typeof readPlanLines>[1];

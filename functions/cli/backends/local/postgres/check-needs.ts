@@ -1,6 +1,6 @@
 /** What the last check of a soak takes from the job that runs it. */
 
-import { problemOf } from '../../../../../shared/errors/error.ts';
+import { type Problem, problemOf } from '../../../../../shared/errors/error.ts';
 import { endsTheRun, loadPlan } from '../../../../../shared/lifecycle/prepare/load-plan.ts';
 import { stackSecrets } from '../../../../../shared/lifecycle/prepare/prepare-stacks.ts';
 import { selectLines } from '../../../../../shared/lifecycle/prepare/select-lines.ts';
@@ -72,4 +72,17 @@ function needOf(ports: Ports, check: Run, policy: Policy, line: ActiveLine): str
     return environmentPolicy(policy, check.environment).commands?.role && 'assumes a role in AWS';
   if (line.adapter === 'http') return signingRoles(policy, check, [line]).awsRoles && 'assumes a role in AWS';
   return `is a \`${line.adapter}.${line.op}\` line`;
+}
+
+/** A warning if the check would fail only because this job lacks something. */
+export async function lackOf(ports: Ports, check: Run): Promise<Problem | undefined> {
+  const plan = await loadCheck(ports, check);
+  const missing = typeof plan === 'string' ? [] : missingVariables(ports, check, plan);
+  if (typeof plan !== 'string' && missing.length === 0) return undefined;
+  const why = typeof plan === 'string' ? plan : `This job lacks ${listed(missing)}.`;
+  return {
+    code: 'PROMOTION_PENDING',
+    message: `The last check of commit ${check.commit.slice(0, 7)} in ${check.environment} was not run. ${why}`,
+    hint: `Correct that, and run \`lockkeeper run retry ${check.id.slice(0, 12)}\` in a job of ${check.environment}.`,
+  };
 }
