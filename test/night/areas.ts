@@ -104,7 +104,7 @@ export const areas = {
     ],
   },
   released: {
-    tests: ['test/upgrade/guard/**'],
+    tests: ['test/upgrade/guard/**', 'test/upgrade/released/{cluster,stores}.full.test.ts'],
     covers: ['action.yml', 'test/{e2e/workflows,scenarios,upgrade}/**/*.ts'],
   },
 } as const satisfies Record<string, Area>;
