@@ -16,7 +16,7 @@ const delegated = protocolMutants.flatMap(({ caughtBy, ...mutant }) =>
 let violations: Record<string, readonly string[]>;
 beforeAll(async () => {
   violations = await runScript('test/mutation/protocol/run.ts');
-}, 600_000);
+});
 
 test('all 58 core safeguards have a mutant', () => {
   expect(coreMutants).toHaveLength(58);

@@ -2,13 +2,11 @@ import { beforeAll, expect, test } from 'vitest';
 import { runScript } from '../../support/run-script.ts';
 import { survivors, variants } from './variants.ts';
 
-const slowest = 300_000;
-
 let found: Readonly<Record<string, readonly string[]>>;
 
 beforeAll(async () => {
   found = await runScript('test/simulation/model/run-variants.ts');
-}, slowest);
+});
 
 test.each(variants.map((variant) => [variant.name, variant] as const))('%s: the model finds it', (name, variant) => {
   expect(found[name]?.[0]).toMatch(variant.breaks);
