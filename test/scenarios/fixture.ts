@@ -53,6 +53,8 @@ export interface ScenarioFixture {
   readonly printed: string[];
   /** The last command line, if it was valid. */
   typed?: Invocation | undefined;
+  /** The folder that `drift ingest` reads, if not test/recordings. */
+  readonly recordings?: string;
 }
 
 const providers = {

@@ -11,6 +11,8 @@ export interface SlackRequest {
 export interface Press {
   readonly user: string;
   readonly button: 'Approve' | 'Reject' | 'Hold' | 'Lift hold' | 'Roll back' | 'Undo rollback';
+  /** Finds the button by its `action_id`, whatever its label is. */
+  readonly actionId?: string;
   /** Message timestamp. Defaults to the newest message with that button. */
   readonly ts?: string;
   readonly channel?: string;
@@ -25,11 +27,13 @@ export interface Pressed extends Readonly<Record<string, unknown>> {
 /** Builds the unsigned payload for a button click. Throws if the button does not exist. */
 export function pressed(
   slack: SlackState,
-  { user, button, ts, channel = slack.channels[0]?.id ?? '', team = slack.team }: Press,
+  { user, button, actionId, ts, channel = slack.channels[0]?.id ?? '', team = slack.team }: Press,
 ): Pressed {
   const messages = slack.channels.find(({ id }) => id === channel)?.messages ?? [];
   const buttonIn = (blocks: readonly unknown[]): Record<string, unknown> | undefined =>
-    buttonsOf(blocks).find((each) => objectOf(each['text'])?.['text'] === button);
+    buttonsOf(blocks).find((each) =>
+      actionId ? each['action_id'] === actionId : objectOf(each['text'])?.['text'] === button,
+    );
   const message = messages.findLast((each) => (ts === undefined ? buttonIn(each.blocks) : each.ts === ts));
   const found = buttonIn(message?.blocks ?? []);
   if (!message || !found) throw new Error(`no message of ${channel} has a button ${button}`);
@@ -49,7 +53,9 @@ export const decisionButtonsOf = (blocks: readonly unknown[]): Record<string, un
 let clicks = 0;
 
 /** A `block_actions` payload, as docs.slack.dev/reference/interaction-payloads/block_actions-payload has it. */
-export function payloadOf(click: Required<Omit<Press, 'button'>> & { readonly action: Readonly<Json> }): Pressed {
+export function payloadOf(
+  click: Required<Omit<Press, 'button' | 'actionId'>> & { readonly action: Readonly<Json> },
+): Pressed {
   const { user, team, channel, ts, action } = click;
   clicks += 1;
   return {

@@ -49,7 +49,8 @@ export async function driftRead(
 
 /** `lockkeeper drift ingest`; a file is one of test/recordings. */
 export function driftIngest(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
-  const inRecordings = (path: string): string => join(import.meta.dirname, '..', '..', 'recordings', path);
+  const { recordings = join(import.meta.dirname, '..', '..', 'recordings') } = fixture;
+  const inRecordings = (path: string): string => join(recordings, path);
   const { ingest = '', beside } = invocation;
   const named = {
     ...invocation,

@@ -1,6 +1,7 @@
 /** User actions on GitHub, with their webhooks. */
 
 import { z } from 'zod';
+import { parseButtonId } from '../../../events/check-button.ts';
 import { mergeMethods } from '../../../infra/simulator/github/merge-methods.ts';
 import { queueBot } from '../../../infra/simulator/github/merge-queue.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
@@ -201,7 +202,7 @@ export const code = {
       (one) => one.sha === check?.sha && one.name === check.name && fixture.buttons.has(one.id),
     );
     const shown = first ? fixture.buttons.get(earliest?.id ?? 0) : check?.actions;
-    const button = shown?.find(({ label }) => label.toLowerCase() === verb);
+    const button = shown?.find(({ identifier }) => parseButtonId(identifier)?.verb === verb);
     if (!check || !button) throw new Error(`no check shows the button ${verb}`);
     return sendWebhook(
       fixture,

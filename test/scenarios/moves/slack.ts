@@ -9,6 +9,13 @@ import type { Step } from '../options.ts';
 const yes = z.literal(true);
 const button = z.enum(['Approve', 'Reject', 'Hold', 'Lift hold']);
 
+const actionIds = {
+  Approve: 'lockkeeper-approve',
+  Reject: 'lockkeeper-reject',
+  Hold: 'lockkeeper-hold',
+  'Lift hold': 'lockkeeper-unhold',
+} as const;
+
 /** Slack member ids that the scenario policies map. */
 const accounts: Readonly<Record<string, string>> = { kim: 'U00000KIM', robin: 'U0000ROBIN', alex: 'U0000ALEX' };
 
@@ -16,7 +23,11 @@ export const slack = {
   /** Clicks the newest message with that button. `first` uses the first card as originally posted. */
   click: move(z.union([button, z.strictObject({ button, first: yes })]), async (fixture, input, step) => {
     const wanted = typeof input === 'string' ? { button: input } : input;
-    const press = { user: accounts[step.as ?? ''] ?? 'U0STRANGER', button: wanted.button };
+    const press = {
+      user: accounts[step.as ?? ''] ?? 'U0STRANGER',
+      button: wanted.button,
+      actionId: actionIds[wanted.button],
+    };
     const state =
       'first' in wanted
         ? (fixture.cardAtFirst ?? fixture.house.sim.stateOf('slack'))
