@@ -117,8 +117,16 @@ export async function githubActions(project: Project): Promise<GithubActions> {
       return [ended, Object.fromEntries(rows.map((row) => row.split('=')))];
     }
     if (step.uses !== 'acme/lockkeeper@v1') throw new Error(`cannot run ${JSON.stringify(step)}`);
-    const defaults = Object.entries(manifest.inputs).map(([name, input]) => [name, input.default ?? '']);
+    const defaults = Object.entries((project.action ?? manifest).inputs).map(([name, input]) => [
+      name,
+      input.default ?? '',
+    ]);
     const given = Object.entries({ ...expand(Object.fromEntries(defaults), context), ...inputs });
+    const withInputs = {
+      ...environment,
+      ...Object.fromEntries(given.map(([name, value]) => [`INPUT_${name.toUpperCase()}`, value])),
+    };
+    if (project.action) return [await project.action.run(cwd, withInputs), parseOutputs(readFileSync(output, 'utf8'))];
     let log = '';
     const write = (text: string): void => {
       log += text;
@@ -127,10 +135,7 @@ export async function githubActions(project: Project): Promise<GithubActions> {
       { write },
       {
         cwd,
-        environment: {
-          ...environment,
-          ...Object.fromEntries(given.map(([name, value]) => [`INPUT_${name.toUpperCase()}`, value])),
-        },
+        environment: withInputs,
         signal: new AbortController().signal,
         clock: { now: Date.now, sleep: async () => undefined },
       },
@@ -139,6 +144,7 @@ export async function githubActions(project: Project): Promise<GithubActions> {
   }
 
   async function runJob(id: string, job: Job, run: WorkflowRun): Promise<Ended> {
+    await project.beforeJob?.(id);
     const cwd = project.folder();
     const steps: Record<string, { outputs: Variables }> = {};
     const hashFiles = (path: string): string => (existsSync(join(cwd, path)) ? 'hash' : '');

@@ -69,6 +69,7 @@ export async function gitlabCi(project: Project): Promise<CiHost> {
   }
 
   async function runJob(pipeline: Pipeline, job: Pipeline['jobs'][number], more?: Variables): Promise<Ended> {
+    await project.beforeJob?.(job.name);
     const { variables, jobs, folders } = pipeline;
     const folder = project.folder();
     folders.set(job.name, folder);

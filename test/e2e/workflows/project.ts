@@ -57,7 +57,17 @@ export interface CiHost {
   comments(): string[];
 }
 
+/** An Action other than today's sources in this process. */
+export interface Action {
+  readonly inputs: Readonly<Record<string, { readonly default?: string }>>;
+  run(cwd: string, environment: Variables): Promise<Ended>;
+}
+
 export interface Project {
+  /** What the workflow's pin stands for on GitHub. */
+  readonly action?: Action;
+  /** Awaited with each job's name before it starts. */
+  readonly beforeJob?: (name: string) => Promise<void>;
   readonly sim: Sim;
   /** The database's URL, for its owner. */
   readonly url: string;
@@ -93,8 +103,9 @@ export async function setUpProject(
   files: Texts,
   own: Variables,
   form: 'single' | 'pair' = 'single',
+  program?: string,
 ): Promise<Project> {
-  const project = await createProject(server, await startSim());
+  const project = await createProject(server, await startSim(), program);
   const { sim, url, clone, lockkeeper } = project;
   writeFiles(clone, files);
   const { ci } = await lockkeeper(`init --ci ${host} --ci-source acme/lockkeeper@v1`);
@@ -111,9 +122,10 @@ export async function setUpProject(
 }
 
 /** A repository without Lockkeeper, and an empty database. Stops the simulator after the test. */
-export async function createProject(server: StateServer, sim: Sim): Promise<Omit<Project, 'secrets'>> {
+export async function createProject(server: StateServer, sim: Sim, cli?: string): Promise<Omit<Project, 'secrets'>> {
   const top = scratchFolder();
-  const [url, { main: program }] = await Promise.all([server.createDatabase(), packCli(generousTiming)]);
+  const packed = async (): Promise<string> => (await packCli(generousTiming)).main;
+  const [url, program] = await Promise.all([server.createDatabase(), cli ?? packed()]);
   onTestFinished(() => sim.stop());
   const [origin, clone] = [join(top, 'shop.git'), join(top, 'shop')];
   git(top, 'init', '--bare', '--template=', '--initial-branch=main', origin);
