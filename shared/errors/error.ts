@@ -30,6 +30,7 @@ export class LockkeeperError<C extends Code = Code> extends Error {
 
   constructor(problem: CodedProblem<C>, options?: ErrorOptions) {
     super(problem.message, options);
+    // mutation-point: error.code
     this.problem = { hint: codes[problem.code].hint, ...problem };
   }
 

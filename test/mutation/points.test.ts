@@ -6,6 +6,7 @@ import { dashboardMutants } from './dashboard-mutants.ts';
 import { demoMutants } from './demo-mutants.ts';
 import { listPoints } from './edits.ts';
 import { gateMutants } from './gate-mutants.ts';
+import { guardMutants } from './guard-mutants.ts';
 import { mutate } from './mutate.ts';
 import { points } from './points.ts';
 import { protocolMutants } from './protocol/protocol.ts';
@@ -17,6 +18,7 @@ const allMutants = [
   ...dashboardMutants,
   ...budgetMutants,
   ...demoMutants,
+  ...guardMutants,
   ...variants,
   ...survivors,
 ];
@@ -47,7 +49,11 @@ test('each gate mutant cites exactly one tagged test', () => {
 });
 
 test('names are unique within each runner', () => {
-  for (const mutants of [protocolMutants, gateMutants, [...dashboardMutants, ...budgetMutants, ...demoMutants]]) {
+  for (const mutants of [
+    protocolMutants,
+    gateMutants,
+    [...dashboardMutants, ...budgetMutants, ...demoMutants, ...guardMutants],
+  ]) {
     expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
   }
 });

@@ -3,10 +3,11 @@ import { registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { budgetMutants } from './budget-mutants.ts';
 import { demoMutants } from './demo-mutants.ts';
+import { guardMutants } from './guard-mutants.ts';
 import { mutate } from './mutate.ts';
 
 const name = process.env['LOCKKEEPER_MUTANT'];
-const mutant = [...demoMutants, ...budgetMutants].find((one) => one.name === name);
+const mutant = [...demoMutants, ...budgetMutants, ...guardMutants].find((one) => one.name === name);
 if (!mutant) throw new Error(`Unknown mutant: ${name}`);
 
 const sources = mutate(mutant.edits);

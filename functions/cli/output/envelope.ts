@@ -17,6 +17,7 @@ export function buildEnvelope(
   command: string,
   { exit, problem, document }: Pick<CommandResult, 'exit' | 'problem' | 'document'>,
 ): Envelope {
+  // mutation-point: result.json-keys
   const fields = Object.entries(withErrorCodes(documentCodec.encode(document))).filter(
     ([name]) => !['ok', 'command', 'error'].includes(name),
   );

@@ -23,6 +23,7 @@ import {
 
 /** Converts a run's report to a command result. */
 export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {
+  // mutation-point: result.exit-code
   const exit = exitOfReport(report);
   const shown = reportWithFlags(report, flags);
   const pending = report.status === 'awaiting' ? report.approvalRequest : undefined;

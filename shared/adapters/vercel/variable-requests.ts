@@ -124,6 +124,7 @@ export async function createVariables(
   const body = writes.map(({ place, value, sensitive }) => ({
     key: place.name,
     value,
+    // mutation-point: vercel.variable-type
     type: sensitive ? 'sensitive' : 'encrypted',
     ...(custom === undefined ? { target: [target] } : { customEnvironmentIds: [custom] }),
     ...(place.branch === everyBranch ? {} : { gitBranch: place.branch }),
