@@ -19,6 +19,8 @@ export interface Story {
   readonly observations: readonly Observation[];
   /** `<target> <value>` of each variable `MODE` at the end. */
   readonly modes: readonly string[];
+  /** `<step>, <job>` of each job that failed. */
+  readonly failed: readonly string[];
   readonly log: string;
 }
 
@@ -97,8 +99,10 @@ export async function playStory(
   const { project, commits } = watched;
   const host = await hosts[hostName](project);
   const logs: string[] = [];
+  const failed: string[] = [];
   const observe: typeof watched.observe = (step, jobs) => {
     watched.observe(step, jobs);
+    failed.push(...Object.entries(jobs).flatMap(([name, { exit }]) => (exit === 0 ? [] : [`${step}, ${name}`])));
     logs.push(...Object.entries(jobs).map(([name, { log }]) => `${step}, ${name}:\n${log}`));
   };
 
@@ -122,5 +126,5 @@ export async function playStory(
 
   const variables = project.sim.stateOf('vercel').projects.flatMap(({ variables: all }) => all);
   const modes = variables.flatMap(({ key, target, value }) => (key === 'MODE' ? [`${target} ${value}`] : []));
-  return { observations: watched.observations, modes: modes.sort(), log: logs.join('\n') };
+  return { observations: watched.observations, modes: modes.sort(), failed, log: logs.join('\n') };
 }

@@ -26,6 +26,7 @@ export function testHost(host: keyof typeof hosts): void {
         onTestFailed(() => void process.stderr.write(`With ${release.version}:\n${was.log}\nToday:\n${is.log}\n`));
 
         expectSameBehavior(release, host, was.observations, is.observations);
+        expect(is.failed).toEqual([]);
         expect(is.modes).toEqual(['production express']);
       });
   });
