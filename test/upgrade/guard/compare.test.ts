@@ -76,8 +76,8 @@ describe('a target', () => {
     const source = { salt: 'demo', counter: 0, moment: 0 };
     const ids = `dpl_${mixed(source, 28)} br-calm-sun-${alphanumeric(source, 8)} ${uuid(source)}`;
     const normalize = normalizer(source, ['a1'.repeat(20), 'b2'.repeat(20)]);
-    expect(normalize(`${ids} 2026-02-02T08:00:00.000Z b2b2b2b release2026 pr-7`)).toBe(
-      'dpl_<id> br-<id> <id> <time> <commit 2> release2026 pr-7',
+    expect(normalize(`${ids} 2026-02-02T08:00:00.000Z b2b2b2b v2026 app-ce533d pr-7`)).toBe(
+      'dpl_<id> br-<id> <id> <time> <commit 2> v2026 app-<hash> pr-7',
     );
   });
 });
