@@ -10,13 +10,12 @@ const kinds = ['plan', 'create', 'unchanged', 'destroy'] as const;
 type Kind = (typeof kinds)[number];
 const intents = { plan: 'plan', create: 'apply', unchanged: 'apply', destroy: 'destroy' } as const;
 
-/** AWS and provider requests per line, from the difference between two plan sizes. `--check` measures only the op that has a budget. */
-export async function requestsPerLine({ check }: { readonly check: boolean }): Promise<Row[]> {
+/** AWS and provider requests per line, from the difference between two plan sizes. */
+export async function requestsPerLine(): Promise<Row[]> {
   const bench = await openBench({ concurrency: 20, latencyMs: 0, pollMs: 500 });
   try {
     const neon = await eachKind(bench, 'neon.branch', [10, 60]);
     const writes = kinds.map((kind) => writesRow(kind, neon[kind]));
-    if (check) return writes;
     const others = {
       'clerk.redirect_allow': await eachKind(bench, 'clerk.redirect_allow', [2, 12]),
       'vercel.env': await eachKind(bench, 'vercel.env', [2, 12]),

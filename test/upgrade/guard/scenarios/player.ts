@@ -1,6 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { largeYoungGeneration } from '../../../support/young-generation.ts';
 import type { Recording, RecordingRequest } from './recorder.ts';
 
 /** Relative to a tree. */
@@ -25,7 +24,7 @@ export function playerIn(tree: string, plant?: Plant): Player {
   const start = (): ChildProcess =>
     fork(join(tree, recorderFolder, 'recorder.ts'), {
       cwd: tree,
-      execArgv: [...largeYoungGeneration, ...preloads.map(({ href }) => `--import=${href}`)],
+      execArgv: preloads.map(({ href }) => `--import=${href}`),
       env: { ...process.env, ...plant?.variables },
     });
   return {
