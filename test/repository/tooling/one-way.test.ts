@@ -66,6 +66,7 @@ const rules = [
       'functions/cli/backends/remote/aws-problem.ts',
       'functions/cli/parser-error.ts',
       'shared/iac/pulumi/diagnostics.ts',
+      'shared/platform/aws/aws-errors.ts',
       'shared/platform/aws/codebuild-runner.ts',
       'shared/platform/github/failed-call.ts',
       'shared/yaml/shape-problems.ts',
