@@ -5,11 +5,13 @@ import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { inlinePem, type PostgresAddress, parseAddress } from '../../../../shared/platform/postgres/address.ts';
 import type { JobContext } from '../../driver/driver.ts';
 
-/** The address with the certificates that the command had. Their paths start in its folder. */
+/** The address with the TLS settings and certificates that the command had. Their paths start in its folder. */
 export function addressFor({ work, source, inherited }: JobContext<CommandWork>, url: string): PostgresAddress {
   const folder = join(source, work.root.path);
   const environment = { ...inherited, ...work.command.environment };
-  const address = parseAddress(url);
+  // Without a mode in the URL, only loopback is reached in plain text. As in libpq, PGSSLMODE can forbid that.
+  const needsTls = ['require', 'verify-ca', 'verify-full'].includes(environment['PGSSLMODE'] ?? '');
+  const address = parseAddress(needsTls ? `${url}${url.includes('?') ? '&' : '?'}ssl=true` : url);
   const inUrl = Object.entries(address.files).map(([name, path]) => [name, resolve(folder, path)]);
   const read = (name: string): string[] => {
     const path = environment[name] && resolve(folder, environment[name]);
