@@ -74,6 +74,12 @@ export const driftFoundKey = (scope: string, line: string): Key => ({
   sk: `${driftFoundPrefix}${encodePart(line)}`,
 });
 
+/** The outside edits of one stack that its state may have copied. Not fenced, and separate from the ledger. */
+export const knownEditsKey = (scope: string, stack: string): Key => ({
+  pk: scopePartition(scope),
+  sk: `EDITS#${encodePart(stack)}`,
+});
+
 export const claimKey = (identityHash: string): Key => ({ pk: `CLAIM#${identityHash}`, sk: 'CLAIM' });
 /** How far the uses that older versions did not record have been derived from receipts. */
 export const derivedUsesKey: Key = { pk: 'MIGRATION#uses', sk: 'PROGRESS' };

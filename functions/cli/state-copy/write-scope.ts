@@ -7,6 +7,7 @@ import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Change, Item } from '../../../shared/ports/table.ts';
 import { dropClaim, readClaim } from '../../../shared/store/lease/claim.ts';
 import { appliedFence } from '../../../shared/store/lease/lease.ts';
+import { reencryptEdits } from '../../../shared/store/scans/known-edits.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { ledgerKey, ledgerPrefix, type ScopeAddress, scopeKey, scopePartition } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
@@ -17,7 +18,7 @@ import { concurrentCopy } from './receipts.ts';
 import { contentOf, partFor, receiptKeyIn, type Transfer, unchangedSince } from './transfer.ts';
 
 /** Accepted drift and what scans found. The other overrides are decisions about one run. */
-const isDriftRecord = ({ sk }: Item): boolean => /^(ACCEPT|DRIFT)#/.test(sk);
+const isDriftRecord = ({ sk }: Item): boolean => /^(ACCEPT|DRIFT|EDITS)#/.test(sk);
 const isReplaced = (item: Item): boolean => isDriftRecord(item) || item.sk.startsWith(ledgerPrefix);
 
 /** Replaces what an earlier copy left there. Each write fails if the item has changed since the target was read. */
@@ -48,7 +49,11 @@ function convertItems(
   to: Part,
   existing: readonly Item[],
 ): Map<string, Record<string, unknown>> {
-  const next = new Map(items.filter(isDriftRecord).map((item) => [item.sk, contentOf(item)]));
+  const [before, after] = [keysOfPart(from).sealing, keysOfPart(to).sealing];
+  const records = items
+    .filter(isDriftRecord)
+    .map((item) => ('sealed' in item ? reencryptEdits(item, before, after) : item));
+  const next = new Map(records.map((item) => [item.sk, contentOf(item)]));
   for (const line of ledger) {
     const converted = ledgerLineCodec.encode(convertLine(line, at.repository, from, to));
     next.set(ledgerKey(scopeKey(at), line.line).sk, { ...contentOf(converted as Item), format: 1 });

@@ -5,6 +5,8 @@ import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terra
 import { readTerraformState } from '../../../shared/drift/readers/terraform-state.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { changesOfPlan, valuesOfPlan } from '../../../shared/iac/terraform/changes.ts';
+import type { ComparedPlan } from '../../../shared/iac/terraform/edits-of-plan.ts';
+import { recordedAddress, rowsIn, withExpectedValues } from '../../../shared/iac/terraform/restore-expected.ts';
 import { UnsupportedPlanError } from '../../../shared/iac/values/unsupported-plan.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { hasValue, optionalChild, rootNode } from '../../../shared/json/json-node.ts';
@@ -20,18 +22,18 @@ import { maskDrift } from '../stack/mask-drift.ts';
 import { readerContext } from '../stack/reader-context.ts';
 
 /** Parsed `show -json` output for a plan. */
-export interface PlanDocument {
+export interface PlanDocument extends ComparedPlan {
   readonly bytes: Uint8Array;
-  readonly json: Json;
   readonly changes: readonly StackChange[];
-  readonly drift: readonly DriftFields[];
 }
 
 /** @throws ToolFailed `not-understood`, with the address where there is one. */
 export function readPlan(bytes: Uint8Array, job: StackContext, uses: AttributeUses): PlanDocument {
   return parseOrFail(() => {
-    const json = parseJson(inputBytes(bytes));
-    markPlan(rootNode(json), { mark: job.log.addSecret });
+    const printed = parseJson(inputBytes(bytes));
+    const json = withExpectedValues(printed, job.work.knownEdits ?? []);
+    // The state's copy of an edited secret is only in the printed plan.
+    for (const one of new Set([printed, json])) markPlan(rootNode(one), { mark: job.log.addSecret });
     job.log.addSecret(replacedSecrets(valuesOfPlan(json).values(), job.log.mask));
     const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
@@ -40,6 +42,7 @@ export function readPlan(bytes: Uint8Array, job: StackContext, uses: AttributeUs
       bytes,
       json,
       changes,
+      unsaved: new Set(rowsIn(printed, 'resource_drift').map(recordedAddress)),
       drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine, uses }).records, job.log.maskValue),
     };
   });

@@ -15,6 +15,7 @@ import { callFailed, type StreamResult } from './call-result.ts';
 import type { Calls } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
 import { diffOf, jsonOf, type PlanDocument, readPlan } from './documents.ts';
+import { findEdits } from './find-edits.ts';
 import type { SavePlan } from './saved-plan.ts';
 import { unchangedPlan } from './state-outline.ts';
 import { variableFiles } from './variable-files.ts';
@@ -66,6 +67,7 @@ export async function createPlan(
     ...diffOf(job, json, changes),
     ...jsonOf(job, shown),
     drift,
+    ...(await findEdits(job, calls, shown)),
     ...(state === undefined ? {} : { state }),
     ...(bytes === undefined ? {} : { saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) } }),
     outputs: outputsOfPlan(json),

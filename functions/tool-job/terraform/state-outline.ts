@@ -44,6 +44,8 @@ export async function unchangedPlan(
   const { work } = job;
   // An undeclared variable causes a warning, so such a plan is not quiet.
   if (work.drift || work.destroys || result.hasChanges || !needsNoMarks(job, result)) return undefined;
+  // The state may hold these edits, so only the plan's document tells whether they are still live.
+  if (work.knownEdits?.length) return undefined;
   const state = stateLeftAsIs(file, await calls.pulledText());
   if (state && hasUndeclaredParts(state.resources, readAttributeUses(job.root, calls.data, work.tool)))
     return undefined;

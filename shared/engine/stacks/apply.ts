@@ -22,6 +22,7 @@ import { begunEntry, withEarlierJob } from './entry.ts';
 import { finishApply, identityFields, markStale, staleMessage, stateLimits } from './finish-apply.ts';
 import { checkStackRunnable, lastSeenOf, stackLabel, stackOwnedByOther, stackRequest } from './job.ts';
 import { isRecordedState, isSettled } from './judge-state.ts';
+import { withEditsLeft } from './known-edits.ts';
 import { wantedOutputs } from './outputs.ts';
 import { planStack, resolveStack } from './plan.ts';
 import { recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
@@ -41,7 +42,7 @@ export async function applyStack(
   begun: boolean,
 ): Promise<JobOutcome> {
   const job: StackApplyContext = { ...base, resolved: await resolveStack(base, stackOp) };
-  return begun ? pollApply(job) : startApply(job);
+  return withEditsLeft(job, job.resolved, await (begun ? pollApply(job) : startApply(job)));
 }
 
 /** Checks the approval and claims the stack before the tool may write. */

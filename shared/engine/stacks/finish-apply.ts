@@ -30,6 +30,7 @@ import {
 import { excludedResult } from './excluded.ts';
 import { encryptInputs } from './inputs.ts';
 import { stackLabel } from './job.ts';
+import { rememberEdits, settleEdits } from './known-edits.ts';
 import { missingOutputs, storeStackOutputs } from './outputs.ts';
 import { withPartsOfLedger } from './parts.ts';
 import { failureProblem, listAddresses, lostProblem, wroteNothing } from './problem.ts';
@@ -109,6 +110,8 @@ async function recordSuccess(
   const facts = writes ? { ...after, by: job.run.id } : after;
   // mutation-point: selection.targeted-entry
   const isWhole = !isTargeted(job.run, line.spec.id);
+  if (outcome.plan) await rememberEdits(job, resolved, outcome.plan);
+  await settleEdits(job, resolved, outcome.changes);
   const later = {
     from: serialBefore(job, outcome.plan),
     createdNothing: !hasCreates(outcome.changes),
@@ -212,6 +215,13 @@ async function recordFailure(
   else {
     const observed = failure.observed && observedState(job, failure.observed);
     await relistState(job, observed);
+    if (failure.planned) await rememberEdits(job, job.resolved, failure.planned);
+    const done = new Set(failure.done);
+    await settleEdits(
+      job,
+      job.resolved,
+      planned.filter(({ address }) => done.has(address)),
+    );
     const later = { from: serialBefore(job, failure.planned), createdNothing: !hasCreates(planned) };
     const isUnsaved = hasUnsavedWrites(failure) && !later.createdNothing;
     const copy = failure.unsavedState === undefined ? undefined : line.spec.id;

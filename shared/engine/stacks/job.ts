@@ -15,8 +15,10 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec, StackSpec } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
+import { readKnownEdits } from '../../store/scans/known-edits.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { type Owner, ownedByOther } from '../inspect/ownership-conflict.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -225,6 +227,7 @@ async function buildToolWork(
     variables: stack.variables,
     secretVariables: stack.secretVariables,
     ...(await setupWork(job, resolved, command)),
+    ...(await knownEditsFor(job, resolved, command)),
     ...(stack.structured ? { structured: stack.structured } : {}),
     ...clusterWork(resolved.isAdopted ? keepingVolumes(stack.cluster) : stack.cluster, given, {
       ...resolved.may,
@@ -252,6 +255,16 @@ async function buildToolWork(
     fingerprintKey: stackFingerprintKey(ports.keys.fingerprint, identityHash(identity)),
     timeoutMs: timeLimitOf(given, purpose).timeLimitMs,
   };
+}
+
+/** Only a job that makes a new plan compares live values. */
+async function knownEditsFor(
+  { ports, run }: StackContext,
+  { stack, identity }: ResolvedStack,
+  command: StackCommand,
+): Promise<Pick<ToolWork, 'knownEdits'>> {
+  if (stack.cluster || command.destroys || command.do === 'apply') return {};
+  return { knownEdits: await readKnownEdits(ports, { scope: runScope(run), stack: identity.key }) };
 }
 
 /** Secrets inside lists, maps, backend settings and `setup_env`, and the kubeconfig. The values next to them are not masked. */

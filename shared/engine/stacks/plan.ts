@@ -8,7 +8,7 @@ import type { StackOp } from '../../model/op/kinds.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
-import { isScan } from '../../model/run/run-kind.ts';
+import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
@@ -39,6 +39,7 @@ import {
   stackRequest,
   stackSpecOf,
 } from './job.ts';
+import { rememberEdits } from './known-edits.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
 import { withPartsOfLedger } from './parts.ts';
 import { failureProblem, lostProblem } from './problem.ts';
@@ -159,12 +160,13 @@ export async function planStack(
     },
   };
   const plan = await withPartsOfLedger(job, outcome.plan);
+  if (appliesPlan(run.kind)) await rememberEdits(job, resolved, plan);
   if (canDeferChanges(job, resolved, plan)) return deferredResult(job, resolved, plan, found);
   const response = await plannedResult(job, resolved, plan, found);
   if (!isScan(run.kind) || !('result' in response) || response.result.problem) return response;
-  const scanned = (await (isReadValid?.() ?? true))
-    ? scannedStack(resolved.identity, plan, line.spec.ignores ?? [])
-    : discardedScan;
+  const isValid = await (isReadValid?.() ?? true);
+  if (isValid && entryOf(job.ledger, resolved.identity)) await rememberEdits(job, resolved, plan);
+  const scanned = isValid ? scannedStack(resolved.identity, plan, line.spec.ignores ?? []) : discardedScan;
   return { ...response, result: { ...response.result, scanned } };
 }
 

@@ -3,6 +3,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, withoutSavedPlan } from '../../model/approval/effect.ts';
+import { isOverwritten, type KnownEdit, overlaps } from '../../model/iac/known-edit.ts';
 import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
@@ -24,6 +25,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   const shown = new Map(stackChanges(identity.key, plan).map((change) => [change.key, change]));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const drifted = new Map(plan.drift.filter(hasDrifted).map((record) => [record.address, record]));
+  const edits = Map.groupBy(plan.edits ?? [], ({ address }) => address);
   const inputs = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
     const key = inStack(identity.key, address);
     return {
@@ -34,6 +36,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
       change: changes.get(address),
       shown: shown.get(key),
       record: drifted.get(address),
+      edits: edits.get(changes.get(address)?.previousAddress ?? address) ?? [],
     };
   });
   // An undeclared part can stay for good, and must not hide pending outputs for that long.
@@ -107,6 +110,7 @@ interface ScanInput {
   readonly change: StackChange | undefined;
   readonly shown: ShownChange | undefined;
   readonly record: DriftFields | undefined;
+  readonly edits: readonly KnownEdit[];
 }
 
 interface ClassifiedResource extends ScanInput {
@@ -144,11 +148,28 @@ function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResou
     address: effectAddress,
     ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
     ...(isReported && hasUnignoredParts(one) && { hasParts: true }),
+    ...(isReported && definedFields({ stays: staysOf(one) })),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),
     ...(effect && (isReported || pending || appliedWithOthers) ? { effect } : {}),
   };
+}
+
+/** What applying the plan would leave of the resource's drift. A value that the provider computes follows the others. */
+function staysOf({ effect, change, record, fields, edits }: ClassifiedResource): ScannedResource['stays'] {
+  if (!effect || !isWrite(effect) || !change?.actions.some((action) => action !== 'none')) return 'all';
+  const isDeleted = change.actions.includes('delete');
+  const editAt = (path: string): KnownEdit | undefined =>
+    edits.find((one) => one.status === 'open' && overlaps(one.path, path));
+  const paths = fields.map(({ path }) => path).filter((path) => editAt(path)?.kind !== 'side-effect');
+  const left = paths.filter((path) => {
+    const edit = editAt(path);
+    const isPart = record?.attributes?.some((one) => one.path === path && one.part !== undefined);
+    return isPart ? !isDeleted : edit !== undefined && !isOverwritten(edit, change);
+  });
+  if (left.length === 0) return undefined;
+  return left.length === paths.length ? 'all' : left;
 }
 
 const hasUnignoredParts = ({ record, fields }: ClassifiedResource): boolean =>

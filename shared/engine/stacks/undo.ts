@@ -17,6 +17,7 @@ import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { noteDeleted, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { updateKnownEdits } from '../../store/scans/known-edits.ts';
 import { type LedgerContext, moreWarnings, previousUndoOutcome } from '../apply/intents.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
@@ -192,6 +193,7 @@ async function release(
     destroyed: [...earlier.destroyed, ...(more.destroyed ?? [])],
     ...moreWarnings(earlier, more.warnings),
   };
+  await updateKnownEdits(job.ports, { scope: job.scope, stack: entry.key }, () => []);
   const ledger = await removeEntry(job, entry, outcome, record);
   await unlistStack(job.ports, stateKeys(knownState(entry.stack as StackEntry), job.scope), entry);
   await dropClaim(job.ports, entry, claim);

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { setApartReasons, statuses } from '../../drift/format/record.ts';
 import { codec } from '../../json/codec.ts';
 import { tryParseJson } from '../../json/try-parse.ts';
+import { editKinds, editStatuses } from '../../model/iac/known-edit.ts';
 import { maxParts, maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
 import { maxAttributeDigests } from '../diff/attribute-digests.ts';
@@ -66,6 +67,15 @@ const drift = z.looseObject({
   setApart: z.array(z.object({ path: text, reason: z.enum(setApartReasons) })).optional(),
 });
 
+const edit = z.object({
+  address: text,
+  path: z.string(),
+  kind: z.enum(editKinds),
+  expected: z.string().optional(),
+  marks: z.string().optional(),
+  status: z.enum(editStatuses),
+});
+
 const kept = z.array(z.object({ address: text, reason: text })).optional();
 
 const digests = z.array(z.string().regex(/^[0-9a-f]{16}$/)).max(maxAttributeDigests);
@@ -76,6 +86,7 @@ const plan = z.object({
   json: z.base64().optional(),
   changes: z.array(change),
   drift: z.array(drift),
+  edits: z.array(edit).optional(),
   state: state.optional(),
   saved: z.object({ bytes: z.base64(), sha256: z.string().regex(/^[0-9a-f]{64}$/) }).optional(),
   outputs,

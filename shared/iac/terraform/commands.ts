@@ -12,6 +12,8 @@ export const initArgs: readonly string[] = ['init', '-input=false', '-no-color']
 /** Run this without `TF_WORKSPACE`, or that workspace is listed even if it does not exist. */
 export const workspaceListArgs: readonly string[] = ['workspace', 'list', '-no-color'];
 
+export const providerSchemaArgs: readonly string[] = ['providers', 'schema', '-json'];
+
 export const statePullArgs: readonly string[] = ['state', 'pull'];
 
 /** The tool rejects the push if the backend's state is newer or has another lineage. */

@@ -45,7 +45,6 @@ import { lineCommitsAfter } from '../../store/receipts/releases.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
-import { clearAppliedDrift } from '../../store/scans/clear-applied-drift.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import {
   channelKey,
@@ -321,7 +320,6 @@ async function recordReceiptAndEnd(
   // Only an installation lists its scopes on a schedule.
   if (ports.codeHost.deliveries && ledger.every(({ entries }) => entries.length === 0))
     await archiveHead(ports, runAddress(run), saved);
-  await clearAppliedDrift(ports, run, report, ledger);
   await endRun(ports, run, report, key, lines);
 }
 

@@ -3,6 +3,7 @@ import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { CloudIdentities } from '../config/cloud-access.ts';
 import type { Scalar } from '../config/plan.ts';
 import type { ClusterWork, Hook, HookChange, KeptObject, TakenObject } from './cluster-work.ts';
+import type { KnownEdit } from './known-edit.ts';
 import type { StateFacts } from './state-facts.ts';
 
 export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi' | 'helm' | 'kubectl';
@@ -150,6 +151,8 @@ export interface ToolWork extends JobWork {
   readonly asks?: true;
   /** The `content` of the state as the last apply left it. */
   readonly lastSeen?: string;
+  /** Edits that earlier jobs found. If this is set, a new plan reports them while they are live, and returns `edits`. */
+  readonly knownEdits?: readonly KnownEdit[];
 }
 
 export type StateLimits = Pick<ToolWork, 'expects' | 'deletable' | 'takesOver'>;
@@ -300,6 +303,8 @@ export interface StackPlan {
   readonly changes: readonly StackChange[];
   /** Drift records of every status. `drifted` and `missing` mean changed outside Lockkeeper. */
   readonly drift: readonly DriftFields[];
+  /** The edits behind `drift`, and the job's `knownEdits`. Unmasked. */
+  readonly edits?: readonly KnownEdit[];
   readonly state?: StateVersion;
   /** The saved plan, base64, and its SHA-256, hex. Absent where the tool saves none. */
   readonly saved?: { readonly bytes: string; readonly sha256: string };

@@ -327,6 +327,9 @@ export const clusterNotes = {
 /** The note on a stack that its own configuration excludes. */
 export const excludedStackNote = 'excluded';
 
+/** The note that lists a stack's outside edits which its apply has left in place. */
+export const notRevertedNote = 'not reverted';
+
 /** A skipped or excluded stack, or a line that a rollback leaves, is `unchanged` whatever its live state. */
 export const isSkippedStack = ({ notes }: Pick<LineReport, 'notes'>): boolean =>
   (notes?.[skippedStackNote] ?? notes?.[excludedStackNote] ?? notes?.[stayNote]) !== undefined;

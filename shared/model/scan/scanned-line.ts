@@ -24,6 +24,8 @@ export interface ScannedResource {
   readonly drifted?: 'changed' | 'missing' | 'replaced';
   /** The drift includes an undeclared part, which an update does not revert. */
   readonly hasParts?: true;
+  /** For a stack: the drifted paths that its plan leaves as they are. `all`: the plan reverts nothing of this resource. */
+  readonly stays?: 'all' | readonly string[];
   readonly pending?: true;
   /** A user accepted the difference for a limited time, so it does not count as drift. */
   readonly accepted?: NonNullable<DriftItem['accepted']>;

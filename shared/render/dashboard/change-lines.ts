@@ -36,7 +36,7 @@ function side(one: Side, other: Side): string {
 }
 
 export function driftLine(resource: DriftedResource): string {
-  const { line, label, kind, fields: paths, firstSeen, lastClean, lastRun } = resource;
+  const { line, label, kind, fields: paths, stays, firstSeen, lastClean, lastRun } = resource;
   const listed = capped(
     paths.map(({ path, before, after }) =>
       before === undefined && after === undefined
@@ -49,7 +49,12 @@ export function driftLine(resource: DriftedResource): string {
     lastClean === undefined ? '' : `last in sync ${formatUtc(lastClean)}`,
     lastRun === undefined ? '' : `last applied by run ${runName(lastRun)}`,
   ].filter((text) => text !== '');
-  return `- ${driftedLabels[kind]}: ${code(label)}, line ${code(line)}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}${history.length === 0 ? '' : ` (${history.join('; ')})`}\n`;
+  return `- ${driftedLabels[kind]}: ${code(label)}, line ${code(line)}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}${history.length === 0 ? '' : ` (${history.join('; ')})`}${staysText(stays)}\n`;
+}
+
+function staysText(stays: DriftedResource['stays']): string {
+  if (stays === undefined) return '';
+  return `. **No apply reverts ${stays === 'all' ? 'this' : capped(stays.map((path) => code(path, 80))).join(', ')}.**`;
 }
 
 const value = (text: string | undefined): string => (text === undefined ? '*(not shown)*' : code(text, 40));

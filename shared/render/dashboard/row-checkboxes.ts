@@ -2,7 +2,7 @@ import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import { markerRun } from '../../store/dashboard/checkbox-warning.ts';
-import { type Row, rowState } from '../../store/dashboard/row.ts';
+import { type Row, repairCounts, rowState } from '../../store/dashboard/row.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import type { DashboardData } from './dashboard-data.ts';
@@ -19,7 +19,7 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
   if (pending?.digest !== undefined)
     add('apply', markerRun(row, pending), pending.digest, `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
   if (drift?.digest !== undefined)
-    add('repair', markerRun(row, drift), drift.digest, repairText(drift.counts, isStack));
+    add('repair', markerRun(row, drift), drift.digest, repairText(repairCounts(drift), isStack));
   return boxes;
 }
 
@@ -58,5 +58,7 @@ function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolea
 }
 
 /** A tool applies its whole plan, so applying a stack also repairs its drift. */
-const stackSuffix = (drift: Row['drift']): string =>
-  ` · applies the whole stack${drift ? ` and repairs ${count(sum(drift.counts), 'drifted resource')}` : ''}`;
+function stackSuffix(drift: Row['drift']): string {
+  const repaired = drift ? sum(repairCounts(drift)) : 0;
+  return ` · applies the whole stack${repaired > 0 ? ` and repairs ${count(repaired, 'drifted resource')}` : ''}`;
+}

@@ -10,6 +10,9 @@ import type { CommandTarget } from './dashboard-data.ts';
 export const partsAdvice =
   'No repair reverts a policy, rule or setting that no resource declares. Remove it, import it, or add its path to `drift.ignore` in `lockkeeper.yaml`.';
 
+export const staysAdvice =
+  'No apply reverts an edit of an attribute that the configuration does not set. Undo it by hand, set the attribute in the configuration, or add its path to `drift.ignore` in `lockkeeper.yaml`.';
+
 export const rowName = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string =>
   `${line === undefined ? '' : `stack ${code(line)} of `}${code(plan)} in ${code(environment)}`;
 
@@ -87,10 +90,8 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
     notes.push(`📋 Long lists are summarized. List every resource: ${code(command)}`);
   }
   if (drift?.resources.some(({ hasParts }) => hasParts)) notes.push(`✋ ${partsAdvice}`);
-  if (repaired && !(applied && applied.at > repaired.at))
-    notes.push(
-      `🔧 Drift repaired${byText(repaired.by)} in run ${runName(repaired.run, at)} on ${formatUtc(repaired.at)}.`,
-    );
+  if (drift?.resources.some(({ stays, hasParts }) => stays && !hasParts)) notes.push(`✋ ${staysAdvice}`);
+  if (repaired && !(applied && applied.at > repaired.at)) notes.push(repairNote(repaired, at));
   if (lastFailed) {
     const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(
@@ -113,6 +114,14 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
     );
   }
   return notes;
+}
+
+function repairNote({ by, run, at, unread, left }: NonNullable<Row['repaired']>, target: CommandTarget): string {
+  const when = `${byText(by)} in run ${runName(run, target)} on ${formatUtc(at)}`;
+  if (unread) return `🔧 Repair applied${when}. The drift stays listed until a scan shows that it is gone.`;
+  return left
+    ? `🔧 Repair applied${when}. A later scan still found the drift that is listed here.`
+    : `🔧 Drift repaired${when}.`;
 }
 
 const isSummarized = ({ line, pending, drift }: Row): boolean =>

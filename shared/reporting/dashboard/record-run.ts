@@ -26,6 +26,7 @@ import {
 import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { issueKey } from '../../table/keys.ts';
+import { afterPendingApplied } from './drift-after-run.ts';
 import { type RowProblem, rowProblem } from './row-problem.ts';
 import { type StackRowResult, stackResultPatch } from './stack-result.ts';
 
@@ -155,7 +156,7 @@ function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: A
   const source = { run: run.id, commit: run.commit, asOf };
   if (status === 'complete' && appliesPlan(kind))
     return { ...applied(before, run, report, source), lastFailed: undefined };
-  if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, lastRead: source };
+  if (status === 'complete' && invalidatesRow(report)) return { ...resetRow(kind), lastRead: source };
   if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
   if (hasFailedButWaits(report)) return {};
   if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
@@ -169,7 +170,7 @@ function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: A
   return { ...unsure, lastFailed: { run: run.id, status, code, at: report.finishedAt } };
 }
 
-/** Updates a row after a successful apply. A dashboard request only clears the part that its checkbox covered. A repair does not change the deployed commit. */
+/** Updates a row after a successful apply. Its drift stays until a scan. A repair does not change the deployed commit. */
 function applied(
   before: RowContent,
   { id, commit, request }: Run,
@@ -186,13 +187,11 @@ function applied(
   const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
   return {
     ...(hasReleased ? { applied: { ...done, commit } } : {}),
-    ...(isRepair && !wroteNothing(report) ? { repaired: done } : {}),
+    ...(isRepair && !wroteNothing(report) ? { repaired: { ...done, unread: true } } : {}),
     ...(dashboardRequest ? {} : { unsure: undefined, orphans: orphans === 0 ? undefined : orphans }),
     failed: undefined,
     lastRead: source,
-    ...(isRepair ? {} : { pending: undefined }),
-    // The apply checkbox does not repair drift, so the drift stays in the row.
-    drift: dashboardRequest?.box === 'apply' ? before.drift : undefined,
+    ...(isRepair ? {} : afterPendingApplied(before, source)),
   };
 }
 

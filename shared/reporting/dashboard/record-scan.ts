@@ -23,6 +23,7 @@ import {
 } from '../../store/dashboard/row-store.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { issueKey } from '../../table/keys.ts';
+import { repairAfterRead } from './drift-after-run.ts';
 import {
   countByKind,
   countedAs,
@@ -151,10 +152,13 @@ function driftAndCheckOf(before: RowContent, findings: Findings, source: Source,
   const remembered = new Set(
     lines.filter(({ resources }) => resources.some(({ drifted }) => drifted !== undefined)).map(({ id }) => id),
   );
-  if (known.some(({ line }) => unscanned.has(line) && !remembered.has(line))) return { check };
+  // A stack's checkbox needs the tool's whole plan, which only the row still has.
+  if (known.some(({ line }) => unscanned.has(line) && (isOfStack(lines) || !remembered.has(line)))) return { check };
+  const drift = driftOf(before.drift, findings, source);
   return {
-    drift: driftOf(before.drift, findings, source),
+    drift,
     check,
+    ...(known.every(({ line }) => !unscanned.has(line)) && { repaired: repairAfterRead(before, drift) }),
     ...(partial ? mergePendingDrift(before, lines) : {}),
   };
 }
@@ -219,10 +223,13 @@ function driftOf(before: Drift | undefined, { lines, repair }: Findings, source:
   );
   if (resources.length === 0) return undefined;
   const { listed, more } = truncateToFit(isOfStack(lines) ? groupDrifted(resources) : resources);
+  const reverted = resources.filter(({ stays }) => stays !== 'all');
+  const digest = reverted.length > 0 ? repair?.digest : undefined;
   return {
-    ...stableSource(before, repair?.digest, source),
-    ...(repair ? { digest: repair.digest } : {}),
+    ...stableSource(before, digest, source),
+    ...definedFields({ digest }),
     counts: countByKind(resources.map(({ kind }) => kind)),
+    ...(reverted.length < resources.length && { repairs: countByKind(reverted.map(({ kind }) => kind)) }),
     resources: listed,
     ...more,
   };
@@ -231,7 +238,7 @@ function driftOf(before: Drift | undefined, { lines, repair }: Findings, source:
 /** Swaps `before` and `after`: a plan goes from live to desired, but drift is shown from desired to live. */
 function driftedOf(
   { id, cleanAt, lastRun }: LineFinding,
-  { label, drifted, change, firstSeen, hasParts }: KnownResource,
+  { label, drifted, change, firstSeen, hasParts, stays }: KnownResource,
 ): DriftedResource {
   const fields = (change?.fields ?? []).map(({ path, before, after }) => ({
     path,
@@ -243,7 +250,7 @@ function driftedOf(
     label,
     kind: kindOf(drifted as NonNullable<KnownResource['drifted']>),
     fields,
-    ...definedFields({ hasParts, firstSeen, lastClean: cleanAt, lastRun }),
+    ...definedFields({ hasParts, stays, firstSeen, lastClean: cleanAt, lastRun }),
   };
 }
 

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
-import { isSkippedStack, type RunReport } from '../../model/run/report.ts';
+import { type LineReport, notRevertedNote, type RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
@@ -8,7 +8,7 @@ import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { ScanOptions } from '../../model/scan/scan-options.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { readStackRows } from '../../store/dashboard/row-store.ts';
+import { readRowsOfPlan } from '../../store/dashboard/row-store.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { readDriftStates } from '../../store/scans/drift-state.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
@@ -26,31 +26,34 @@ export async function rescanAfterRun(
   const removed = report.status === 'complete' && invalidatesRow(report);
   const appliedPart = (report.selection ?? report.rollback ?? report.repairs) !== undefined && !wroteNothing(report);
   if (!removed && !appliedPart && !leftStateUnknown(report) && !isBlockedByDrift(run, report))
-    return rescanUndeclaredParts(ports, run, report);
+    return rescanFindings(ports, run, report);
   if (await affectsDashboard(ports, run, report)) await rescanRow(ports, run);
 }
 
-/** An apply keeps the findings of undeclared parts, though it may have imported or removed them. */
-async function rescanUndeclaredParts(
+/** No run ends a finding, so the lines that have one are read again. So are stacks whose apply left an edit. */
+async function rescanFindings(
   ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>,
   run: Run,
   report: RunReport,
 ): Promise<void> {
-  const roots = report.lines
-    .filter((line) => line.adapter === 'terraform' && !isSkippedStack(line))
-    .flatMap(({ id, status }) => (status === 'applied' || status === 'unchanged' ? id : []));
-  if (!appliesPlan(report.kind) || roots.length === 0) return;
-  if (run.scan.watched) {
-    const known = await readDriftStates(ports, runScope(run));
-    const lines = roots.filter((id) => known.get(id)?.drifted?.some(({ hasParts }) => hasParts));
-    if (lines.length > 0) await scanTip(ports, run, { by: 'push', slot: run.id, lines });
-  } else if (run.scan.onDashboard) {
-    // With scheduled scans off, the rows are the only record of drift.
-    const rows = await readStackRows(ports.table, rowAddressOf(run));
-    if (rows.some(({ line, drift }) => roots.includes(line) && drift?.resources.some(({ hasParts }) => hasParts)))
-      await rescanRow(ports, run);
-  }
+  const { watched, onDashboard } = run.scan;
+  if (!appliesPlan(report.kind) || !(watched || onDashboard) || !report.lines.some(isDone)) return;
+  const states = watched ? [...(await readDriftStates(ports, runScope(run))).values()] : [];
+  const rows = onDashboard ? await readRowsOfPlan(ports.table, rowAddressOf(run)) : [];
+  const known = new Set([
+    ...states.filter(({ drifted, failed }) => drifted ?? failed).map(({ line }) => line),
+    ...rows.flatMap(({ drift }) => drift?.resources.map(({ line }) => line) ?? []),
+    ...report.lines.filter(({ notes }) => notes?.[notRevertedNote] !== undefined).map(({ id }) => id),
+  ]);
+  if (known.size === 0) return;
+  // With scheduled scans off, only a full scan finds the lines that a truncated row leaves out.
+  const isWhole = !watched && rows.some(({ line, drift }) => line === undefined && drift?.more);
+  const isRemoved = !isDashboardRun(run) && [...known].some((id) => report.lines.every((line) => line.id !== id));
+  const lines = isWhole || isRemoved ? {} : { lines: [...known].sort() };
+  await scanTip(ports, run, { by: watched ? 'push' : 'person', slot: run.id, ...lines });
 }
+
+const isDone = ({ status }: LineReport): boolean => status === 'applied' || status === 'unchanged';
 
 /** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
 const isBlockedByDrift = ({ request }: Run, report: RunReport): boolean =>
@@ -61,7 +64,10 @@ export async function rescanFromStoredReport(
   ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>,
   run: Run,
 ): Promise<void> {
-  if (run.progress.report === undefined || (!run.scan.onDashboard && !isRemoval(run.kind) && run.kind !== 'recover'))
+  if (
+    run.progress.report === undefined ||
+    (!run.scan.onDashboard && !run.scan.watched && !isRemoval(run.kind) && run.kind !== 'recover')
+  )
     return;
   const stored = await ports.objects.get(run.progress.report);
   if (stored) await rescanAfterRun(ports, run, reportOfJson(stored.body));

@@ -41,7 +41,7 @@ export const groupPending = (changes: readonly PendingChange[]): PendingChange[]
 export const groupDrifted = (resources: readonly DriftedResource[]): DriftedResource[] =>
   groupEqual(resources, {
     labelOf: ({ label }) => label,
-    keyOf: ({ kind, fields }) => [kind, fields],
+    keyOf: ({ kind, fields, stays }) => [kind, fields, stays],
     isDestructive: ({ kind }) => kind === 'gone',
     relabel: (one, label) => ({ ...one, label }),
   });

@@ -1,10 +1,17 @@
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
-import { excludedStackNote, isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
+import {
+  excludedStackNote,
+  isSkippedStack,
+  type LineReport,
+  notRevertedNote,
+  type RunReport,
+} from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Source } from '../../store/dashboard/row.ts';
 import { type RowContent, type RowPatch, resetRow } from '../../store/dashboard/row-store.ts';
 import { invalidatesRow } from '../../store/dashboard/run-outcome.ts';
+import { afterPendingApplied } from './drift-after-run.ts';
 import { rowProblem } from './row-problem.ts';
 
 /** A run's result for one stack. `live`: the tool refreshed the live state. */
@@ -21,7 +28,7 @@ export function stackResultPatch(
   source: Source,
   end: StackRowResult | undefined,
 ): RowPatch {
-  if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, lastRead: source };
+  if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow(report.kind), lastRead: source };
   if (!end || !appliesPlan(report.kind)) return {};
   // Nothing was read, and a checkbox could apply nothing.
   if (end.line.notes?.[excludedStackNote] !== undefined)
@@ -35,8 +42,9 @@ export function stackResultPatch(
     case 'applied':
     case 'unchanged':
       return {
-        ...done(run, report, source),
-        ...(end.live ? { ...keepUndeclaredParts(before), check: undefined } : keepDriftWithoutCheckbox(before)),
+        ...done(run, report, source, end.line),
+        ...afterPendingApplied(before, source),
+        ...(end.live && { check: undefined }),
       };
     case 'failed':
     case 'rolled_back':
@@ -54,29 +62,23 @@ export function stackResultPatch(
 }
 
 /** A repair restores earlier values, so it does not change the deployed commit. */
-function done({ id, commit, request }: Run, { finishedAt }: RunReport, source: Source): RowPatch {
+function done({ id, commit, request }: Run, { finishedAt }: RunReport, source: Source, line: LineReport): RowPatch {
   const dashboardRequest = dashboardRequestOf({ request });
   const by = dashboardRequest?.by ?? request.triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
+  const isRepair = dashboardRequest?.box === 'repair';
   return {
-    ...(dashboardRequest?.box === 'repair' ? { repaired: done } : { applied: { ...done, commit } }),
+    ...(!isRepair && { applied: { ...done, commit } }),
+    ...(isRepair && line.status === 'applied' && { repaired: { ...done, unread: true } }),
     failed: undefined,
     lastFailed: undefined,
-    unsure: undefined,
-    pending: undefined,
+    // The run's own plan has found an edit, which the row may not list yet.
+    unsure: line.notes?.[notRevertedNote] === undefined ? undefined : true,
     lastRead: source,
   };
 }
 
-/** Only the scan that follows can tell whether a part is gone, or declared by now. */
-function keepUndeclaredParts({ drift }: RowContent): RowPatch {
-  const resources = drift?.resources.filter(({ hasParts }) => hasParts) ?? [];
-  if (!drift || resources.length === 0) return { drift: undefined };
-  const { digest: _digest, ...stands } = drift;
-  return { drift: { ...stands, resources, counts: { changed: resources.length } }, unsure: true };
-}
-
-/** Keeps known drift when the tool did not refresh. Its checkbox refers to a stale plan and is removed until the next scan. */
+/** An excluded stack keeps its known drift, but no apply would repair it. */
 function keepDriftWithoutCheckbox({ drift }: RowContent): RowPatch {
   if (!drift) return {};
   const { digest: _digest, ...stands } = drift;

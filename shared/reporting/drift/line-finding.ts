@@ -24,7 +24,7 @@ export function buildLineFinding({ run, line, known, ledger }: FindingInput): Li
   const lastRun = ledger ? lastWriterOf(ledger) : known?.lastRun;
   const base = { id, adapter, op, deeds: [], ...definedFields({ lastRun, commit }), ...stackOf(line) };
   const previous = {
-    resources: known?.drifted ?? [],
+    resources: (known?.drifted ?? []).map((one) => (lastRun === known?.lastRun ? one : withoutPending(one))),
     ...(known?.cleanAt === undefined ? {} : { cleanAt: known.cleanAt }),
   };
   if (isOlder(run, known)) return { ...base, looked: 'busy', ...previous };
@@ -43,6 +43,9 @@ export function buildLineFinding({ run, line, known, ledger }: FindingInput): Li
     return { ...base, looked: 'busy', ...previous, ...(known?.failed ? { failed: known.failed } : {}) };
   return { ...base, looked: 'yes', ...mergeResources(run, known, scanned) };
 }
+
+/** A run has written the line since the scan, so only the drift is still known. */
+const withoutPending = ({ pending: _pending, ...resource }: KnownResource): KnownResource => resource;
 
 /** Uses the line's spec to recognize a stack, because a failed scan may have no result. */
 const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'stack'> => {
@@ -101,7 +104,8 @@ export function nextDriftState(
   const own = { run: run.id, at: run.request.startedAt, ...lastRun };
   if (finding.looked === 'failed') {
     const { version: _version, line: _line, ...previous } = before ?? { version: '', line: '' };
-    return { ...previous, ...own, ...(finding.failed ? { failed: finding.failed } : {}) };
+    const known = before?.drifted && finding.resources.length > 0 && { drifted: finding.resources };
+    return { ...previous, ...own, ...known, ...(finding.failed ? { failed: finding.failed } : {}) };
   }
   const drifted = finding.resources.filter((one) => one.drifted !== undefined);
   const current = new Set(drifted.map(({ fingerprint }) => fingerprint));

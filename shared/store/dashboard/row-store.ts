@@ -1,4 +1,5 @@
 import { definedFields } from '../../json/defined-fields.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
@@ -75,6 +76,12 @@ export async function readStackRows(
   return rows.flatMap((row) => (row.line === undefined ? [] : [{ ...row, line: row.line }]));
 }
 
+/** A plan's own row in one environment, and those of its stacks. */
+export async function readRowsOfPlan(table: Table, at: RowAddress): Promise<Row[]> {
+  const own = await table.get(rowKey(at.repository.id, at.plan, at.environment));
+  return [...(own ? [parseRow(own)] : []), ...(await readStackRows(table, at))];
+}
+
 export async function readRows(table: Table, repository: string): Promise<Row[]> {
   return (await table.query(dashboardPartition(repository), rowPrefix)).map(parseRow);
 }
@@ -82,10 +89,10 @@ export async function readRows(table: Table, repository: string): Promise<Row[]>
 /** A partial row. An explicit `undefined` removes the field. */
 export type RowPatch = { readonly [Field in keyof RowContent]?: RowContent[Field] | undefined };
 
-/** Clears a row after a destroy, undo or recovery has made its data unreliable. */
-export const resetRow: RowPatch = {
+/** Clears a row after a destroy, undo or recovery has made its data unreliable. Only a destroy removes what had drifted. */
+export const resetRow = (kind: RunKind): RowPatch => ({
   pending: undefined,
-  drift: undefined,
+  ...(kind === 'destroy' && { drift: undefined }),
   failed: undefined,
   check: undefined,
   lastFailed: undefined,
@@ -93,7 +100,7 @@ export const resetRow: RowPatch = {
   repaired: undefined,
   orphans: undefined,
   unsure: true,
-};
+});
 
 export function withoutUndefined(content: RowPatch): RowContent {
   return definedFields(content) as RowContent;

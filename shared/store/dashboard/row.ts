@@ -54,6 +54,8 @@ export interface DriftedResource {
   readonly fields: readonly { readonly path: string; readonly before?: string; readonly after?: string }[];
   /** Set if a field is an undeclared part, which no repair reverts. */
   readonly hasParts?: true;
+  /** The edited paths that an apply would leave as they are. `all`: it would revert nothing of this resource. */
+  readonly stays?: 'all' | readonly string[];
   /** When the drift was first detected and when the resource was last in sync, ISO 8601. */
   readonly firstSeen?: string;
   readonly lastClean?: string;
@@ -79,8 +81,14 @@ export interface Pending extends Difference {
 
 export interface Drift extends Difference {
   readonly resources: readonly DriftedResource[];
-  readonly counts: Partial<Readonly<Record<DriftedResource['kind'], number>>>;
+  readonly counts: DriftCounts;
+  /** The resources that the row's checkbox reverts, in whole or in part. Absent if those are all of `counts`. */
+  readonly repairs?: DriftCounts;
 }
+
+export type DriftCounts = Partial<Readonly<Record<DriftedResource['kind'], number>>>;
+
+export const repairCounts = ({ repairs, counts }: Drift): DriftCounts => repairs ?? counts;
 
 /** A planning failure, which leaves the pending changes unknown. */
 export interface FailedPreview extends Source {
@@ -129,8 +137,14 @@ export interface Row {
   readonly lastFailed?: FailedRun;
   /** The last run that applied changes, or a no-op run if none has. */
   readonly applied?: { readonly run: string; readonly commit: string; readonly at: string; readonly by?: string };
-  /** The last drift repair requested from the dashboard. */
-  readonly repaired?: { readonly run: string; readonly at: string; readonly by?: string };
+  /** The last drift repair requested from the dashboard. `unread`: no scan has followed yet. `left`: scans still find some of the drift. */
+  readonly repaired?: {
+    readonly run: string;
+    readonly at: string;
+    readonly by?: string;
+    readonly unread?: true;
+    readonly left?: true;
+  };
   /** The last run that read the live state. */
   readonly lastRead?: Source;
   /** The live state is unknown because a run stopped partway or removed resources since the last scan. */

@@ -1,0 +1,107 @@
+/** Collects the edits that a plan's drift records report, with the values that the state had before. */
+
+import { type DriftFields, hasDrifted } from '../../drift/format/record.ts';
+import { isMarked, markAt } from '../../drift/readers/parsing/sensitive-marks.ts';
+import { blockOf } from '../../drift/readers/terraform-graph.ts';
+import { type AttributePath, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { ExactNumber, isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { type KnownEdit, overlaps } from '../../model/iac/known-edit.ts';
+import { isBack, recordedAddress, rowsIn, segmentsOf } from './restore-expected.ts';
+
+/** Whether only the provider can set this attribute of a resource type. */
+export type IsReadOnly = (row: JsonMap, path: AttributePath) => boolean;
+
+/** A plan's JSON with the expected values restored, and what was read from it. */
+export interface ComparedPlan {
+  readonly json: Json;
+  readonly drift: readonly DriftFields[];
+  /** The addresses, as in the state, whose live values the state does not have. */
+  readonly unsaved: ReadonlySet<string>;
+}
+
+/** Returns the `known` edits with their new status, and then the new ones. */
+export function editsOfPlan(
+  { json: plan, drift: records, unsaved }: ComparedPlan,
+  known: readonly KnownEdit[],
+  isReadOnly: IsReadOnly,
+): KnownEdit[] {
+  const rowsOf = (list: Parameters<typeof rowsIn>[1]) =>
+    new Map(rowsIn(plan, list).map((row) => [row['address'], row]));
+  const [drifted, planned, used] = [rowsOf('resource_drift'), rowsOf('resource_changes'), usedBlocks(plan)];
+  const knownOf = Map.groupBy(known, ({ address }) => address);
+  const open = records.filter(hasDrifted).flatMap((record) => {
+    const row = drifted.get(record.address);
+    if (!row) return [];
+    const address = recordedAddress(planned.get(record.address) ?? row);
+    const paths = record.status === 'missing' ? [[]] : editedPaths(record, row);
+    const hasArguments = paths.some((path) => !isReadOnly(row, path));
+    return paths.map((path): KnownEdit => {
+      const earlier = knownOf.get(address)?.find((one) => one.path === formatAttributePath(path));
+      const computed = hasArguments ? 'side-effect' : 'read-only';
+      const kind = mayBeEcho(row, path, used) ? 'echo' : isReadOnly(row, path) ? computed : 'argument';
+      return { address, path: formatAttributePath(path), kind, ...expectedAt(row, path), ...earlier, status: 'open' };
+    });
+  });
+  const openOf = Map.groupBy(open, ({ address }) => address);
+  const live = new Map([...planned.values()].map((row) => [recordedAddress(row), valueAt(row, ['change', 'before'])]));
+  const others = known.flatMap((edit): KnownEdit | never[] => {
+    const reported = openOf.get(edit.address) ?? [];
+    if (reported.some(({ path }) => path === edit.path)) return [];
+    if (reported.some(({ path }) => overlaps(path, edit.path))) return { ...edit, status: 'open' };
+    const isUndone = unsaved.has(edit.address) && (edit.kind === 'side-effect' || isBack(edit, live.get(edit.address)));
+    return { ...edit, status: isUndone ? 'undone' : 'closed' };
+  });
+  return [...others, ...open];
+}
+
+/** The record's paths, each cut where it enters a list that does not have exactly one item on both sides. */
+function editedPaths({ attributes = [] }: DriftFields, row: JsonMap): AttributePath[] {
+  const cut = attributes.map(({ path }) => {
+    const segments = segmentsOf(path);
+    const end = segments.findIndex((step, index) => {
+      const sides = ['before', 'after'].map((side) => valueAt(row, ['change', side, ...segments.slice(0, index)]));
+      const isSingle = typeof step === 'number' && sides.every((side) => isList(side) && side.length === 1);
+      return sides.some(isList) && !isSingle;
+    });
+    return end === -1 ? segments : segments.slice(0, end);
+  });
+  return [...new Map(cut.filter((path) => path.length > 0).map((path) => [formatAttributePath(path), path])).values()];
+}
+
+function expectedAt(row: JsonMap, path: AttributePath): Pick<KnownEdit, 'expected' | 'marks'> {
+  const [value, marks] = [valueAt(row, ['change', 'before', ...path]), valueAt(row, ['change', 'before_sensitive'])];
+  return {
+    ...(value !== undefined && { expected: exactJson(value) }),
+    ...(isMarked(marks, path) && { marks: exactJson(markAt(marks, path) ?? true) }),
+  };
+}
+
+function exactJson(value: Json): string {
+  if (value instanceof ExactNumber) return value.digits;
+  if (isList(value)) return `[${value.map(exactJson)}]`;
+  if (!isMap(value)) return JSON.stringify(value);
+  return `{${Object.entries(value).map(([key, member]) => `${JSON.stringify(key)}:${exactJson(member)}`)}}`;
+}
+
+/**
+ * A network lists its subnets, even those that other resources declare. The drift reader knows such lists only for the AWS provider, so
+ * elsewhere any list of a resource that others depend on may be one.
+ */
+const mayBeEcho = (row: JsonMap, path: AttributePath, used: ReadonlySet<Json>): boolean =>
+  !String(row['provider_name']).endsWith('/aws') &&
+  isList(valueAt(row, ['change', 'after', ...path.slice(0, 1)])) &&
+  path.length === 1 &&
+  used.has(blockOf(String(row['address'])) ?? '');
+
+/** The blocks that a resource in the state depends on. */
+function usedBlocks(plan: Json): Set<Json> {
+  const itemsAt = (value: Json | undefined, name: string): readonly Json[] => {
+    const items = valueAt(value, [name]);
+    return isList(items) ? items : [];
+  };
+  const usedIn = (module: Json | undefined): Json[] => [
+    ...itemsAt(module, 'resources').flatMap((resource) => itemsAt(resource, 'depends_on')),
+    ...itemsAt(module, 'child_modules').flatMap(usedIn),
+  ];
+  return new Set(usedIn(valueAt(plan, ['prior_state', 'values', 'root_module'])));
+}

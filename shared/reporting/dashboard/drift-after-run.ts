@@ -1,0 +1,46 @@
+/** A finished apply proves nothing about drift. The row keeps its findings until the scan that follows has read them. */
+
+import { countOf } from '../../render/text/group-changes.ts';
+import type { DriftedResource, Source } from '../../store/dashboard/row.ts';
+import type { RowContent, RowPatch } from '../../store/dashboard/row-store.ts';
+
+/** Ends the row's pending changes. Those that had also drifted stay, as drift. */
+export function afterPendingApplied({ pending, drift }: RowContent, source: Source): RowPatch {
+  const both = (pending?.changes ?? []).flatMap(
+    ({ line, change, drifted, firstSeen, count }): DriftedResource | never[] =>
+      drifted
+        ? {
+            line,
+            label: change.label,
+            kind: drifted,
+            fields: [],
+            ...(firstSeen && { firstSeen }),
+            ...(count && { count }),
+          }
+        : [],
+  );
+  const added = both.filter(
+    ({ line, label }) => !drift?.resources.some((one) => one.line === line && one.label === label),
+  );
+  if (added.length === 0) return { pending: undefined };
+  const counts = { ...drift?.counts };
+  for (const one of added) counts[one.kind] = (counts[one.kind] ?? 0) + countOf([one]);
+  const resources = [...(drift?.resources ?? []), ...added];
+  return {
+    pending: undefined,
+    drift: { ...source, ...drift, resources, counts, repairs: drift?.repairs ?? drift?.counts ?? {} },
+  };
+}
+
+/** What a read of the whole row says about its last repair. @param now the drift that the read found. */
+export function repairAfterRead({ repaired, drift }: RowContent, now: RowContent['drift']): RowContent['repaired'] {
+  if (!repaired || !(repaired.unread || repaired.left)) return repaired;
+  const { unread, left: _left, ...run } = repaired;
+  const names = ({ resources }: NonNullable<RowContent['drift']>): string[] =>
+    resources.map(({ line, label }) => JSON.stringify([line, label]));
+  const before = new Set(drift ? names(drift) : []);
+  const isLeft = now !== undefined && names(now).some((name) => before.has(name));
+  if (isLeft) return { ...run, left: true };
+  // What the repair left has been resolved in another way.
+  return unread ? run : undefined;
+}
