@@ -185,7 +185,8 @@ test('a repair succeeds as a no-op if the drift is already gone', async () => {
   const jobs = self.jobs().length;
   await edited(self.harness, 'mona', selecting('repair'));
   await self.harness.quiet();
-  expect(self.jobs().slice(jobs)).toEqual(['plan']);
+  // The repair's own plan, and then the scan that ends the finding.
+  expect(self.jobs().slice(jobs)).toEqual(['plan', 'plan']);
   expect([...self.harness.code.comments.values()].join()).toContain('DRIFT_GONE');
   expect(states(self)['net']).toBe('in-sync');
 });

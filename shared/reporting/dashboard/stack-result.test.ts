@@ -27,18 +27,31 @@ const end = (status: string, live = true, problem?: object) => ({
 const after = (...[one, of = run(), told = report()]: [ReturnType<typeof end> | undefined, Run?, RunReport?]) =>
   withoutUndefined({ ...before, ...stackResultPatch(before, of, told, source, one) });
 
-it('a refreshed stack is in sync after an apply', () => {
-  expect(after(end('applied'))).toEqual({
-    lastRead: source,
-    applied: { run: 'r2', commit: 'c2', at: '2026-01-02T00:00:00Z' },
+it.each([true, false])(
+  'an apply ends the pending changes, and leaves the drift with its checkbox (refreshed: %s)',
+  (live) => {
+    expect(after(end('applied', live))).toEqual({
+      drift: before.drift,
+      lastRead: source,
+      applied: { run: 'r2', commit: 'c2', at: '2026-01-02T00:00:00Z' },
+    });
+  },
+);
+
+it('a resource that was pending and drifted stays drifted, and no checkbox promises it', () => {
+  const changes = [{ line: 'net', change: { label: 'aws_vpc.main' }, drifted: 'changed' }];
+  const row = { pending: { ...before.pending, changes } } as never;
+  expect(stackResultPatch(row, run(), report(), source, end('applied')).drift).toEqual({
+    ...source,
+    resources: [{ line: 'net', label: 'aws_vpc.main', kind: 'changed', fields: [] }],
+    counts: { changed: 1 },
+    repairs: {},
   });
 });
 
-it('an unrefreshed stack keeps its drift but loses the checkbox', () => {
-  const { drift, pending } = after(end('unchanged', false));
-  expect(drift).toMatchObject({ counts: { changed: 1 } });
-  expect(drift).not.toHaveProperty('digest');
-  expect(pending).toBeUndefined();
+it('a stack is not in sync after an apply that left an edit which no scan has listed', () => {
+  const left = { ...end('applied'), line: { ...end('applied').line, notes: { 'not reverted': 'aws_vpc.main' } } };
+  expect(stackResultPatch({}, run(), report(), source, left)).toMatchObject({ unsure: true });
 });
 
 it('a failed apply marks the stack uncertain, regardless of other lines', () => {

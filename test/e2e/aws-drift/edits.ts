@@ -8,19 +8,28 @@ const policy = JSON.stringify({
 });
 
 /** MiniStack finds the service in the credential's scope, and checks no signature. */
-async function send(url: string, service: string, { headers, ...request }: RequestInit): Promise<void> {
+async function send(url: string, service: string, { headers, ...request }: RequestInit): Promise<string> {
   const authorization = `AWS4-HMAC-SHA256 Credential=made-up/20260101/us-east-1/${service}/aws4_request, SignedHeaders=host, Signature=0`;
   const response = await fetch(url, { method: 'POST', ...request, headers: { authorization, ...headers } });
   const text = await response.text();
   if (!response.ok) throw new Error(`MiniStack refused an edit in ${service}: ${text}`);
+  return text;
 }
 
 type IdOf = (type: string) => string;
 
 const queryApi =
   (url: string, service: string) =>
-  (Action: string, fields: Record<string, string>): Promise<void> =>
+  (Action: string, fields: Record<string, string>): Promise<string> =>
     send(url, service, { body: new URLSearchParams({ Action, ...fields }) });
+
+export const jsonApi = (url: string) => async (service: string, target: string, body: object) =>
+  JSON.parse(
+    (await send(url, service, {
+      headers: { 'x-amz-target': target, 'content-type': 'application/x-amz-json-1.1' },
+      body: JSON.stringify(body),
+    })) || '{}',
+  );
 
 export async function editByHand(url: string, idOf: IdOf): Promise<void> {
   for (const edit of [editIam, editNetwork, editBucket, editServices]) await edit(url, idOf);
@@ -67,11 +76,7 @@ async function editBucket(url: string): Promise<void> {
 }
 
 async function editServices(url: string, idOf: IdOf): Promise<void> {
-  const call = (service: string, target: string, body: object): Promise<void> =>
-    send(url, service, {
-      headers: { 'x-amz-target': target, 'content-type': 'application/x-amz-json-1.1' },
-      body: JSON.stringify(body),
-    });
+  const call = jsonApi(url);
   await queryApi(url, 'sns')('SetTopicAttributes', {
     TopicArn: idOf('aws_sns_topic'),
     AttributeName: 'DisplayName',

@@ -1,0 +1,81 @@
+/** Edits that no apply reverts, and that every apply copies into the state. */
+import { globSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { missingForRoots } from '../../support/installed-tools.ts';
+import { commitFiles } from '../../support/tools/git/repository.ts';
+import { canary, jsonApi } from './edits.ts';
+import { findings, providerBlock, startRepository } from './repository.ts';
+
+const root = (release: number, days = ''): string => `${providerBlock}
+resource "terraform_data" "release" { input = ${release} }
+resource "aws_cloudwatch_log_group" "audit" {
+  name = "audit"
+  ${days || 'lifecycle { ignore_changes = [retention_in_days] }'}
+}
+resource "aws_ssm_parameter" "mode" {
+  name  = "/mode"
+  type  = "String"
+  value = "express"
+}
+resource "aws_ssm_parameter" "token" {
+  name             = "/token"
+  type             = "SecureString"
+  value_wo         = "first"
+  value_wo_version = 1
+}
+`;
+
+it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'])(
+  'with %s, an edit stays drift after the state has copied it, until it is undone or in the code',
+  { timeout: 900_000 },
+  async (tool) => {
+    const show = ['aws_cloudwatch_log_group#retention_in_days'];
+    const { url, folder, user, run, scan } = await startRepository(tool, { 'app/main.tf': root(1) }, { show });
+    const call = jsonApi(url);
+    const keepFor = (retentionInDays: number) =>
+      call('logs', 'Logs_20140328.PutRetentionPolicy', { logGroupName: 'audit', retentionInDays });
+    const put = (Name: string, more: object) =>
+      call('ssm', 'AmazonSSM.PutParameter', { Name, Overwrite: true, ...more });
+    const release = (...args: Parameters<typeof root>) => {
+      commitFiles(user.folder, { 'app/main.tf': root(...args) });
+      return run(0, 'apply');
+    };
+    const audit = 'drifted aws_cloudwatch_log_group.audit retention_in_days';
+    await run(0, 'apply');
+
+    // No scan sees the edits before the release does. It reverts the value, whose new `version` is no finding.
+    await keepFor(1);
+    await put('/mode', { Type: 'String', Value: canary });
+    expect(await release(2)).toMatch(/not reverted.*aws_cloudwatch_log_group\.audit/);
+    expect(readFileSync(join(folder, 'app.tfstate'), 'utf8')).toContain('"retention_in_days": 1');
+    expect(findings(await scan(1))).toEqual([expect.stringContaining(audit)]);
+
+    await keepFor(3);
+    await release(3);
+    const [edited] = (await scan(1)).filter(({ status }) => status === 'drifted');
+    expect(edited?.attributes).toEqual([{ path: 'retention_in_days', before: 0, after: 3 }]);
+
+    // The state still has the edit, so the tool itself now calls the undoing drift.
+    await call('logs', 'Logs_20140328.DeleteRetentionPolicy', { logGroupName: 'audit' });
+    expect(findings(await scan(0))).toEqual([]);
+    expect(await release(4)).not.toContain('not reverted');
+    expect(findings(await scan(0))).toEqual([]);
+
+    // Only the computed `version` shows an edit of a write-only value.
+    await keepFor(5);
+    await put('/token', { Type: 'SecureString', Value: canary });
+    const both = findings(await scan(1));
+    expect(both).toEqual([expect.stringContaining(audit), 'drifted aws_ssm_parameter.token version']);
+    await release(5);
+    expect(findings(await scan(1))).toEqual(both);
+
+    commitFiles(user.folder, { 'app/main.tf': root(5, 'retention_in_days = 5').replace('version = 1', 'version = 2') });
+    await run(0, 'apply');
+    expect(findings(await scan(0))).toEqual([]);
+    expect(await release(6, 'retention_in_days = 7')).not.toContain('outside Lockkeeper');
+
+    const stored = globSync(join(user.folder, '.lockkeeper/**')).filter((file) => statSync(file).isFile());
+    expect(stored.filter((file) => readFileSync(file).includes(canary))).toEqual([]);
+  },
+);
