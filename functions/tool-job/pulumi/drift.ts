@@ -5,6 +5,7 @@ import { buildReading, type Finding, type ReaderContext } from '../../../shared/
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
+import { type ComparedRefresh, withKnownEdits } from '../../../shared/iac/pulumi/known-edits.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackContext } from '../stack/driver.ts';
@@ -22,28 +23,33 @@ const maxTargets = 25;
  * @returns undefined if the refresh output is unusable.
  * @throws ToolFailed `timed-out`, `stopped`
  */
-export async function liveDrift(job: StackContext): Promise<readonly DriftRecord[] | undefined> {
+export async function liveDrift(job: StackContext): Promise<ComparedRefresh | undefined> {
   const stack = stackOf(job);
   const all = await previewRefresh(job, refreshArgs(stack));
   if (all === undefined) return undefined;
-  const records = new Map(all.map((record) => [record.address, record]));
-  const missed = all.filter(isMissed).slice(0, maxTargets);
-  for (const { address } of missed) {
-    const one = (await previewRefresh(job, refreshArgs(stack, address)))?.find((record) => record.address === address);
+  const records = new Map(all.records.map((record) => [record.address, record]));
+  const edits = [...all.edits];
+  for (const { address } of all.records.filter(isMissed).slice(0, maxTargets)) {
+    const again = await previewRefresh(job, refreshArgs(stack, address));
+    const one = again?.records.find((record) => record.address === address);
     if (one !== undefined) records.set(address, one);
+    edits.push(...(again?.edits ?? []).filter((edit) => edit.address === address));
   }
-  return [...records.values()];
+  return { records: [...records.values()], edits };
 }
 
 /** Only resources that the refresh did not reach are worth retrying. The others failed with their own error. */
 const isMissed = ({ status, unobserved }: DriftRecord): boolean =>
   status === 'not-observed' && unobserved?.reason === 'not-reached';
 
-async function previewRefresh(job: StackContext, args: readonly string[]): Promise<readonly DriftRecord[] | undefined> {
+async function previewRefresh(job: StackContext, args: readonly string[]): Promise<ComparedRefresh | undefined> {
   const end = await pulumi(job, args, { environment: streamingEnvironment });
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
   try {
-    return maskDrift(readPulumiStream(inputBytes(end.stdout), contextOf(job)).records, job.log.maskValue);
+    const [stream, context] = [inputBytes(end.stdout), contextOf(job)];
+    const read = readPulumiStream(stream, context).records;
+    const { records, edits } = withKnownEdits(stream, read, job.work.knownEdits ?? [], context);
+    return { records: maskDrift(records, job.log.maskValue), edits };
   } catch (thrown) {
     if (!(thrown instanceof UnreadableError)) throw thrown;
     job.log.append(`pulumi refresh --preview-only: ${thrown.says}`);

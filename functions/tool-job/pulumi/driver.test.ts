@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { afterApply } from '../../../shared/model/iac/known-edit.ts';
 import { demo, openPulumiFixture, recording } from './driver.fixture.ts';
 
 console.log('No real pulumi is run here: a fake plays what Pulumi 3.259.0 was recorded to write.');
@@ -153,6 +154,28 @@ describe('the Pulumi driver', () => {
     expect(fixture.backend().world()).toMatchObject({ a: { size: 1 }, c: { key: 'c' } });
     const gone = await fixture.failure(fixture.apply(plan, { drift: true, refresh: true }));
     expect(gone).toMatchObject({ cause: 'state-moved', planned: { changes: [] } });
+  });
+
+  it('keeps reporting an edit that a repair has copied into the state, until it is undone', async () => {
+    const fixture = openPulumiFixture();
+    fixture.program(three);
+    await fixture.planAndApply();
+    fixture.edit('a', { size: 7 });
+    fixture.edit('c', { acl: 'public' });
+    const repair = { drift: true, refresh: true } as const;
+    const plan = await fixture.plan(repair);
+    await fixture.apply(plan, repair);
+    const knownEdits = afterApply(plan.edits ?? [], plan.changes);
+    const drifted = async (more: object) =>
+      (await fixture.plan({ drift: true, ...more })).drift
+        .filter(({ status }) => status !== 'in-sync')
+        .map(({ address, attributes }) => [address, attributes?.map(({ path }) => path)]);
+
+    expect(fixture.backend().world()).toMatchObject({ a: { size: 1 }, c: { acl: 'public' } });
+    expect(await drifted({})).toEqual([]);
+    expect(await drifted({ knownEdits })).toEqual([[demo('c'), ['acl']]]);
+    fixture.edit('c', { acl: undefined });
+    expect(await drifted({ knownEdits })).toEqual([]);
   });
 
   it('reports drift even if the repair preview fails', async () => {

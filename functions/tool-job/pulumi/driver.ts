@@ -1,4 +1,5 @@
 import { type DriftRecord, hasDrifted } from '../../../shared/drift/format/record.ts';
+import type { ComparedRefresh } from '../../../shared/iac/pulumi/known-edits.ts';
 import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/outputs.ts';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import { namedAddresses } from '../../../shared/iac/values/targeting.ts';
@@ -15,6 +16,7 @@ import { exportState, readStateFacts, withSecretsHidden } from './state.ts';
 interface PreviewWithDrift {
   readonly planned: SavedPreview;
   readonly drift: readonly DriftRecord[];
+  readonly edits?: StackPlan['edits'];
   readonly refresh: boolean;
 }
 
@@ -40,7 +42,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
   let ownPlan: { readonly planned: SavedPreview; readonly refresh: boolean } | undefined;
 
   async function plan(version: string): Promise<StackPlan> {
-    const { planned, drift, refresh } = await previewWithDrift({ drift: work.drift, save: 'plan.json' });
+    const { planned, drift, edits = [], refresh } = await previewWithDrift({ drift: work.drift, save: 'plan.json' });
     ownPlan = { planned, refresh };
     // Pulumi has refused any URN that it does not know.
     rejectMissingTargets(job, planned.changes, () => namedAddresses(work.targeting));
@@ -55,6 +57,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
       ...(planned.diff ? { diff: planned.diff } : {}),
       ...(planned.attributes && { attributes: planned.attributes }),
       drift,
+      ...(edits.length > 0 && { edits }),
       ...savedPlan(planned),
       outputs: known,
       version,
@@ -72,13 +75,14 @@ export function pulumiDriver(job: StackContext): StackDriver {
     const planned = await preview(job, { refresh: false, ...name }).catch(rethrowWithRecordedState);
     if (work.destroys === true || (!checksDrift && work.refresh !== true))
       return { planned, drift: [], refresh: false };
-    const drift = await requireLiveDrift(planned);
+    const { records: drift, edits } = await requireLiveDrift(planned);
     const refresh = work.refresh === true && drift.some(hasDrifted);
-    if (!refresh) return { planned, drift, refresh };
+    if (!refresh) return { planned, drift, edits, refresh };
     const repairing = await preview(job, { refresh, ...name }).catch(rethrowWithDrift(drift));
     return {
       planned: { ...repairing, changes: repairing.changes.map(markDriftRepairs(planned.changes, drift)) },
       drift,
+      edits,
       refresh,
     };
   }
@@ -87,7 +91,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
    * Fails the job if live resources cannot be read, even though the preview succeeded, so that the stack is not taken to be in sync. The
    * failure lists the resources in the state.
    */
-  async function requireLiveDrift(planned: SavedPreview): Promise<readonly DriftRecord[]> {
+  async function requireLiveDrift(planned: SavedPreview): Promise<ComparedRefresh> {
     const live = await liveDrift(job);
     if (live !== undefined) return live;
     const state = await exportState(job);

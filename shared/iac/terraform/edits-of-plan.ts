@@ -4,9 +4,10 @@ import { type DriftFields, hasDrifted } from '../../drift/format/record.ts';
 import { isMarked, markAt } from '../../drift/readers/parsing/sensitive-marks.ts';
 import { blockOf } from '../../drift/readers/terraform-graph.ts';
 import { type AttributePath, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
-import { ExactNumber, isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { isList, type Json, type JsonMap } from '../../json/json-value.ts';
 import { type KnownEdit, overlaps } from '../../model/iac/known-edit.ts';
-import { isBack, recordedAddress, rowsIn, segmentsOf } from './restore-expected.ts';
+import { exactJson, isBack, segmentsOf } from '../values/expected-value.ts';
+import { recordedAddress, rowsIn } from './restore-expected.ts';
 
 /** Whether only the provider can set this attribute of a resource type. */
 export type IsReadOnly = (row: JsonMap, path: AttributePath) => boolean;
@@ -74,13 +75,6 @@ function expectedAt(row: JsonMap, path: AttributePath): Pick<KnownEdit, 'expecte
     ...(value !== undefined && { expected: exactJson(value) }),
     ...(isMarked(marks, path) && { marks: exactJson(markAt(marks, path) ?? true) }),
   };
-}
-
-function exactJson(value: Json): string {
-  if (value instanceof ExactNumber) return value.digits;
-  if (isList(value)) return `[${value.map(exactJson)}]`;
-  if (!isMap(value)) return JSON.stringify(value);
-  return `{${Object.entries(value).map(([key, member]) => `${JSON.stringify(key)}:${exactJson(member)}`)}}`;
 }
 
 /**

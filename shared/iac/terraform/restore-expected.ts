@@ -1,10 +1,9 @@
 /** Makes a plan's JSON read as if the state had never copied the known edits, so that the drift reader judges them as it did at first. */
 
-import { isSameSet } from '../../drift/readers/refresh/equivalence.ts';
-import { type AttributePath, parseAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { type AttributePath, valueAt } from '../../json/attribute-path.ts';
 import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf } from '../../json/json-value.ts';
-import { parseJson } from '../../json/parse-json.ts';
 import type { KnownEdit } from '../../model/iac/known-edit.ts';
+import { expectedOf, isBack, marksOf, segmentsOf } from '../values/expected-value.ts';
 
 /** The rows of `resource_drift` or `resource_changes` for the current objects of managed resources. */
 export const rowsIn = (plan: Json, list: 'resource_drift' | 'resource_changes'): JsonMap[] => {
@@ -39,7 +38,7 @@ function restoredRow(planned: JsonMap, drifted: JsonMap | undefined, edits: read
   const { action_reason: _reason, ...names } = planned;
   if (!isMap(live)) {
     const deleted = drifted ? undefined : edits.find(({ path }) => path === '');
-    const [before = null, marks = false] = [parsed(deleted?.expected), parsed(deleted?.marks)];
+    const [before = null, marks = false] = deleted ? [expectedOf(deleted), marksOf(deleted)] : [];
     const change = { actions: ['delete'], before, after: null, before_sensitive: marks, after_sensitive: false };
     return deleted && { ...names, change };
   }
@@ -52,21 +51,12 @@ function restoredRow(planned: JsonMap, drifted: JsonMap | undefined, edits: read
     const path = segmentsOf(edit.path);
     if (edit.kind === 'side-effect' && hasLiveArguments) continue;
     const isSettled = edit.kind === 'side-effect' || isBack(edit, live);
-    before = withValue(before, path, isSettled ? valueAt(live, path) : parsed(edit.expected)) ?? before;
+    before = withValue(before, path, isSettled ? valueAt(live, path) : expectedOf(edit)) ?? before;
     if (edit.marks !== undefined) marks = { ...(isMap(marks) && marks), [String(path[0])]: true };
   }
   const actions = [jsonEquals(before, live) ? 'no-op' : 'update'];
   return { ...names, change: { actions, before, after: live, before_sensitive: marks, after_sensitive: liveMarks } };
 }
-
-/** Whether the resource's live values have the expected one again. */
-export const isBack = ({ path, expected }: KnownEdit, live: Json | undefined): boolean =>
-  isSameSet(parsed(expected) ?? null, valueAt(live, segmentsOf(path)) ?? null);
-
-export const segmentsOf = (path: string): AttributePath => parseAttributePath(path) ?? [];
-
-const parsed = (text: string | undefined): Json | undefined =>
-  text === undefined ? undefined : parseJson(new TextEncoder().encode(text));
 
 /** A copy of `value` with `next` at the path. A list that no longer has the item stays as it is. */
 function withValue(value: Json | undefined, [step, ...rest]: AttributePath, next: Json | undefined): Json | undefined {

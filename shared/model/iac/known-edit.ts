@@ -55,7 +55,9 @@ export function overlaps(first: string, second: string): boolean {
 export function isOverwritten({ path, kind }: KnownEdit, change: Change | undefined): boolean {
   const { actions = [], paths = [] } = change ?? {};
   if (actions.some((action) => ['create', 'delete', 'forget', 'import'].includes(action))) return true;
-  return actions.includes('update') && (kind === 'read-only' || paths.some((one) => overlaps(one, path)));
+  // Some Pulumi providers name no path.
+  const isAny = kind === 'read-only' || paths.length === 0;
+  return actions.includes('update') && (isAny || paths.some((one) => overlaps(one, path)));
 }
 
 /** The edits that outlive these finished changes. */
