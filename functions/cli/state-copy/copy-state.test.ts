@@ -10,11 +10,13 @@ import { readMoveMark } from '../../../shared/store/moves/move-mark.ts';
 import { assertStateIsHere } from '../../../shared/store/moves/state-elsewhere.ts';
 import { readChain, verifyChain } from '../../../shared/store/receipts/verify-chain.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';
+import { readKnownEdits, updateKnownEdits } from '../../../shared/store/scans/known-edits.ts';
 import { holdKey } from '../../../shared/table/keys.ts';
 import { planOf } from '../backends/local/project.fixture.ts';
 import { keysIn } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
 import { abortCopy } from './abort-copy.ts';
+import { keysOfPart } from './carry-keys.ts';
 import { markOf } from './marks.ts';
 import type { Part, Place } from './place.ts';
 import {
@@ -301,6 +303,19 @@ describe('ownership', () => {
     expect(JSON.stringify(await contentsOf(target))).not.toContain('forged');
     expect(await holders(target.parts[0])).toEqual([`8${preview}`, `8${production} < 8${preview}`]);
   });
+});
+
+it('the known edits of a stack are readable with the target’s key alone', async () => {
+  const [source, target] = [await sourceOf(), emptyPlace('8', context)];
+  const edits = [{ address: 'a.b', path: 'c', kind: 'argument', expected: '1', status: 'open' }] as const;
+  const portsOf = (part: MemoryPart) => {
+    const { sealing, ...keys } = keysOfPart(part);
+    return { ...part.store, keys: { ...keys, sealing: { ...sealing, previous: [] } } } as never;
+  };
+  const at = ({ repository }: Place) => ({ scope: `${repository.id}#main#production#main`, stack: 'network' });
+  await updateKnownEdits(portsOf(source.parts[0]), at(source), () => edits);
+  await move(source, target, context);
+  expect(await readKnownEdits(portsOf(target.parts[0]), at(target))).toEqual(edits);
 });
 
 describe('holds', () => {

@@ -28,6 +28,7 @@ import { withheldOutputs } from '../values/secret-in-identity.ts';
 import { unavailableOutputs } from '../values/unavailable-outputs.ts';
 import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
 import { markStale } from './mark-stale.ts';
+import { readBackNotes } from './read-back.ts';
 
 /** Applies a line of resources, and builds its result and outputs. */
 export async function applyResources(job: ApplyContext, secrets: RunSecrets): Promise<JobOutcome> {
@@ -61,6 +62,7 @@ export async function applyResources(job: ApplyContext, secrets: RunSecrets): Pr
     outputs: stored.outputs,
     notes: {
       ...outcome.notes,
+      ...(await readBackNotes(job, outcome.resources)),
       ...withheldOutputs(stored.withheld),
       ...ignoredNote(outcome.resources),
       ...rebuildNote(outcome.resources),

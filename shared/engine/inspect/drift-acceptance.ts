@@ -53,7 +53,7 @@ export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'lin
   if (line.spec.stack)
     return {
       code: 'NOTHING_TO_ACCEPT',
-      message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and every apply of it reverts outside changes.`,
+      message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool cannot leave single resources out of an apply.`,
       hint: 'To stop reporting this drift, list it under `drift.ignore` in lockkeeper.yaml.',
     };
   return {

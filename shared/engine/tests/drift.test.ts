@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
+import { codedError } from '../../errors/error.ts';
 import { present } from '../../ports/condition.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { ledgerKey } from '../../table/keys.ts';
@@ -12,6 +13,7 @@ async function command(harness: Harness, commit: string, more: object = {}) {
   await harness.quiet();
   return harness.run(id);
 }
+const isRead = ({ method }: { method: string }) => method === 'GET';
 const entry = async (harness: Harness, line = 'a') =>
   (await readLedgerLine(harness.memory.table, scopeOf(7), line))?.entries[0];
 
@@ -45,8 +47,24 @@ describe('a resource changed outside Lockkeeper', () => {
     harness.provider.edit('x', 'by hand');
     const run = await command(harness, 'one', { options: { busy: 'fail', reconcile: true } });
     expect(run.outcome).toBe('complete');
-    expect((await harness.report(run.id)).lines[0]?.notes).toMatchObject({ reconciled: 'true' });
+    expect((await harness.report(run.id)).lines[0]?.notes).toEqual({ reconciled: 'true' });
     expect(harness.provider.names()).toEqual(['x=1']);
+  });
+
+  test.each([
+    ['not reverted', ({ provider }: Harness) => provider.faults.before(isRead, () => provider.edit('x', 'by hand'))],
+    ['not read again', ({ provider }: Harness) => provider.faults.fail(isRead, codedError('PROVIDER_AUTH', 'no'))],
+  ])('is noted as "%s" if the read after --reconcile does not show the planned value', async (note, afterWrite) => {
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.edit('x', 'by hand');
+    harness.provider.faults.before(
+      ({ method }) => method === 'PATCH',
+      () => afterWrite(harness),
+    );
+    const run = await command(harness, 'one', { options: { busy: 'fail', reconcile: true } });
+    expect(run.outcome).toBe('complete');
+    expect((await harness.report(run.id)).lines[0]?.notes?.[note]).toContain('x');
   });
 
   test('is accepted silently if it now matches the plan', async () => {

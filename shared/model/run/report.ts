@@ -327,7 +327,7 @@ export const clusterNotes = {
 /** The note on a stack that its own configuration excludes. */
 export const excludedStackNote = 'excluded';
 
-/** The note that lists a stack's outside edits which its apply has left in place. */
+/** The note that lists the outside edits which a line's apply has left in place. */
 export const notRevertedNote = 'not reverted';
 
 /** A skipped or excluded stack, or a line that a rollback leaves, is `unchanged` whatever its live state. */
