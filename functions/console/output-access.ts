@@ -15,6 +15,7 @@ import { findRun } from '../../shared/store/runs/find-run.ts';
 import { readIntactRun, readRunLine } from '../../shared/store/runs/run-store.ts';
 import { loadRunReport } from '../cli/runs/run-report.ts';
 import { Refusal } from './refusal.ts';
+import { requireScanAccess } from './scan-access.ts';
 import type { Access } from './viewer.ts';
 
 /** @throws Refusal */
@@ -27,6 +28,7 @@ export function requirePush({ permission, repository }: Access, what: string): v
 export async function requireOutputAccess(access: Access, wanted: string, line: string): Promise<string> {
   const run = await findRun(access.ports, access.repository.id, wanted);
   if (hasPurpose(run, 'exec')) throw new Refusal(403, 'The console shows nothing of what `exec` read.');
+  requireScanAccess(access, run);
   const writes = (await readRunLine(access.ports.table, run.id, line))?.spec.writes;
   const environments = guardedEnvironments(await access.policy(), run, writes);
   await requireReader(access, 'Tool output', environments, () => shownReport(access, run));

@@ -12,6 +12,7 @@ import { createQueries, required } from '../cli/ui/routes.ts';
 import { holdsView } from './holds.ts';
 import { decisionRefusals, holdRefusal, hotfixOffer } from './offers.ts';
 import { requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';
+import { requireScanAccess, scanRefusal, withoutFindings } from './scan-access.ts';
 import type { Access } from './viewer.ts';
 
 interface Rule<View> {
@@ -33,7 +34,7 @@ const rules: { readonly [Name in RepositoryQuery]: Rule<Queries[Name]> } = {
   approval: { allow: everyCollaborator, show: approvalFor },
   scans: { allow: everyCollaborator },
   scopes: { allow: everyCollaborator },
-  drift: { allow: (access) => requirePush(access, 'Reading a drift scan') },
+  drift: { allow: (access) => requireScanAccess(access) },
   receipts: { allow: (access) => requirePush(access, 'Reading receipts') },
   'tool-output': {
     allow: async (access, query) =>
@@ -84,6 +85,8 @@ function overviewFor(view: OverviewView, { permission }: Access): OverviewView {
 
 async function runFor(view: RunView, access: Access): Promise<RunView> {
   const run = await readIntactRun(access.ports.table, view.run);
+  const refusal = scanRefusal(access, run);
+  if (refusal !== undefined) return withoutFindings(view, refusal);
   const showsOutputs = hasWriteAccess(access.permission) && run !== undefined && !hasPurpose(run, 'exec');
   return {
     ...view,

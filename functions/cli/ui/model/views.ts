@@ -187,6 +187,8 @@ export interface RunView extends RunSummary {
   readonly links: readonly string[];
   readonly unmanaged: { readonly summary: string; readonly names: readonly string[] } | undefined;
   readonly lines: readonly LineView[];
+  /** Why the signed-in user gets no lines. */
+  readonly withheld?: string;
   readonly problems: readonly ProblemView[];
   readonly notes: readonly string[];
   readonly events: readonly {

@@ -117,7 +117,12 @@ function Run(view: RunView): VNode {
         </>
       ) : (
         <Panel title="Lines">
-          <Empty title={activity === 'running' ? 'The run has not loaded its plan yet' : 'This run has no lines'} />
+          <Empty
+            title={
+              view.withheld ??
+              (activity === 'running' ? 'The run has not loaded its plan yet' : 'This run has no lines')
+            }
+          />
         </Panel>
       )}
       {view.unmanaged && (
