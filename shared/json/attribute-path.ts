@@ -15,15 +15,15 @@ export function formatAttributePath(segments: AttributePath): string {
     .join('');
 }
 
-/** Returns undefined for an invalid path. */
+/** Returns undefined for an invalid path. chant's `Tags[#demo]`, an item named by its key, has the step `#demo`. */
 export function parseAttributePath(path: string): AttributePath | undefined {
   const segments: (string | number)[] = [];
-  const step = /(?:^|(?<=.)\.)([^.[\]"]+)|\[(\d{1,9})\]|\[("(?:[^"\\]|\\.)*")\]/sy;
+  const step = /(?:^|(?<=.)\.)([^.[\]"]+)|\[(\d{1,9})\]|\[("(?:[^"\\]|\\.)*")\]|\[(#.*?)\](?=$|[.[])/sy;
   while (step.lastIndex < path.length) {
     const found = step.exec(path);
     if (found === null) return undefined;
-    const [, plain, position, quoted] = found;
-    if (quoted === undefined) segments.push(position === undefined ? (plain ?? '') : Number(position));
+    const [, plain, position, quoted, keyed] = found;
+    if (quoted === undefined) segments.push(position === undefined ? (plain ?? keyed ?? '') : Number(position));
     else {
       const key = tryParseJson(quoted) as string | undefined;
       if (key === undefined) return undefined;

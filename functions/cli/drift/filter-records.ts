@@ -2,6 +2,7 @@ import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
 import { anyGraph, type MemberGraph, nodeOf } from '../../../shared/drift/format/placement.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
+import { isUnknownSection } from '../../../shared/drift/readers/parsing/unknown-sections.ts';
 
 /**
  * Keeps the records that match `--resource`; a line or block matches all its resources. If none match, returns a not-observed record, so that
@@ -23,8 +24,10 @@ export function filterRecords(
       record.address === address ||
       (block !== undefined && graphPositionOf(record.address)?.instanceOf === block),
   );
-  if (found.length > 0) return found;
+  // An unknown section can be about any resource of its member.
+  const unknown = records.filter((record) => record.member === of.member && isUnknownSection(record));
+  if (found.length > 0) return [...found, ...unknown];
   const place = nodeOf({ member: of.member, address }, graph);
   const unobserved = { reason: 'not-reached' } as const;
-  return [driftRecord({ ...of, engine, address, ...place, read, status: 'not-observed', unobserved })];
+  return [driftRecord({ ...of, engine, address, ...place, read, status: 'not-observed', unobserved }), ...unknown];
 }

@@ -7,6 +7,7 @@ import {
   mapIn,
   membersIn,
   namePattern,
+  optionalChild,
   rootNode,
   textIn,
   textOf,
@@ -21,48 +22,85 @@ import { buildReading, type DriftReading, type Finding, type ReaderContext } fro
 
 /**
  * Reads `chant lifecycle diff <env> --live --json`, which compares live, snapshot and declared resources per lexicon, optionally with a deep
- * read of properties. Based on chant's documentation; not tested against real output.
+ * read of properties. In a diff of several stacks, addresses are `<stack>/<name>`.
  * @throws UnreadableError
  */
 export function readLiveDiff(document: Json, context: ReaderContext): DriftReading {
   const root = rootNode(document);
+  const ofStacks = membersIn(childNode(root, 'stacks')).flatMap(([name, lexicons]) => {
+    const stack = textOf({ ...lexicons, value: name }, namePattern, 'the name of a stack');
+    return stackFindings(lexicons, context).map((finding) => ({ ...finding, address: `${stack}/${finding.address}` }));
+  });
+  const findings = [...stackFindings(childNode(root, 'lexicons'), context), ...ofStacks];
+  if (new Set(findings.map(({ address }) => address)).size < findings.length)
+    throw unreadable(childNode(root, 'stacks'), 'two entities have the same address');
+  const evidence = { tool: 'chant', command: 'chant lifecycle diff --live --json' };
+  return buildReading(findings, { engine: 'chant', read: 'live-read', evidence }, context);
+}
+
+function stackFindings(lexicons: JsonNode, disclosure: Disclosure): Finding[] {
   const findings = new Map<string, Finding>();
-  for (const [, lexicon] of membersIn(childNode(root, 'lexicons'))) {
-    const shallow = hasValue(childNode(lexicon, 'resources')) ? resourceFindings(lexicon, context) : new Map();
+  for (const [, lexicon] of membersIn(lexicons)) {
+    const shallow = resourceFindings(lexicon, disclosure);
     const deep = childNode(lexicon, 'deep');
-    const merged = hasValue(deep) ? mergeDeepRead(shallow, deep, context) : shallow;
-    for (const [address, finding] of merged) {
+    for (const [address, finding] of hasValue(deep) ? mergeDeepRead(shallow, deep, disclosure) : shallow) {
       if (findings.has(address)) throw unreadable(lexicon, 'the same entity name appears in two lexicons');
       findings.set(address, finding);
     }
   }
-  const evidence = { tool: 'chant', command: 'chant lifecycle diff --live --json' };
-  return buildReading([...findings.values()], { engine: 'chant', read: 'live-read', evidence }, context);
+  // An artifact's name is unique only among the artifacts of its lexicon.
+  for (const [name, lexicon] of membersIn(lexicons)) {
+    for (const finding of artifactFindings(lexicon, disclosure)) {
+      let { address } = finding;
+      while (findings.has(address)) address = `${nameIn({ ...lexicon, value: name })}:${address}`;
+      findings.set(address, { ...finding, address });
+    }
+  }
+  return [...findings.values()];
+}
+
+/** Artifacts, such as Helm releases, have no declaration. chant compares them with its last snapshot. */
+function artifactFindings(lexicon: JsonNode, disclosure: Disclosure): Finding[] {
+  const list = (name: string): readonly JsonNode[] => itemsIn(optionalChild(childNode(lexicon, 'artifacts'), name));
+  const named = (name: string, status: Finding['status']): Finding[] =>
+    list(name)
+      .map(nameIn)
+      .map((address) => ({ address, ...typeIn(childNode(lexicon, 'observedArtifacts'), address), status }));
+  return [
+    ...named('removed', 'missing'),
+    ...list('changed').map((row) => driftedRow(row, disclosure)),
+    ...named('added', 'undeclared'),
+    ...named('unchanged', 'in-sync'),
+  ];
+}
+
+function typeIn(observed: JsonNode, entity: string): { readonly resourceType?: string } {
+  const value = hasValue(observed) ? memberOf(mapIn(observed), entity) : undefined;
+  const type = textOrNone(
+    optionalChild({ value, pointer: `${observed.pointer}/(member)` }, 'type'),
+    typeForm,
+    'a type',
+  );
+  return type === undefined ? {} : { resourceType: type };
 }
 
 /** If an entity appears in several of a lexicon's lists, the first list below determines its status. */
 function resourceFindings(lexicon: JsonNode, disclosure: Disclosure): Map<string, Finding> {
-  const lists = childNode(lexicon, 'resources');
-  const observed = childNode(lexicon, 'observed');
-  const typeOf = (entity: string): { readonly resourceType?: string } => {
-    const one = hasValue(observed) ? memberOf(mapIn(observed), entity) : undefined;
-    const type =
-      one === undefined
-        ? undefined
-        : textOrNone(childNode({ value: one, pointer: `${observed.pointer}/(member)` }, 'type'), typeForm, 'a type');
-    return type === undefined ? {} : { resourceType: type };
-  };
+  const list = (name: string): readonly JsonNode[] => itemsIn(optionalChild(childNode(lexicon, 'resources'), name));
+  const typeOf = (entity: string) => typeIn(childNode(lexicon, 'observed'), entity);
   const found = new Map<string, Finding>();
   const put = (finding: Finding): void => void (found.has(finding.address) || found.set(finding.address, finding));
-  const names = (list: string): string[] => itemsIn(childNode(lists, list)).map(nameIn);
-  for (const row of itemsIn(childNode(lists, 'unobserved'))) put(unobservedRow(row));
-  for (const row of itemsIn(childNode(lists, 'runtimeChildren'))) put({ ...entityRow(row), status: 'runtime' });
+  const names = (name: string): string[] => list(name).map(nameIn);
+  for (const row of list('unobserved')) put(unobservedRow(row));
+  for (const row of list('runtimeChildren')) put({ ...entityRow(row), status: 'runtime' });
   for (const address of names('orphan')) put({ address, ...typeOf(address), status: 'undeclared' });
   for (const address of names('disappeared')) put({ address, status: 'missing' });
   for (const address of names('missing')) put({ address, status: 'pending' });
-  for (const row of itemsIn(childNode(lists, 'driftedSinceSnapshot'))) put(driftedRow(row, disclosure));
+  for (const row of list('driftedSinceSnapshot')) put(driftedRow(row, disclosure));
   for (const address of [...names('newlyObserved'), ...names('unchanged')])
     put({ address, ...typeOf(address), status: 'in-sync' });
+  for (const [name, row] of membersIn(childNode(lexicon, 'unobserved')))
+    put({ address: nameIn({ ...row, value: name }), status: 'not-observed', ...unobservedOf(row) });
   return found;
 }
 
@@ -110,6 +148,7 @@ function differs(change: JsonNode, before: string, after: string): MarkedDiffere
   const path = textIn(childNode(change, 'path'));
   return {
     segments: parseAttributePath(path) ?? [path],
+    ...(path.includes('[#') && { written: path }),
     before: childNode(change, before).value,
     after: childNode(change, after).value,
   };
@@ -152,5 +191,7 @@ function mergeDeepRead(
     else if (existing === undefined)
       merged.set(address, { ...entityRow(row), status: 'not-observed', unobserved, evidence });
   }
+  for (const address of itemsIn(childNode(deep, 'undeclaredEntities')).map(nameIn))
+    if (!merged.has(address)) merged.set(address, { address, status: 'undeclared' });
   return merged;
 }

@@ -16,8 +16,9 @@ import { addressIn } from './terraform.ts';
 
 /**
  * Reads `choudoufu live-ls -json`. A resource with the estate's marker but no declaration is `undeclared`; a gap in the listing is
- * `not-observed`. Based on the choudoufu 0.15 documentation; not tested against real output.
- * @param plan optional live plan of the same root, whose findings take precedence.
+ * `not-observed`.
+ * @param plan optional live plan of the same root, whose findings take precedence. It binds a marked resource even if nothing declares
+ * it, so there the listing decides.
  * @throws UnreadableError
  */
 export function readLiveListing(document: Json, context: ReaderContext, plan?: Json): DriftReading {
@@ -27,9 +28,10 @@ export function readLiveListing(document: Json, context: ReaderContext, plan?: J
     findings.set(finding.address, finding);
   const covered = new Set(findings.keys());
   for (const [row, finding] of listed(root)) {
-    if (covered.has(finding.address)) continue;
-    if (findings.has(finding.address)) throw unreadable(row, 'duplicate address');
-    findings.set(finding.address, finding);
+    const { address, status } = finding;
+    if (findings.has(address) && !covered.has(address)) throw unreadable(row, 'duplicate address');
+    const isStray = status !== 'not-observed' && findings.get(address)?.status === 'in-sync';
+    if (isStray || !covered.has(address)) findings.set(address, finding);
   }
   const notes = hasValue(childNode(root, 'gaps_skipped'))
     ? ['The listing was not compared with the declared instances, so missing resources are not reported.']

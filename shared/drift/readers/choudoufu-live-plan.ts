@@ -18,8 +18,7 @@ import { buildReading, type DriftReading, type Finding, type ReaderContext } fro
 import { addressIn } from './terraform.ts';
 
 /**
- * Reads `choudoufu live-plan -json`, which binds declared instances to live objects and lists their owners and any other objects found. Based
- * on the choudoufu 0.15 documentation; not tested against real output.
+ * Reads `choudoufu live-plan -json`, which binds declared instances to live objects and lists their owners and any other objects found.
  * @throws UnreadableError
  */
 export function readLivePlan(document: Json, context: ReaderContext): DriftReading {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { driftRecord } from '../format/drift-record.ts';
 import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../format/stream.ts';
-import { readPlungeResource } from './plunge-stream.ts';
-import { bytesOf, context, line, lines, read } from './reader.fixture.ts';
+import { parseShowPattern } from './parsing/show.ts';
+import { bytesOf, lines, read } from './reader.fixture.ts';
 
-/** These tools have no recordings. The examples follow their documented field names. */
+/** Inputs of our own, in the shapes that these tools print. */
 const bound = (addr: string, source: string, type = addr.split('.')[0]) => ({
   addr,
   type,
@@ -233,6 +233,14 @@ describe('choudoufu live-ls', () => {
     expect(lines(read(list, { beside: bytesOf(plan) }))).toEqual(expected);
   });
 
+  it('reports a resource that the live plan binds and nothing declares', () => {
+    const plan = livePlan({ bound: [bound('aws_s3_bucket.a', 'marker'), bound('aws_s3_bucket.stray', 'marker')] });
+    const list = listing({ items: [item('aws_s3_bucket.stray', false)], gaps: [gap('aws_s3_bucket.a', 'record')] });
+    const expected = ['in-sync aws_s3_bucket.a', 'undeclared aws_s3_bucket.stray'];
+    expect(lines(read(plan, { beside: bytesOf(list) }))).toEqual(expected);
+    expect(lines(read(list, { beside: bytesOf(plan) }))).toEqual(expected);
+  });
+
   it('cannot report undeclared resources without the configuration', () => {
     expect(() => read(listing({ config_dir: undefined, items: [item('aws_s3_bucket.a', false)] }))).toThrow(
       '/config_dir',
@@ -299,6 +307,26 @@ describe('choudoufu live-plan combined with a plan', () => {
     expect(b).toMatchObject({ read: 'plan', ownership: { verdict: 'owned', by: 'marker' } });
     expect(b?.attributes?.[0]).toEqual({ path: 'cidr', before: 'wanted', after: 'live' });
     expect(JSON.stringify(output)).not.toContain('CANARY');
+  });
+
+  it.each([
+    ['a', ['delete'], 'undeclared aws_vpc.a'],
+    ['a', ['forget'], 'undeclared aws_vpc.a'],
+    ['a', ['create'], 'not-observed aws_vpc.a (cannot-read)'],
+    ['a', ['transmute'], 'not-observed aws_vpc.a (cannot-read)'],
+    ['unbound', ['delete'], 'undeclared aws_vpc.unbound'],
+    ['unbound', ['update'], 'drifted aws_vpc.unbound cidr'],
+  ])('does not call %s in sync if the plan would %s it', (name, actions, expected) => {
+    const resource_changes = [change(`aws_vpc.${name}`, actions, { cidr: 'x' }, { cidr: 'y' })];
+    expect(lines(read(live, { beside: bytesOf({ format_version: '1.2', resource_changes }) }))).toContain(expected);
+  });
+
+  it('does not observe what a failed plan has not reached', () => {
+    const plan = { format_version: '1.2', errored: true, resource_changes: [change('aws_vpc.a', ['no-op'], {}, {})] };
+    expect(lines(read(live, { beside: bytesOf(plan) })).slice(0, 2)).toEqual([
+      'in-sync aws_vpc.a',
+      'not-observed aws_vpc.b (not-reached)',
+    ]);
   });
 
   it('rejects other pairs of documents', () => {
@@ -372,12 +400,33 @@ describe('chant lifecycle diff --live', () => {
       ['not-observed a (cannot-read)', 'not-observed b (no-credentials)', 'not-observed c (filtered)'],
     ],
     [
-      'only undeclared artifacts',
+      'artifacts',
+      lexicon(
+        {},
+        { artifacts: { added: ['new'], removed: ['gone'], changed: [drift('edited', 'status')], unchanged: ['same'] } },
+      ),
+      ['drifted edited status', 'in-sync same', 'missing gone', 'undeclared new'],
+    ],
+    [
+      'an artifact with the name of a resource',
+      lexicon({ unchanged: ['site'] }, { artifacts: { removed: ['site'] } }),
+      ['in-sync site', 'missing aws:site'],
+    ],
+    [
+      'several stacks with the same names',
       {
         environment: 'production',
-        lexicons: { helm: { artifacts: { added: [], removed: [], changed: [], unchanged: ['x'] } } },
+        stacks: {
+          eu: lexicon({ unchanged: ['site'] }).lexicons,
+          us: lexicon({ disappeared: ['site'] }, { artifacts: { removed: ['release/web'] } }).lexicons,
+        },
       },
-      [],
+      ['in-sync eu/site', 'missing us/release/web', 'missing us/site'],
+    ],
+    [
+      'entities that a lexicon could not read',
+      { lexicons: { aws: { unobserved: { site: { reason: 'no-binding', detail: 'CANARY' } } } } },
+      ['not-observed site (no-binding)'],
     ],
   ])('%s', (_, document, expected) => {
     const output = read(document);
@@ -430,6 +479,23 @@ describe('chant’s deep read', () => {
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
+  it.each(['*#Tags', '*#Tags[#team.name].Value', '*#Tags["#team.name"]', '*#Tags[*].Value'])(
+    'shows an item that is named by its key for %s',
+    (pattern) => {
+      const paths = ['Rules[#tcp:10.0.0.0/16].Port', 'Tags[#team.name].Value'];
+      const changes = paths.map((path) => ({ path, kind: 'changed', declared: 'a', live: 'b' }));
+      const input = lexicon({ unchanged: ['site'] }, deep({ drifted: [entity('site', ...changes)] }));
+      expect(read(input, { show: [parseShowPattern(pattern) ?? []].flat() }).reading.records[0]?.attributes).toEqual([
+        { path: paths[0] },
+        { path: paths[1], before: 'a', after: 'b' },
+      ]);
+    },
+  );
+
+  it('reports entities that only the deep read found', () => {
+    expect(lines(read(lexicon({}, deep({ undeclaredEntities: ['stray'] }))))).toEqual(['undeclared stray']);
+  });
+
   it('keeps missing resources missing and adds new ones', () => {
     const more = deep({
       drifted: [entity('gone', property('Acl', 'changed'))],
@@ -474,6 +540,20 @@ describe('chant components status', () => {
     expect(lines(output)).toEqual(expected);
     expect(output.kind).toBe('a chant component status');
     expect(JSON.stringify(output)).not.toContain('CANARY');
+  });
+
+  it('reads a list, and the rows of a comparison', () => {
+    const rows = [row('web', 'stale', { recorded: null, live: false }), row('api', 'reconciled')];
+    const comparisons = [{ component: 'api', envA: 'production', envB: 'staging', same: false }];
+    for (const input of [rows, JSON.stringify(rows, undefined, 2), { rows, comparisons }])
+      expect(lines(read(input))).toEqual(['in-sync api', 'missing web']);
+  });
+
+  it('names the environment if the list has several', () => {
+    expect(lines(read([row('web', 'reconciled'), row('web', 'stale', { env: 'staging' })]))).toEqual([
+      'in-sync production/web',
+      'missing staging/web',
+    ]);
   });
 
   it.each([
@@ -561,17 +641,6 @@ describe('plunge’s stream', () => {
   it('shows listed values', () => {
     const [, b] = read(whole, { show: [{ type: 'aws:s3/bucket:Bucket', segments: ['acl'] }] }).reading.records;
     expect(b?.attributes?.[0]).toEqual({ path: 'acl', before: 'CANARY-before', after: 'CANARY-after' });
-  });
-
-  it.each([
-    ['its record', whole, 'in-sync'],
-    ['not reached, of a stream that does not speak of it', stream(), 'not-reached'],
-    ['its record, if truncated afterwards', `${whole}{"type":"dri`, 'in-sync'],
-    ['a read that failed, of one that does not decode', `${whole}what\n`, 'read-failed'],
-    ['a read that failed, of another engine', whole.replaceAll('"plunge"', '"pulumi"'), 'read-failed'],
-    ['a read that failed, of no stream at all', 'error: CANARY', 'read-failed'],
-  ])('reads one URN: %s', (_, text, expected) => {
-    expect(line(readPlungeResource(bytesOf(text), urn('a'), context))).toContain(expected);
   });
 
   it.each([

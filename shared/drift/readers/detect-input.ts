@@ -1,5 +1,5 @@
 import { inputLines } from '../../json/input-bytes.ts';
-import { isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import { tryParseObject } from '../../json/try-parse.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
@@ -30,7 +30,10 @@ export function detectInput(bytes: Uint8Array): Input {
   const first = firstOfSeveral(bytes);
   if (first !== undefined) return { kind: streamKind(first), bytes };
   const document = parseJson(bytes);
-  if (!isMap(document)) throw new UnreadableError('expected a JSON object', { pointer: '' });
+  if (isList(document) && isMap(document[0]) && has(document[0], 'reconciliation'))
+    return { kind: 'a chant component status', document };
+  if (!isMap(document))
+    throw new UnreadableError('expected a JSON object, or a list with at least one chant component', { pointer: '' });
   // A single event is a truncated stream, which its reader will report.
   if (isStreamEvent(document)) return { kind: streamKind(document), bytes };
   return { kind: documentKind(document), document };
@@ -86,8 +89,8 @@ const kinds: readonly (readonly [DocumentKind, (map: JsonMap) => boolean])[] = [
   ['a Pulumi refresh', (map) => has(map, 'steps') || (has(map, 'changeSummary') && has(map, 'duration'))],
   ['a choudoufu live plan', (map) => has(map, 'estate', 'bound')],
   ['a choudoufu listing', (map) => has(map, 'estate', 'items')],
-  ['a chant live diff', (map) => has(map, 'lexicons')],
-  ['a chant component status', (map) => has(map, 'env', 'rows')],
+  ['a chant live diff', (map) => has(map, 'lexicons') || isMap(map['stacks'])],
+  ['a chant component status', (map) => has(map, 'env', 'rows') || has(map, 'rows', 'comparisons')],
 ];
 
 const planKeys = ['planned_values', 'resource_changes', 'resource_drift', 'prior_state', 'configuration'];

@@ -2,7 +2,7 @@
 
 import { parseAttributePath } from '../../json/attribute-path.ts';
 import { tokenPattern } from '../../json/json-node.ts';
-import type { Json } from '../../json/json-value.ts';
+import type { Json, JsonMap } from '../../json/json-value.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import { parseDriftDocument } from '../format/document.ts';
 import { driftRecord } from '../format/drift-record.ts';
@@ -11,13 +11,16 @@ import { DriftInputError } from '../format/input-error.ts';
 import { nodeOf } from '../format/placement.ts';
 import { type ReadDocument, readErrors } from '../format/read-document.ts';
 import type { Attribute, DriftRecord, Engine } from '../format/record.ts';
-import { decodeDriftLines, type ReadIdentity } from '../format/stream.ts';
+import { decodeDriftLines, type NumberedLine, type ReadIdentity } from '../format/stream.ts';
+import { driftDocumentShape, driftFrameShape } from './known-shapes.ts';
 import { valuesOf } from './parsing/disclose.ts';
 import type { DriftReading, ReaderContext } from './parsing/reading.ts';
+import { mayHoldFindings, nameOr, unknownSections, withUnknownSections } from './parsing/unknown-sections.ts';
 
 /** @throws UnreadableError */
 export function readDriftStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
-  const lines = asUnreadable(() => [...decodeDriftLines(new TextDecoder().decode(bytes))]);
+  const text = new TextDecoder().decode(bytes);
+  const lines = asUnreadable(() => [...decodeDriftLines(text)]);
   const [first] = lines.flatMap((line): ReadIdentity | [] =>
     line.type === 'drift-record' ? line.record : 'engine' in line ? line : [],
   );
@@ -25,9 +28,20 @@ export function readDriftStream(bytes: Uint8Array, context: ReaderContext): Drif
   const { records, doubts } = foldDriftLines(lines, context.observedAt);
   const notes = doubts.flatMap(({ what, line }) => {
     if (what === 'cut') return 'The stream is truncated. The remaining resources were not observed.';
-    return what === 'unknown-type' ? [] : `Line ${line}: ${streamDefects[what]}.`;
+    return what === 'unknown-type' ? 'Lines of an unknown type were skipped.' : `Line ${line}: ${streamDefects[what]}.`;
   });
-  return readingOf(first, records, [...new Set(notes)], context);
+  return withUnknownSections(readingOf(first, records, [...new Set(notes)], context), unknownIn(text, lines), context);
+}
+
+/** Looks at the lines as they were written, because decoding keeps only what it knows. */
+function unknownIn(text: string, lines: readonly NumberedLine[]): string[] {
+  const written = text.split('\n');
+  return lines.flatMap(({ type, number }) => {
+    if (type === 'drift-record' || type === 'cut') return [];
+    const line = JSON.parse(written[number - 1]?.trim() ?? '') as JsonMap;
+    if (type !== 'unknown') return unknownSections(line, driftFrameShape, `/${type}`);
+    return mayHoldFindings(line) ? `/${nameOr(String(line['type']), '(line)')}` : [];
+  });
 }
 
 /** @throws UnreadableError */
@@ -35,10 +49,11 @@ export function readDriftDocument(bytes: Uint8Array, context: ReaderContext, eng
   const notes: string[] = [];
   const recount = (): void =>
     void notes.push('The document’s counts do not match its records, so some may be missing. They were counted again.');
-  const { records, error }: Pick<ReadDocument, 'records' | 'error'> = asUnreadable(() =>
+  const { records, error, ...others }: Pick<ReadDocument, 'records' | 'error'> = asUnreadable(() =>
     parseDriftDocument(new TextDecoder().decode(bytes), recount),
   );
-  const reading = readingOf(records[0] ?? { engine, read: 'live-read' }, records, notes, context);
+  const known = readingOf(records[0] ?? { engine, read: 'live-read' }, records, notes, context);
+  const reading = withUnknownSections(known, unknownSections(others, driftDocumentShape), context);
   return error ? { ...reading, failure: readErrors.find((code) => code === error.code) ?? 'command-failed' } : reading;
 }
 

@@ -4,6 +4,7 @@ import {
   hasValue,
   itemsIn,
   type JsonNode,
+  optionalChild,
   rootNode,
   textOf,
   tokenPattern,
@@ -32,7 +33,7 @@ import {
 /**
  * Reads the single-document form of `pulumi refresh --preview-only --json`. Drifted resources can appear there with two equal states and show
  * only in the summary counts. A step therefore counts as in sync only if the counts match the steps; otherwise it is `not-observed`. Prefer
- * the event stream, which identifies each resource.
+ * the event stream, which identifies each resource. Pulumi 3.272 gives an edited resource the step `update`.
  * Tested against Pulumi 3.259 recordings. Named paths, diagnostics, `import`, `read` and `discard-replaced` are tested with examples built
  * from `display.PreviewDigest`.
  * @throws UnreadableError
@@ -44,10 +45,11 @@ export function readPulumiDocument(document: Json, context: ReaderContext): Drif
   for (const step of steps) for (const side of ['oldState', 'newState']) markState(childNode(step, side), masking);
   const seen = new Set<string>();
   const refreshSteps = steps.map((step) => parseStep(step, seen, context));
-  if (refreshSteps.length > 0 && !refreshSteps.some(({ op }) => op === 'refresh')) {
+  if (refreshSteps.length > 0 && refreshSteps.every(({ op }) => op === 'delete')) {
     throw unreadable(
       childNode(root, 'steps'),
       'no step is a refresh, and a preview or update does not describe live resources',
+      refreshHint,
     );
   }
   const { findings, notes: stepNotes } = classifySteps(refreshSteps, countsIn(root, refreshSteps), failedUrnsIn(root));
@@ -57,7 +59,7 @@ export function readPulumiDocument(document: Json, context: ReaderContext): Drif
 }
 
 interface RefreshStep {
-  readonly op: 'refresh' | 'delete';
+  readonly op: 'refresh' | 'update' | 'delete';
   readonly resource: PulumiResource;
   readonly custom: boolean;
   /** The finding that the step alone supports. Undefined if both states are equal. */
@@ -72,9 +74,17 @@ function parseStep(step: JsonNode, seen: Set<string>, disclosure: Disclosure): R
   const [old, now] = [childNode(step, 'oldState'), childNode(step, 'newState')];
   const custom = isCustom(old) || isCustom(now);
   if (op === 'delete') return { op, resource, custom, shown: simpleFinding(resource, 'missing', op) };
-  if (op !== 'refresh') throw unreadable(childNode(step, 'op'), 'expected a refresh or delete step', refreshHint);
-  if (!hasValue(now)) return { op, resource, custom, shown: simpleFinding(resource, 'missing', op) };
   const named = [childNode(step, 'detailedDiff'), childNode(step, 'diffReasons')] as const;
+  // A preview has `update` steps too, but it has read nothing, so their new state has no outputs.
+  if (op === 'update' && hasValue(optionalChild(now, 'outputs')))
+    return { op, resource, custom, shown: driftedFinding(resource, differsIn(old, now, named), disclosure) };
+  if (op !== 'refresh')
+    throw unreadable(
+      childNode(step, 'op'),
+      'expected a step of a refresh: refresh, update with outputs, or delete',
+      refreshHint,
+    );
+  if (!hasValue(now)) return { op, resource, custom, shown: simpleFinding(resource, 'missing', op) };
   const differs =
     hasValue(old) && jsonEquals(outputsOf(old), outputsOf(now)) && !named.some(hasValue)
       ? []

@@ -10,13 +10,15 @@ import {
   tokenPattern,
   unreadable,
 } from '../../json/json-node.ts';
-import { isMap, jsonEquals } from '../../json/json-value.ts';
+import { isMap, type JsonMap, jsonEquals } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { createMasking, type Masking } from '../format/masking.ts';
+import { pulumiEventShape } from './known-shapes.ts';
 import type { Disclosure } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
+import { mayHoldFindings, nameOr, unknownSections, withUnknownSections } from './parsing/unknown-sections.ts';
 import {
   corruptNote,
   differsIn,
@@ -43,11 +45,14 @@ import {
 export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
   const masking = createMasking();
   const stream: Stream = { begun: new Map(), ended: new Map(), complained: new Set(), summary: undefined };
+  const unknown = new Set<string>();
   let last = 0;
   // Parse one event at a time to bound memory use.
   for (const line of inputLines(bytes)) {
     last = line.line;
-    onLine(last, () => handleEvent(stream, parseEvent(line), masking, context));
+    const event = onLine(last, () => parseEvent(line));
+    onLine(last, () => handleEvent(stream, event, masking, context));
+    for (const section of event.unknown) unknown.add(section);
   }
   const { counts, failed, corrupt, line } = summaryIn(stream, last);
   const countOf = (status: string): number =>
@@ -57,7 +62,8 @@ export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): Dri
   const notes = [...(failed ? [refreshFailedNote] : []), ...(corrupt ? [corruptNote] : [])];
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
   const findings = [...stream.ended.values(), ...unfinishedFindings(stream)];
-  return buildReading(findings, { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
+  const reading = buildReading(findings, { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
+  return withUnknownSections(reading, [...unknown], context);
 }
 
 interface Summary {
@@ -82,9 +88,10 @@ interface Event {
   readonly body: JsonNode;
   /** RFC 3339. */
   readonly at: string | undefined;
+  readonly unknown: readonly string[];
 }
 
-/** Each event has one `*Event` key. Unknown kinds can be skipped, because the summary counts reveal any missed change. */
+/** Each event has one `*Event` key. */
 function parseEvent({ line, bytes }: InputLine): Event {
   const root = rootNode(parseJson(bytes));
   if (!isMap(root.value)) throw unreadable(root, 'expected an event');
@@ -96,7 +103,16 @@ function parseEvent({ line, bytes }: InputLine): Event {
     typeof seconds === 'number' && seconds > 0 && seconds < 32_503_680_000
       ? isoTime(Math.floor(seconds) * 1000)
       : undefined;
-  return { line, kind, body: childNode(root, kind), at };
+  return { line, kind, body: childNode(root, kind), at, unknown: unknownIn(root.value, kind) };
+}
+
+function unknownIn(event: JsonMap, kind: string): string[] {
+  const { known, within } = pulumiEventShape;
+  const isUnknown = !known.includes(kind) && !Object.hasOwn(within, kind) && mayHoldFindings(event[kind]);
+  return [
+    ...(isUnknown ? [`/${nameOr(kind, '(event)')}`] : []),
+    ...unknownSections(event, { known: [...known, kind], within }),
+  ];
 }
 
 /** Adds the line number to parse errors thrown by `read`. */
@@ -181,6 +197,6 @@ function summaryOf(body: JsonNode): Omit<Summary, 'line'> {
   return {
     counts: refreshCountsIn(childNode(body, 'resourceChanges')),
     corrupt: flagIn(childNode(body, 'maybeCorrupt')),
-    failed: textOrNone(childNode(body, 'result'), tokenPattern, 'a result') === 'failed',
+    failed: (textOrNone(childNode(body, 'result'), tokenPattern, 'a result') ?? 'succeeded') !== 'succeeded',
   };
 }

@@ -221,6 +221,27 @@ describe('one document', () => {
       document([step('a', 'refresh', { acl: 'x' }, { acl: 'x' }, { detailedDiff: { acl: {} } })], { update: 1 }),
       ['drifted aws:s3/bucket:Bucket::a acl'],
     ],
+    [
+      'an edit as the step `update`, as a targeted refresh prints it',
+      document([step('a', 'update', { acl: 'x' }, { acl: 'y' }, { diffReasons: ['acl'] })], { update: 1 }),
+      ['drifted aws:s3/bucket:Bucket::a acl'],
+    ],
+    [
+      'every step of a refresh',
+      document(
+        [
+          step('a', 'update', { key: '[secret]' }, { key: '[secret]' }),
+          step('b', 'refresh', {}, {}),
+          step('c', 'delete', {}),
+        ],
+        { update: 1, same: 1, delete: 1 },
+      ),
+      [
+        'drifted aws:s3/bucket:Bucket::a [cannot-read]',
+        'in-sync aws:s3/bucket:Bucket::b',
+        'missing aws:s3/bucket:Bucket::c',
+      ],
+    ],
     ['nothing', document([], {}), []],
   ])('%s', (_, given, expected) => {
     expect(lines(read(given))).toEqual(expected);
@@ -229,6 +250,12 @@ describe('one document', () => {
   it.each([
     ['no summary', document([step('a', 'refresh', {}, {})], null), '/changeSummary'],
     ['an invalid count', document([step('a', 'refresh', {}, {})], { same: -1 }), '/changeSummary/(member 1)'],
+    [
+      'a preview’s update, which has no outputs',
+      document([step('a', 'update', {}, undefined, { newState: { urn: urn('a') } })], { update: 1 }),
+      '/steps/0/op',
+    ],
+    ['an unknown step', document([step('a', 'transmute', {}, {})], { same: 1 }), '/steps/0/op'],
     ['nothing but deletes: it may be a preview', document([step('a', 'delete', {})], { delete: 1 }), '/steps'],
   ])('refuses %s', (_, given, where) => {
     expect(() => read(given)).toThrow(where);

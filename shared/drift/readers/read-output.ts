@@ -1,4 +1,4 @@
-import type { Json } from '../../json/json-value.ts';
+import { isList, type Json } from '../../json/json-value.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import type { Engine } from '../format/record.ts';
 import { readComponentStatus } from './chant-components.ts';
@@ -8,7 +8,17 @@ import { readLivePlan } from './choudoufu-live-plan.ts';
 import { readLivePlanWithPlan } from './choudoufu-plus-plan.ts';
 import { type DocumentKind, detectInput, type Input, type InputKind } from './detect-input.ts';
 import { readDriftDocument, readDriftStream } from './drift-v1.ts';
+import {
+  chantDiffShape,
+  componentRowsShape,
+  componentStatusShape,
+  liveListingShape,
+  livePlanShape,
+  planBesideShape,
+  pulumiDocumentShape,
+} from './known-shapes.ts';
 import type { DriftReading, ReaderContext } from './parsing/reading.ts';
+import { unknownSections, withUnknownSections } from './parsing/unknown-sections.ts';
 import { readPulumiDocument } from './pulumi-document.ts';
 import { readPulumiStream } from './pulumi-stream.ts';
 import { readTerraformPlan } from './terraform-plan.ts';
@@ -44,8 +54,10 @@ export function readToolOutput({ bytes, beside, engine }: ToolOutput, context: R
 }
 
 function readSingle(input: Input, engine: Engine | undefined, context: ReaderContext): DriftReading {
-  if ('document' in input)
-    return documentReaders[input.kind](input.document, context, engine === undefined ? {} : { engine });
+  if ('document' in input) {
+    const reading = documentReaders[input.kind](input.document, context, engine === undefined ? {} : { engine });
+    return withUnknownSections(reading, unknownIn[input.kind](input.document), context);
+  }
   if (input.kind === 'a drift document') return readDriftDocument(input.bytes, context, engine);
   return (input.kind === 'a Pulumi event stream' ? readPulumiStream : readDriftStream)(input.bytes, context);
 }
@@ -62,6 +74,20 @@ const documentReaders: Readonly<Record<DocumentKind, DocumentReader>> = {
   'a chant component status': (document, context) => readComponentStatus(document, context),
 };
 
+/** Terraform's formats have a version, and their readers refuse an unknown one. */
+const versioned = (): string[] => [];
+
+const unknownIn: Readonly<Record<DocumentKind, (document: Json) => string[]>> = {
+  'a Terraform or OpenTofu plan': versioned,
+  'a Terraform or OpenTofu state': versioned,
+  'a Pulumi refresh': (document) => unknownSections(document, pulumiDocumentShape),
+  'a choudoufu live plan': (document) => unknownSections(document, livePlanShape),
+  'a choudoufu listing': (document) => unknownSections(document, liveListingShape),
+  'a chant live diff': (document) => unknownSections(document, chantDiffShape),
+  'a chant component status': (document) =>
+    unknownSections(document, isList(document) ? componentRowsShape : componentStatusShape),
+};
+
 /** Reads a supported pair of documents, in either order. */
 function readPair(one: Input, other: Input, context: ReaderContext): DriftReading {
   const documents = new Map<InputKind, Json>();
@@ -69,7 +95,14 @@ function readPair(one: Input, other: Input, context: ReaderContext): DriftReadin
   const live = documents.get('a choudoufu live plan');
   const listing = documents.get('a choudoufu listing');
   const plan = documents.get('a Terraform or OpenTofu plan');
-  if (live !== undefined && listing !== undefined) return readLiveListing(listing, context, live);
-  if (live !== undefined && plan !== undefined) return readLivePlanWithPlan(live, plan, context);
+  const unknown = [
+    ...unknownSections(live, livePlanShape),
+    ...unknownSections(listing, liveListingShape),
+    ...unknownSections(plan, planBesideShape),
+  ];
+  if (live !== undefined && listing !== undefined)
+    return withUnknownSections(readLiveListing(listing, context, live), unknown, context);
+  if (live !== undefined && plan !== undefined)
+    return withUnknownSections(readLivePlanWithPlan(live, plan, context), unknown, context);
   throw new UnreadableError(`${one.kind} and ${other.kind} cannot be combined`);
 }

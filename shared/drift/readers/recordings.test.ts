@@ -148,7 +148,14 @@ const ofShop = {
 const logs = shop('aws:s3/bucket:Bucket::logs');
 const named = `drifted ${ofShop.db} password! ports[0].to replicas tags.owner tags["team.name"]`;
 const documented: readonly (readonly [string, readonly string[]])[] = [
-  ['pulumi-documented/refresh-policies.ndjson', [`in-sync ${ofShop.stack}`, `drifted ${ofShop.assets} acl`]],
+  [
+    'pulumi-documented/refresh-policies.ndjson',
+    [
+      `in-sync ${ofShop.stack}`,
+      `drifted ${ofShop.assets} acl`,
+      'not-observed unknown section /somethingLaterEvent (cannot-read)',
+    ],
+  ],
   [
     'pulumi-documented/refresh-detailed.ndjson',
     [`in-sync ${ofShop.stack}`, `in-sync ${shop('pulumi:providers:aws::default')}`, named, `missing ${logs}`],

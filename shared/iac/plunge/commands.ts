@@ -1,7 +1,8 @@
-/** Arguments that stream drift records for one resource or all. Based on plunge's documentation. */
-export const driftArgs = (stack: string, resource?: string): string[] => [
+/** Streams the drift record of one resource. plunge has no command for a whole stack. */
+export const driftArgs = (stack: string, urn: string): string[] => [
   'drift',
-  ...(resource === undefined ? [] : ['--resource', resource]),
+  '--resource',
+  urn,
   '--stream',
   '--stack',
   stack,

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import type { DriftReading } from '../../../../shared/drift/readers/parsing/reading.ts';
+import { isUnknownSection } from '../../../../shared/drift/readers/parsing/unknown-sections.ts';
 import { refreshFailedNote } from '../../../../shared/drift/readers/pulumi.ts';
 import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream.ts';
 import {
@@ -40,7 +41,9 @@ export async function readPulumi(request: ToolRead): Promise<ToolReadResult> {
   const records = new Map(first.records.map((record) => [record.address, record]));
   const missed =
     resource === undefined
-      ? first.records.filter(({ status }) => status === 'not-observed').slice(0, maxIndividualRetries)
+      ? first.records
+          .filter((record) => record.status === 'not-observed' && !isUnknownSection(record))
+          .slice(0, maxIndividualRetries)
       : [];
   for (const { address } of missed) {
     const retried = await refresh(request, address);
@@ -56,7 +59,8 @@ export async function readPulumi(request: ToolRead): Promise<ToolReadResult> {
   const notes = allObserved([...records.values()])
     ? first.notes.filter((note) => note !== refreshFailedNote)
     : first.notes;
-  return { ...of, records: selected, notes };
+  const unknown = resource === undefined ? [] : first.records.filter(isUnknownSection);
+  return { ...of, records: [...selected, ...unknown], notes };
 }
 
 const allObserved = (records: readonly DriftRecord[]): boolean =>

@@ -16,6 +16,8 @@ export interface Disclosure {
 export interface MarkedDifference extends Difference {
   readonly sensitive?: boolean;
   readonly part?: string;
+  /** The path to report, if the tool's own notation is kept. */
+  readonly written?: string;
 }
 
 /**
@@ -30,7 +32,7 @@ export function attributesOf(
 ): Attribute[] {
   const byPath = new Map<string, Attribute>();
   for (const one of differs) {
-    const path = formatAttributePath(one.segments);
+    const path = one.written ?? formatAttributePath(one.segments);
     if (!byPath.has(path))
       byPath.set(path, { path, ...valuesOf(one, type, disclosure), ...(one.part && { part: one.part }) });
   }

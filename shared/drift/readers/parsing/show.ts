@@ -10,8 +10,9 @@ export interface ShowPattern {
 
 /** Parses `aws_instance#tags.Name`, `aws_*#ingress[*].cidr_blocks` or `*`. Undefined for anything else. */
 export function parseShowPattern(text: string): ShowPattern | undefined {
-  const [type = '', path, ...more] = (text === '*' ? '*#*' : text).split('#');
-  if (path === undefined || more.length > 0 || !/^[^\s\p{Cc}]+$/u.test(type)) return undefined;
+  const [, type, path] = /^([^\s\p{Cc}#]+)#(.*)$/su.exec(text === '*' ? '*#*' : text) ?? [];
+  // Only a key in brackets may hold another `#`.
+  if (type === undefined || path === undefined || path.replace(/\[.*\]/s, '').includes('#')) return undefined;
   const segments = parseAttributePath(
     path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)),
   );
