@@ -3,7 +3,7 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
-import { hasPurpose, selectedBy } from '../../shared/model/run/purpose.ts';
+import { hasPurpose, scanOf, selectedBy } from '../../shared/model/run/purpose.ts';
 import type { LineReport, RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { runScope } from '../../shared/model/run/run-scope.ts';
@@ -48,10 +48,16 @@ export interface Observed {
 
 const isRead = ({ method }: LoggedRequest): boolean => method === 'GET' || method === 'HEAD';
 
+/** The scan of the lines with findings that follows a run. Expectations are about that run. */
+function isFollowUpScan(run: Run, others: readonly Run[]): boolean {
+  const scan = scanOf(run);
+  return scan?.lines !== undefined && others.some(({ id }) => id === scan.slot);
+}
+
 export async function observeStep(fixture: ScenarioFixture, outcome: Outcome, was: Baseline): Promise<Observed> {
   const { house } = fixture;
   const runs = house.runs().filter((run) => was.versions.get(run.id) !== run.version);
-  const run = runs.at(-1);
+  const run = runs.findLast((one) => !isFollowUpScan(one, runs));
   const requests = house.sim
     .requests({ since: was.request })
     .filter(({ provider }) => provider !== 'github' && provider !== 'slack');

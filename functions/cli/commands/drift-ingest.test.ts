@@ -105,6 +105,17 @@ describe('drift ingest', () => {
     });
   });
 
+  it('does not pass an unknown section under --fail-on-drift', async () => {
+    const diff = { environment: 'prod', lexicons: { helm: { artifacts: { unchanged: ['web'] }, hooks: ['stray'] } } };
+    writeFileSync(at('hooks.json'), JSON.stringify(diff));
+    expect(await ingest(at('hooks.json'), '--member', 'shop')).toMatchObject({ exit: 0 });
+    expect(await ingest(at('hooks.json'), '--member', 'shop', '--fail-on-drift')).toMatchObject({
+      exit: 1,
+      problem: 'DRIFT_NOT_READ',
+      stderr: expect.stringContaining('unknown section /lexicons/*/hooks'),
+    });
+  });
+
   it('reports an incomplete read in the document and on stderr', async () => {
     const result = await ingest(at('refresh.json'), '--member', 'web');
     expect(result.stderr).toContain('counts more changes than the document identifies');

@@ -1,10 +1,22 @@
-import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import { hasDrift, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { type DriftRecord, type Engine, hasDrifted } from '../../../shared/drift/format/record.ts';
+import { isUnknownSection } from '../../../shared/drift/readers/parsing/unknown-sections.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { partsAdvice } from '../../../shared/render/dashboard/row-text.ts';
 
-/** The failure of `--fail-on-drift`. */
+/** The failure of `--fail-on-drift`, if any. A section that no reader knows may hold drift, so it does not pass either. */
+export function failureOf(document: ReadDocument, engine?: Engine): Problem | undefined {
+  if (hasDrift(document)) return driftFound(document, engine);
+  const unknown = document.records.filter(isUnknownSection).map(({ address }) => address);
+  if (unknown.length === 0) return undefined;
+  return {
+    code: 'DRIFT_NOT_READ',
+    message: `Cannot rule out drift: ${unknown.join(', ')}.`,
+    hint: 'Read that part of the output yourself, and remove it if it holds no findings. Or update Lockkeeper.',
+  };
+}
+
 export function driftFound({ counts, records }: ReadDocument, engine: Engine = 'lockkeeper'): Problem {
   const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter(
     (one) => !one.startsWith('0 '),

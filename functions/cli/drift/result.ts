@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { chantDocument } from '../../../shared/drift/format/chant-form.ts';
-import { hasDrift, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
 import {
   driftLine,
@@ -19,7 +19,7 @@ import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
-import { driftFound } from './found-problem.ts';
+import { failureOf } from './found-problem.ts';
 import { unwritable } from './output-flags.ts';
 import { driftText, notesOf } from './text.ts';
 
@@ -46,10 +46,7 @@ export function driftResult(
     options.format === 'chant'
       ? chantDocument(masked, ('engine' in outcome && outcome.engine) || 'lockkeeper')
       : masked;
-  const finding =
-    options.failOnDrift && hasDrift(document) && !('problem' in outcome)
-      ? driftFound(document, outcome.engine)
-      : undefined;
+  const finding = options.failOnDrift && !('problem' in outcome) ? failureOf(document, outcome.engine) : undefined;
   const cause = 'problem' in outcome ? outcome.problem : (outcome.unread ?? finding);
   const problem = cause && problemWithFlags(cause, options);
   const isList = (screen: Screen): boolean =>

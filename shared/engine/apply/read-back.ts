@@ -6,9 +6,6 @@ import { listed } from '../../text/quoted.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { inspect } from '../inspect/inspect.ts';
 
-/** The line's result is already recorded, so the read must not run into the job's deadline. */
-const minTimeLeftMs = 30_000;
-
 /** Notes the overwritten resources that still differ from the plan, or that could not be read. */
 export async function readBackNotes(
   job: ApplyContext,
@@ -30,7 +27,8 @@ export async function readBackNotes(
 
 async function readAgain(job: ApplyContext): Promise<readonly EvaluatedResource[]> {
   try {
-    job.guard.beforeWrite(minTimeLeftMs);
+    // The write is recorded, so the read must not make the job miss its deadline.
+    job.guard.beforeWrite(job.ports.timing.httpTimeout);
   } catch {
     return [];
   }

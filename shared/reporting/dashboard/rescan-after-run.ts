@@ -40,9 +40,11 @@ async function rescanFindings(
   if (!appliesPlan(report.kind) || !(watched || onDashboard) || !report.lines.some(isDone)) return;
   const states = watched ? [...(await readDriftStates(ports, runScope(run))).values()] : [];
   const rows = onDashboard ? await readRowsOfPlan(ports.table, rowAddressOf(run)) : [];
+  // A repeated call must not start a scan for what a later scan has found.
+  const isEarlier = ({ at }: { readonly at: string }): boolean => at <= report.finishedAt;
   const known = new Set([
-    ...states.filter(({ drifted, failed }) => drifted ?? failed).map(({ line }) => line),
-    ...rows.flatMap(({ drift }) => drift?.resources.map(({ line }) => line) ?? []),
+    ...states.filter((state) => isEarlier(state) && (state.drifted ?? state.failed)).map(({ line }) => line),
+    ...rows.flatMap(({ drift }) => (drift && isEarlier(drift.asOf) ? drift.resources.map(({ line }) => line) : [])),
     ...report.lines.filter(({ notes }) => notes?.[notRevertedNote] !== undefined).map(({ id }) => id),
   ]);
   if (known.size === 0) return;

@@ -15,7 +15,8 @@ steps:
     undelivered: true
   - redeliver: true
     expect:
-      runs: [complete]
+      # The repair, and the scan that checks it.
+      runs: [complete, complete]
       dashboardRequests: [repair done]
       vercel: { MODE@preview/feat: one }
       rows: { preview: in-sync }

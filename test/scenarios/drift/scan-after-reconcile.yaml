@@ -1,4 +1,4 @@
-name: A reconcile clears stored drift, and the next scan finds nothing new
+name: The scan that follows a reconcile clears stored drift, and the next finds nothing new
 policy:
   version: 1
   events: { push: [preview] }
