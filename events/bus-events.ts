@@ -77,6 +77,13 @@ export const busEvents = {
       required: z.int(),
       approvers: z.array(text).describe('Empty if the policy lists none.'),
       rules: z.array(text).describe('If not empty, these rules allow the plan, and it waits for a window or freeze.'),
+      overwrites: z
+        .object({
+          count: z.int(),
+          resources: z.array(z.object({ line: text, label: text, kind: z.enum(['changed', 'missing']) })),
+        })
+        .optional()
+        .describe('The outside edits that the plan undoes: their number, and the first 20.'),
     })
     .describe('A plan waits for approval.'),
   'approval.approved': z

@@ -25,7 +25,7 @@ import {
   readCurrentDecisions,
   sourcesOf,
 } from '../store/approvals/carried-decisions.ts';
-import { readShownRequest } from '../store/approvals/previous-request.ts';
+import { readShownReport } from '../store/approvals/previous-request.ts';
 import { registerRequest } from '../store/approvals/review.ts';
 import type { Assessment } from './assess-plan.ts';
 import { evaluateApprovalRequest } from './evaluate-request.ts';
@@ -176,7 +176,7 @@ async function take(ports: Ports, run: RunWithRequest, { run: from, lapsed, auth
     notes: approvals.map(
       ({ person, from }) => `${person.name} approved the same changes as ${placeText(from ?? source)}.`,
     ),
-    ...definedFields({ difference: (await readShownRequest(ports, from))?.difference }),
+    ...definedFields({ difference: (await readShownReport(ports, from))?.approvalRequest?.difference }),
   };
 }
 

@@ -4,9 +4,10 @@ import { type Effect, isWrite, withoutSavedPlan } from '../model/approval/effect
 import type { PlanDocument, PlannedLine } from '../model/approval/plan-document.ts';
 import { putByDigest } from '../model/approval/put-by-digest.ts';
 import type { LineTerms, Terms } from '../model/approval/terms.ts';
+import { overwritesOf } from '../model/run/overwrites.ts';
 import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
-import type { LineSpec, RunLine } from '../model/run/run-line.ts';
+import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
 
 const termsKey = (run: string, digest: string): string => `runs/${run}/terms-${digest}.json`;
@@ -18,10 +19,10 @@ export async function storeTerms(
   document: PlanDocument,
   planned: readonly RunLine[],
 ): Promise<{ readonly terms: Terms; readonly digest: string }> {
-  const specs = new Map(planned.map(({ spec }) => [spec.id, spec]));
+  const byId = new Map(planned.map((line) => [line.spec.id, line]));
   const lines = document.lines
     .filter(({ effects, leftOut }) => leftOut || effects.some(isWrite))
-    .map((line) => lineTerms(ports, line, specs.get(line.id) as LineSpec));
+    .map((line) => lineTerms(ports, line, byId.get(line.id) as RunLine));
   const { protects, previewed, onFailure = previewed?.onFailure ?? null, rollback = null } = run.settings;
   // mutation-point: once.tree
   const runsCode = lines.some((line) => line.runsCode);
@@ -51,18 +52,23 @@ async function treeOf({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<
   return (isPreview ? run.settings.previewed?.tree : await codeHost.treeId?.(run.repository, run.commit)) ?? run.id;
 }
 
-function lineTerms({ registry }: Pick<Ports, 'registry'>, line: PlannedLine, spec: LineSpec): LineTerms {
+function lineTerms({ registry }: Pick<Ports, 'registry'>, line: PlannedLine, planned: RunLine): LineTerms {
+  const { spec } = planned;
   const { id, adapter, op, redeploys, leftOut } = line;
   const { promotes, stack, command } = registry.find(adapter, op) ?? {};
   const { params, provider, account, recipe, needs, writes } = spec;
   const defined = [adapter, op, params, provider, account, recipe, needs, writes, redeploys, leftOut];
   const effects = line.effects.filter(({ action }) => action !== 'no-op').map(withoutSavedPlan);
+  const scanned = overwritesOf([planned]).flatMap(({ key, kind, fingerprints, scannedAt }) =>
+    scannedAt === undefined ? [] : [{ key, kind, fingerprints }],
+  );
   return {
     id,
     // mutation-point: once.definition
     definition: sha256(canonicalJson(defined.map((part) => part ?? null))),
     effects: promotes === undefined ? effects : effects.map(withoutCommit),
     ...((promotes ?? stack ?? command) !== undefined && { runsCode: true }),
+    ...(scanned.length > 0 && { scannedEdits: sha256(canonicalJson(scanned)) }),
   };
 }
 

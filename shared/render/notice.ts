@@ -1,4 +1,5 @@
 /** What a chat notification says, whatever the service. */
+
 import type { RunReport } from '../model/run/report.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { formatUtc } from '../time/timestamps.ts';
@@ -6,6 +7,7 @@ import { driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf } from './text/outcome.ts';
+import { overwritesTitle, overwriteTexts } from './text/overwrite-text.ts';
 import { placeOf, qualifyCommands, qualifyReport } from './text/qualify-commands.ts';
 import type { ShownReport } from './text/shown-report.ts';
 
@@ -21,6 +23,8 @@ export interface Notice {
 export const noticeLimits = { title: 200, row: 300, rows: 12 } as const;
 
 const maxListed = 5;
+/** Leaves room for the commits. */
+const maxOverwrites = 2;
 
 type Subject = Pick<RunReport, 'repository' | 'environment' | 'commit' | 'pullRequest'> & {
   readonly run?: string | undefined;
@@ -49,12 +53,13 @@ export function runNotice(report: RunReport, by: string | undefined): Notice {
   return noticeOf(glyph, { ...report, plan: report.plan.name }, rows, by);
 }
 
-function requestRows({ status, approvalRequest }: RunReport): string[] {
+function requestRows({ status, approvalRequest, overwrites }: RunReport): string[] {
   if (status !== 'awaiting' || !approvalRequest) return [];
   const { digest, expiresAt, required = 1, unreleased } = approvalRequest;
   const commits = (unreleased?.commits ?? []).map(({ sha, subject }) => `${sha.slice(0, 7)} ${subject}`);
   return [
     `Plan ${digest.slice(0, 12)} needs ${count(required, 'approval')} by ${formatUtc(Date.parse(expiresAt))}.`,
+    ...(overwrites ? [`⚠️ ${overwritesTitle(overwrites.length)}:`, ...overwriteTexts(overwrites, maxOverwrites)] : []),
     ...firstOf(commits, 'more commit', unreleased?.omitted),
   ];
 }

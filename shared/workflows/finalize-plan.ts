@@ -1,3 +1,4 @@
+import { withScannedDrift } from '../approvals/scanned-drift.ts';
 import { together } from '../async/together.ts';
 import { endRun } from '../lifecycle/finish/end-run.ts';
 import { loadMaskedLines } from '../lifecycle/finish/finalize.ts';
@@ -22,7 +23,7 @@ export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
     loadMaskedLines(ports, run),
     readLedger(ports.table, runScope(run)),
   ]);
-  const lines = blockConflictingLines(planned);
+  const lines = await withScannedDrift(ports, run, blockConflictingLines(planned));
   const { drift } = findOrphans(ports, run, ledger, lines);
   const judged = await judgePlanRun(ports, run, lines);
   const report = ports.redactor.maskJson({

@@ -74,7 +74,13 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
           ...definedFields({ ruling, draftRuling }),
         }
       : { receipt: report };
-  return { ...(previews && { previews }), ...subject, drift, warnings, ...(todo.length > 0 && { manual: todo }) };
+  return {
+    ...definedFields({ previews, overwrites: report.overwrites }),
+    ...subject,
+    drift,
+    warnings,
+    ...(todo.length > 0 && { manual: todo }),
+  };
 }
 
 /** Local runs receive no webhooks, so the user must resume them. Repeating `--replace` would replace again. */

@@ -40,6 +40,7 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
         expiresAt: isoTime(expiresAt),
       })),
       changes: shown ? shown.lines.map(({ id, changes }) => ({ line: id, changes })) : null,
+      ...(shown?.overwrites && { overwrites: shown.overwrites }),
       ...(diffs ? { diffs } : {}),
     },
     text: ({ paint, columns }) =>

@@ -13,6 +13,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';
 import type { LineResult, NamedResource, RunLine, StackResult, StackSpec } from '../../model/run/run-line.ts';
+import { editedPathOf } from '../../model/scan/edited-paths.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { saveLine } from '../../store/runs/run-store.ts';
 import { foreignText } from '../../text/foreign-text.ts';
@@ -140,6 +141,7 @@ export function stackDrift(
           line: line.id,
           resource: { key: inStack(stack, address), label: address },
           ...(parts.length > 0 && parts.length === attributes.length && { parts }),
+          ...(attributes.length > 0 && { edited: attributes.map(editedPathOf) }),
           message,
         },
       ];

@@ -1,4 +1,5 @@
 import type { StackChange } from '../../model/iac/tool-work.ts';
+import { writesWhole, writtenPaths } from '../../model/scan/edited-paths.ts';
 import { listAddresses } from './problem.ts';
 
 interface Edited {
@@ -13,12 +14,12 @@ export function revertedDriftNotes(drift: readonly Edited[], changes: readonly S
   const byAddress = new Map(changes.map((change) => [change.address, change]));
   const [reverted, kept]: [string[], string[]] = [[], []];
   for (const { address, attributes = [] } of drift) {
-    const { actions = [], paths = [] } = byAddress.get(address) ?? {};
-    const edited = [...new Set(attributes.map(({ path }) => attributeOf(path)))];
-    const written = edited.filter((name) => paths.some((path) => attributeOf(path) === name));
-    const isWhole = actions.includes('update') && written.length === edited.length;
-    if (isWhole || actions.includes('create') || actions.includes('delete')) reverted.push(address);
-    else if (written.length > 0) reverted.push(`${address} (only ${written.join(', ')})`);
+    const change = byAddress.get(address);
+    const written = writtenPaths(attributes, change);
+    const names = [...new Set(written.map(({ path }) => attributeOf(path)))];
+    const writes = change !== undefined && (writesWhole(change) || change.actions.includes('update'));
+    if (writes && written.length === attributes.length) reverted.push(address);
+    else if (written.length > 0) reverted.push(`${address} (only ${names.join(', ')})`);
     else kept.push(address);
   }
   return {

@@ -8,6 +8,7 @@ import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
+import { type EditedPath, editedPathOf } from '../../model/scan/edited-paths.ts';
 import { type IgnoreRule, ignoredPaths } from '../../model/scan/ignored.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
 import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './effects.ts';
@@ -146,7 +147,7 @@ function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResou
     key,
     label: shown?.label ?? address,
     address: effectAddress,
-    ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
+    ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one), edited: editedPaths(one) } : {}),
     ...(isReported && hasUnignoredParts(one) && { hasParts: true }),
     ...(isReported && definedFields({ stays: staysOf(one) })),
     ...(pending ? { pending: true as const } : {}),
@@ -171,6 +172,9 @@ function staysOf({ effect, change, record, fields, edits }: ClassifiedResource):
   if (left.length === 0) return undefined;
   return left.length === paths.length ? 'all' : left;
 }
+
+const editedPaths = ({ record, fields }: ClassifiedResource): EditedPath[] =>
+  (record?.attributes ?? []).filter(({ path }) => fields.some((one) => one.path === path)).map(editedPathOf);
 
 const hasUnignoredParts = ({ record, fields }: ClassifiedResource): boolean =>
   (record?.attributes ?? []).some(({ path, part }) => part !== undefined && fields.some((one) => one.path === path));

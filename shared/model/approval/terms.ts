@@ -23,6 +23,8 @@ export interface LineTerms {
   readonly effects: readonly Effect[];
   /** A command, stack or promotion. */
   readonly runsCode?: true;
+  /** Digest of the overwritten edits that only a scan has read. The effects do not show them. */
+  readonly scannedEdits?: string;
 }
 
 /** How a plan differs from one that was approved. */

@@ -1,3 +1,5 @@
+import type { EditedPath } from '../scan/edited-paths.ts';
+
 /** How a live resource differs from the ledger. */
 export type DriftKind = 'unmanaged' | 'changed' | 'missing' | 'orphan';
 
@@ -13,6 +15,10 @@ export interface DriftItem {
   readonly accepted?: { readonly until: string; readonly by: string; readonly reason: string };
   /** Set if only these parts drifted, which another stack of the run may manage. Reports leave it out. */
   readonly parts?: readonly string[];
+  /** The edited attributes of a stack's resource. Reports leave them out. */
+  readonly edited?: readonly EditedPath[];
+  /** Set if a scan found the drift and the plan did not read it: when that scan began, ISO 8601. */
+  readonly scannedAt?: string;
   readonly message: string;
 }
 

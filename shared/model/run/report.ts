@@ -4,6 +4,7 @@ import type { Person } from '../approval/decision.ts';
 import type { ChangedValues, PlanDifference } from '../approval/differences.ts';
 import type { Freeze } from '../approval/freeze.ts';
 import type { ShownHold } from '../approval/gate-findings.ts';
+import type { Overwrite } from '../approval/overwrite.ts';
 import type { ApprovedDifference, CarrySource, ReportedReview } from '../approval/review.ts';
 import type { Ruling } from '../approval/ruling.ts';
 import type { Unreleased } from '../approval/unreleased.ts';
@@ -146,6 +147,8 @@ export interface PlanStale {
   readonly recipe?: true;
   /** What changed is the working tree. */
   readonly files?: true;
+  /** A newer scan found outside edits that the plan would overwrite, and that its request did not show: the first 20 resources. */
+  readonly edited?: readonly string[];
   /** The stop was expected: the line is a stack that could not be planned before its dependencies were applied. */
   readonly waited?: true;
   readonly approved: string;
@@ -259,6 +262,8 @@ export interface RunReport {
   readonly onFailure?: 'continue';
   readonly lines: readonly LineReport[];
   readonly drift: readonly DriftItem[];
+  /** Only in a plan that can be approved: the outside edits that it undoes. */
+  readonly overwrites?: readonly Overwrite[];
   readonly warnings: readonly Problem[];
   /** Updates that a failed run did not roll back. */
   readonly notUndone: readonly string[];

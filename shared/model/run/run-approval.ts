@@ -27,6 +27,8 @@ export interface RunApproval {
   readonly afterRejection?: true;
   /** Merge previews only. Their request stays open after the run has ended. */
   readonly review?: PullRequestReview;
+  /** Absent if an older version made the plan. */
+  readonly knownScans?: KnownScans;
   readonly consumed?: ConsumedApproval;
   readonly recheck?: Recheck;
   /** The decisions that led to the run's `progress.ending`. */
@@ -46,6 +48,12 @@ export interface RequestedApproval {
   readonly q: number;
   readonly digest: string;
   readonly expiresAt: number;
+}
+
+/** Tells which scans are newer than the latest plan: those that began from `at` (ISO 8601), except for `runs`. */
+export interface KnownScans {
+  readonly at: string;
+  readonly runs: readonly string[];
 }
 
 /** The approval that the approval check has accepted. */
@@ -83,6 +91,8 @@ interface Recheck {
   readonly round: number;
   readonly fence: number;
   readonly holds?: true;
+  /** A newer scan found an edit that would block a line. */
+  readonly afterScan?: true;
 }
 
 /** First and latest failed probe of the current GitHub outage, epoch ms. */

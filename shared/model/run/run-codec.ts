@@ -121,6 +121,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     afterRejection: flag,
     carried: z.object({ q: number, sources: z.array(z.object({ run: text, q: number, digest: text })) }),
     review: z.object({ pullRequest: number, resets: number, authors: texts }),
+    knownScans: z.object({ at: text, runs: texts }),
     consumed: {
       as: 'honoured',
       is: request.extend({ decisions, fence: number, round: number }),

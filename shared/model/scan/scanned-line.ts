@@ -3,6 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../approval/effect.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
+import type { EditedPath } from './edited-paths.ts';
 
 /**
  * Whether a line was scanned. `busy`: a run held the lease or wrote the line during the read, so the result is discarded. `cannot`: there is
@@ -26,6 +27,8 @@ export interface ScannedResource {
   readonly hasParts?: true;
   /** For a stack: the drifted paths that its plan leaves as they are. `all`: the plan reverts nothing of this resource. */
   readonly stays?: 'all' | readonly string[];
+  /** For a stack's resource: the drifted attributes that the policy does not ignore. */
+  readonly edited?: readonly EditedPath[];
   readonly pending?: true;
   /** A user accepted the difference for a limited time, so it does not count as drift. */
   readonly accepted?: NonNullable<DriftItem['accepted']>;

@@ -2,6 +2,7 @@ import type { Side } from '../../model/op/value.ts';
 import { type DriftedResource, isDestructiveChange, type PendingChange, type Row } from '../../store/dashboard/row.ts';
 import { code, prose } from '../text/escape.ts';
 import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
+import { overwritesTitle } from '../text/overwrite-text.ts';
 import { sideMarkup } from '../text/side.ts';
 import { driftedLabels, runName } from './row-text.ts';
 
@@ -15,6 +16,12 @@ const changeLine = (one: PendingChange): string => {
   const listed = fields(one);
   return `- ${changeLabel(one.change)} ${code(one.change.label)}, line ${code(one.line)}${also}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}\n`;
 };
+
+/** Warns above the checkboxes for as long as the request waits. */
+export function overwriteNotes({ open, overwrites }: Row): string[] {
+  if (open?.rests !== 'asking' || overwrites?.run !== open.run) return [];
+  return [`⚠️ **${overwritesTitle(overwrites.count)}.** ${overwrites.texts.map((text) => prose(text)).join(' ')}`];
+}
 
 const maxAttributes = 10;
 const capped = (texts: readonly string[]): string[] =>

@@ -11,7 +11,7 @@ import { consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc, sentence } from '../text/labels.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
-import { driftLine, omittedDeletionsNote, pendingLines } from './change-lines.ts';
+import { driftLine, omittedDeletionsNote, overwriteNotes, pendingLines } from './change-lines.ts';
 import type { CommandTarget, DashboardData } from './dashboard-data.ts';
 import { environmentParts } from './environments.ts';
 import { countsLine, statusBanner } from './header.ts';
@@ -153,7 +153,7 @@ const compactRows = (rows: readonly Row[]): RowPart[] =>
 /** Splits a row into its heading with checkboxes, which is never truncated, and its collapsible details. */
 function rowParts(row: Row, data: DashboardData, left: number): RowPart[] {
   const state = rowState(row);
-  const head = `\n${headOf(row, data)}\n${notesOf(row, data.at)
+  const head = `\n${headOf(row, data)}\n${[...overwriteNotes(row), ...notesOf(row, data.at)]
     .map((note) => `\n${note}\n`)
     .join('')}`;
   const checkboxes = renderRowCheckboxes(row, data);

@@ -21,6 +21,7 @@ import { countOf } from '../text/group-changes.ts';
 import { count, formatUtc } from '../text/labels.ts';
 import { leftOutText } from '../text/left-out.ts';
 import { effectOf, removalOf } from '../text/outcome.ts';
+import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { listedChanges, type PlannedChange } from '../text/planned-changes.ts';
 import { placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import { carriedTexts } from '../text/review-text.ts';
@@ -73,6 +74,13 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
     left: (n) => count(n, 'line of the approval request', 'lines of the approval request'),
     rank: 0,
   };
+}
+
+/** Leads the report, and keeps its count however little room is left. */
+export function overwritesSection({ overwrites = [] }: RunReport): Block {
+  const items = overwriteTexts(overwrites, maxDeletedNames).map((text) => `- ${prose(text)}`);
+  const head = `\n⚠️ **${overwritesTitle(overwrites.length)}**\n\n`;
+  return { head, items, tail: '', left: (n) => count(n, 'overwritten change'), rank: 0, share: 1 / 4 };
 }
 
 /** Without an installation, no timer wakes the run. */

@@ -12,7 +12,7 @@ import { qualifyReport } from '../text/qualify-commands.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
-import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
+import { approvalSection, decisionsSection, overwritesSection, replanSection } from './approval-sections.ts';
 import { checkActions } from './check-actions.ts';
 import { omissionNote } from './comment.ts';
 import { previewNote } from './preview-note.ts';
@@ -63,6 +63,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
     [
       selectionSection,
       previewsSection,
+      overwritesSection,
       approval,
       manualStepsSection,
       problemsSection,

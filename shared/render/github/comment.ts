@@ -9,7 +9,13 @@ import { qualifyCommands, qualifyReport } from '../text/qualify-commands.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
-import { approvalSection, decisionsSection, type GitHubChannel, replanSection } from './approval-sections.ts';
+import {
+  approvalSection,
+  decisionsSection,
+  type GitHubChannel,
+  overwritesSection,
+  replanSection,
+} from './approval-sections.ts';
 import { previewNote } from './preview-note.ts';
 import { reviewNote } from './review-note.ts';
 import { rulingSections } from './ruling-sections.ts';
@@ -59,6 +65,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
   const blocks = [
     selectionSection,
     previewsSection,
+    overwritesSection,
     () => approvalSection(report, options.channel ?? 'comment'),
     manualStepsSection,
     problemsSection,

@@ -23,6 +23,7 @@ import { hotfixTexts } from '../text/hotfix-text.ts';
 import { count } from '../text/labels.ts';
 import { leftOutText } from '../text/left-out.ts';
 import { effectOf, removalOf } from '../text/outcome.ts';
+import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { isDestructive, listedChanges, type PlannedChange } from '../text/planned-changes.ts';
 import { releaseTexts } from '../text/promotion.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
@@ -101,6 +102,7 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
       ),
       ...releaseTexts(report).map((text) => context(mrkdwn(text, 500))),
       ...(leftOut === undefined ? [] : [section(`❌ *Some lines are left out.* ${mrkdwn(leftOut, 2500)}`)]),
+      ...overwriteBlocks(report),
       ...carriedBlocks(report),
       ...sections([...shown, ...more]),
       ...valuesHintSentences(report).map((text) =>
@@ -130,6 +132,12 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
 }
 
 const maxListed = 5;
+
+function overwriteBlocks({ overwrites }: RunReport): ChatBlock[] {
+  if (!overwrites) return [];
+  const rows = overwriteTexts(overwrites, maxListed).map((text) => `• ${mrkdwn(text, 400)}`);
+  return sections([`⚠️ *${overwritesTitle(overwrites.length)}*`, ...rows]);
+}
 
 function carriedBlocks(report: ShownReport): ChatBlock[] {
   const texts = carriedTexts(report).map((text) => qualifyCommands(text, { installation: report.installation }));

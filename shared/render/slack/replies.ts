@@ -1,6 +1,6 @@
 import type { PlanStale, RunReport } from '../../model/run/report.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
-import { changedResourceNames, resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
+import { changedResourceNames, resourceLabelsOf, shortDigest, unseenEditsText } from '../text/approval-text.ts';
 import { section } from './block-kit.ts';
 import { code, mentionGroup, mentionUser, message, slackDate } from './mrkdwn.ts';
 
@@ -29,11 +29,14 @@ export function stalePlanReply(
 export function stalePlanText(stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>): string {
   if (stop.waited) return `The dependencies of line ${code(stop.step)} are applied and the next plan is ready`;
   const { done = [] } = report;
+  const applied = done.length === 0 ? 'Nothing was applied' : `Already applied: ${listOf(done)}`;
+  const edited = stop.edited?.map((name) => code(name, 100));
+  if (edited) return `${unseenEditsText(edited, code(shortDigest(stop.approved)))}. ${applied}`;
   const names = changedResourceNames(stop, resourceLabelsOf(report));
   const drift = stop.step === 'guard' ? 'the live state' : `the live state of line ${code(stop.step)}`;
   const unnamed = { state: stop.recipe ? 'a recipe' : 'the ledger', drift }[stop.cause];
   const changed = names.length > 0 ? `${listOf(names)} ${names.length === 1 ? 'has' : 'have'}` : `${unnamed} has`;
-  return `Approved plan ${code(shortDigest(stop.approved))} is out of date: ${changed} changed. ${done.length === 0 ? 'Nothing was applied' : `Already applied: ${listOf(done)}`}`;
+  return `Approved plan ${code(shortDigest(stop.approved))} is out of date: ${changed} changed. ${applied}`;
 }
 
 function listOf(names: readonly string[]): string {

@@ -5,10 +5,12 @@ import { resourceOf } from '../../model/approval/differences.ts';
 import type { Action, Effect, PathEffect } from '../../model/approval/effect.ts';
 import { effectsDigest, type PlannedLine } from '../../model/approval/plan-document.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
 import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
+import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { rollbackTexts } from '../text/rollback-text.ts';
 import { selectionTexts } from '../text/selection.ts';
 import { sideText } from '../text/side.ts';
@@ -60,10 +62,17 @@ export function planText(
       return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (closedOutcome?.(run, q) ?? 'closed')}`;
     }),
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, label, paint, diffFollows)]),
+    ...overwriteRows(plan),
     ...(plan.shown ? rulingRows(plan.shown, paint, Number.POSITIVE_INFINITY, diffFollows) : []),
     ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
   ];
   return `${rows.join('\n')}\n`;
+}
+
+function overwriteRows({ shown: { overwrites } = {} }: { readonly shown?: Partial<RunReport> }): string[] {
+  if (!overwrites) return [];
+  const rows = overwriteTexts(overwrites, overwrites.length).map((text) => `  ${plain(text)}`);
+  return ['', `${overwritesTitle(overwrites.length)}:`, ...rows];
 }
 
 const changesOf = ({ shown }: Pick<PlanWithRequests, 'shown'>, line: string): readonly ShownChange[] =>

@@ -16,6 +16,7 @@ import {
 } from '../text/labels.ts';
 import { instructionLines } from '../text/manual-steps.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { previewText } from '../text/preview-state.ts';
 import { releaseTexts } from '../text/promotion.ts';
 import { carriedTexts, onlyDifference, reviewTexts } from '../text/review-text.ts';
@@ -54,6 +55,7 @@ export function renderTerminal(
   }: TerminalOptions,
 ): string {
   const report = onlyDifference(whole);
+  const { overwrites = [] } = report;
   const paint = painter(colour);
   const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
   const changeRows = listsAll ? allChangeRows : summaryChangeRows;
@@ -102,12 +104,19 @@ export function renderTerminal(
     ]),
     ...section('Approval on the pull request', reviewTexts(report), width),
     ...previewStateRows(report, width),
+    ...section(
+      overwritesTitle(overwrites.length),
+      overwriteTexts(overwrites, listsAll ? overwrites.length : maxOverwrites),
+      width,
+    ),
     ...approvalRequestRows(report, { ...approval, asTyped }, width),
     '',
     ...wrap(`${outcomeOf(whole).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
   ];
   return `${text.join('\n')}\n`;
 }
+
+const maxOverwrites = 25;
 
 function previewStateRows({ previewState }: RunReport, width: number): string[] {
   const text = previewState ? plain(previewText(previewState, 'cli')) : '';

@@ -229,6 +229,12 @@ function replannedText(
     : `the same actions, with different values${values}.`;
 }
 
+/** Explains a stop after a newer scan. The caller may pass names and a digest with markup. */
+export function unseenEditsText(names: readonly string[], digest: string): string {
+  const listed = [...names.slice(0, maxDifferences), ...(names.length > maxDifferences ? ['…'] : [])].join(', ');
+  return `A newer scan found that plan ${digest} would overwrite changes made outside Lockkeeper that its request did not show: ${listed}`;
+}
+
 /** Explains why a run stopped and what happened next. @param round the run's latest round. A stop in an earlier round was followed by replanning. */
 export function stopText(stop: PlanStale, round: number, known: ResourceLabels = resourceLabelsOf()): string {
   const { round: stopped, step, cause, approved, replanned } = stop;
@@ -249,5 +255,6 @@ export function stopText(stop: PlanStale, round: number, known: ResourceLabels =
         ? 'The new plan cannot be applied.'
         : 'No new plan was created.'
       : `Planned again as ${shortDigest(replanned)}: ${replannedText(stop, known)}`;
+  if (stop.edited) return `${unseenEditsText(stop.edited, shortDigest(approved))}. ${next}`;
   return `${moved} changed after plan ${shortDigest(approved)} was approved. ${next}`;
 }

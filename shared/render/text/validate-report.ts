@@ -128,6 +128,7 @@ const stop = z.looseObject({
   approved: text,
   decisions: decisions.optional(),
   replanned: text.nullable(),
+  edited: texts.optional(),
   different: z
     .array(z.looseObject({ line: text, resource: text, what: z.enum(['new', 'gone', 'changed']) }))
     .optional(),
@@ -205,6 +206,9 @@ const report = z.looseObject({
   onFailure: text.optional(),
   lines: z.array(line),
   drift: z.array(drifted),
+  overwrites: z
+    .array(z.looseObject({ line: text, label: text, paths: texts, scannedAt: timestamp.optional() }))
+    .optional(),
   warnings: z.array(problem),
   notUndone: texts,
   stays: texts.optional(),

@@ -1,11 +1,20 @@
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
+import { overwritesOf } from '../../model/run/overwrites.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { overwriteTexts } from '../../render/text/overwrite-text.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { type Drift, type FailedPreview, isOlder, type Pending, type Source } from '../../store/dashboard/row.ts';
+import {
+  type Drift,
+  type FailedPreview,
+  isOlder,
+  type Pending,
+  type Row,
+  type Source,
+} from '../../store/dashboard/row.ts';
 import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { migrationWarning } from './migration-warning.ts';
@@ -39,9 +48,11 @@ async function putPlanned(
   const digest = await storeEffects(ports.objects, effectsOf(lines));
   const open = toOpenRun(run, 'asking');
   const migrations = migrationWarning(digest, lines);
+  const overwrites = overwriteWarning(run, lines);
   await updateRow(ports, at, (before) => {
     if (isNewerOpen(before.open, open)) return undefined;
-    if (isOlder(source.asOf, before.lastRead?.asOf)) return withoutUndefined({ ...before, open, migrations });
+    if (isOlder(source.asOf, before.lastRead?.asOf))
+      return withoutUndefined({ ...before, open, migrations, overwrites });
     const pending =
       digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
     const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
@@ -49,12 +60,20 @@ async function putPlanned(
       ...before,
       open,
       migrations,
+      overwrites,
       failed: failureIn(lines, source),
       pending,
       ...drift,
       lastRead: source,
     });
   });
+}
+
+const maxOverwrites = 3;
+
+function overwriteWarning(run: Run, lines: readonly RunLine[]): Row['overwrites'] {
+  const all = overwritesOf(lines);
+  return all.length === 0 ? undefined : { run: run.id, count: all.length, texts: overwriteTexts(all, maxOverwrites) };
 }
 
 /** With `on_failure: continue`, a request can leave lines out. Their rows must not look up to date. */

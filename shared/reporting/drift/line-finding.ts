@@ -2,6 +2,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
+import { knownEditsOf } from '../../model/scan/known-edits.ts';
 import type { KnownResource, ScannedLine } from '../../model/scan/scanned-line.ts';
 import { lastWriterOf } from '../../store/ledger/written-by.ts';
 import type { DriftState } from '../../store/scans/drift-state.ts';
@@ -93,25 +94,35 @@ function mergeResources(
   return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
 }
 
+/** Drift has a history only where the policy enables scans. */
+export const historyOf = (state: DriftState | undefined): DriftState | undefined =>
+  state?.unwatched ? undefined : state;
+
 /** Returns the line's new drift state, or undefined to leave it unchanged. */
 export function nextDriftState(
-  run: Pick<Run, 'id' | 'request'>,
+  run: Pick<Run, 'id' | 'request' | 'commit' | 'scan'>,
   finding: LineFinding,
   before: DriftState | undefined,
 ): Omit<DriftState, 'line' | 'version'> | undefined {
   if (isOlder(run, before) || finding.looked === 'busy' || finding.looked === 'cannot') return undefined;
-  const lastRun = finding.lastRun === undefined ? {} : { lastRun: finding.lastRun };
-  const own = { run: run.id, at: run.request.startedAt, ...lastRun };
+  if (!run.scan.watched && (finding.draft || finding.looked === 'failed')) return undefined;
+  const scan = { run: run.id, at: run.request.startedAt };
+  const known =
+    finding.draft || finding.looked === 'failed'
+      ? before?.known
+      : { ...scan, commit: finding.commit ?? run.commit, edits: knownEditsOf(finding.resources) };
+  const own = { ...scan, ...definedFields({ lastRun: finding.lastRun, known }) };
   if (finding.looked === 'failed') {
-    const { version: _version, line: _line, ...previous } = before ?? { version: '', line: '' };
-    const known = before?.drifted && finding.resources.length > 0 && { drifted: finding.resources };
-    return { ...previous, ...own, ...known, ...(finding.failed ? { failed: finding.failed } : {}) };
+    const { version: _version, line: _line, ...previous } = historyOf(before) ?? { version: '', line: '' };
+    const kept = finding.resources.length > 0 && { drifted: finding.resources };
+    return { ...previous, ...own, ...kept, ...(finding.failed ? { failed: finding.failed } : {}) };
   }
   const drifted = finding.resources.filter((one) => one.drifted !== undefined);
   const current = new Set(drifted.map(({ fingerprint }) => fingerprint));
   const notified = (before?.notified ?? []).filter((one) => current.has(one));
   return {
     ...own,
+    ...(!run.scan.watched && { unwatched: true }),
     ...(finding.cleanAt === undefined ? {} : { cleanAt: finding.cleanAt }),
     ...(drifted.length > 0 ? { drifted } : {}),
     ...(notified.length > 0 ? { notified } : {}),

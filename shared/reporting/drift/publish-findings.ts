@@ -11,20 +11,16 @@ import { notifyNewDrift } from './notify-drift.ts';
 import { scanDocument, scanDocumentKey } from './scan-document.ts';
 
 /**
- * Updates the dashboard and, where scans are enabled, stores the drift document and drift states and sends notifications. Drift is marked as
+ * Updates the dashboard and the drift states. Where scans are enabled, also stores the drift document and sends notifications. Drift is marked as
  * notified afterwards, so a crash repeats the notification with the same id rather than losing it.
  */
 export async function publishFindings(ports: Ports, run: Run, findings: Findings): Promise<void> {
   await recordScanOnDashboard(ports, run, findings);
+  if (!findings.problem) await storeDriftStates(ports, run, findings);
   if (!run.scan.watched) return;
   if (!findings.problem)
     await ports.objects.put(scanDocumentKey(findings), JSON.stringify(scanDocument(findings)), { ifAbsent: true });
   const scope = runScope(run);
-  const known = await readDriftStates(ports, scope);
-  await inBatches(findings.lines, (line) =>
-    updateDriftState(ports, scope, line.id, known.get(line.id), (before) => nextDriftState(run, line, before)),
-  );
-  if (!findings.partial && !findings.problem) await deleteRemovedLines(ports, scope, known, findings);
   const news = await findUnnotified(ports, scope, findings.lines);
   if (news.length > 0 && (run.scan.silent || (await notifyNewDrift(ports, run, findings, news)))) {
     const now = await readDriftStates(ports, scope);
@@ -33,6 +29,17 @@ export async function publishFindings(ports: Ports, run: Run, findings: Findings
     );
   }
   await recordScanEnd(ports, run, findings.endedAt);
+}
+
+async function storeDriftStates(ports: Ports, run: Run, findings: Findings): Promise<void> {
+  const scope = runScope(run);
+  const known = await readDriftStates(ports, scope);
+  await inBatches(findings.lines, (line) =>
+    updateDriftState(ports, scope, line.id, known.get(line.id), (before) => nextDriftState(run, line, before)),
+  );
+  // A draft of the plan file may lack a line that is still released.
+  if (!findings.partial && !findings.lines.some(({ draft }) => draft))
+    await deleteRemovedLines(ports, scope, known, findings);
 }
 
 /** Rereads the drift states, because a concurrent scan or run may have notified or resolved the drift. */

@@ -20,9 +20,17 @@ export async function announceRequest(ports: Ports, run: RunWithRequest, report:
   const { required = 1, approvers = [] } = report.approvalRequest ?? {};
   const fields = { digest, request: q, expiresAt: isoTime(expiresAt), required, approvers: [...approvers] };
   const rules = [...(report.ruling?.allowedBy ?? [])];
-  const event = await announce(ports, run, 'approval.requested', { ...fields, rules }, q);
+  const event = await announce(ports, run, 'approval.requested', { ...fields, rules, ...overwriteFields(report) }, q);
   // A plan that rules allow waits only for a window or freeze.
   await notify(ports, run, { event, request: q }, rules.length === 0 ? report : undefined);
+}
+
+const maxOverwrites = 20;
+
+function overwriteFields({ overwrites }: RunReport): Pick<BusEventDetail<'approval.requested'>, 'overwrites'> {
+  if (!overwrites) return {};
+  const resources = overwrites.slice(0, maxOverwrites).map(({ line, label, kind }) => ({ line, label, kind }));
+  return { overwrites: { count: overwrites.length, resources } };
 }
 
 /** A run that resumes passes the check again, which is no new approval. */

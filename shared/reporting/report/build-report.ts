@@ -7,6 +7,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
+import { overwritesOf } from '../../model/run/overwrites.ts';
 import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
@@ -161,6 +162,11 @@ function selectionFields(run: Run): Pick<RunReport, 'selection'> {
     : {};
 }
 
+function overwriteFields(run: Run, { status, lines }: ReportInput): Pick<RunReport, 'overwrites'> {
+  const overwrites = status === 'awaiting' || kindOf(run) === 'plan' ? overwritesOf(lines) : [];
+  return overwrites.length > 0 ? { overwrites } : {};
+}
+
 const promotionFields = ({ settings: { promotion } }: Run): Pick<RunReport, 'promotion'> =>
   promotion?.from || promotion?.soak ? { promotion } : {};
 
@@ -226,6 +232,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
       .map((line) => (line.problem ? { ...line, problem: withOtherScope(run, line.problem) } : line))
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
+    ...overwriteFields(run, input),
     warnings: collectWarnings(run, merged, head),
     notUndone: listsNotUndone(run, input.status) ? (input.notUndone ?? []) : [],
     ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),

@@ -15,7 +15,7 @@ export function mergeLineDrift(lines: readonly LineDrift[]): DriftItem[] {
   const wanted = new Set(lines.flatMap(({ line, wants }) => wants.map((key) => identityIn(line, key))));
   const reported = new Set<string>();
   const managed = partsOfRun(lines.map(({ line }) => line));
-  const unlessManaged = ({ parts, ...item }: DriftItem): DriftItem[] =>
+  const unlessManaged = ({ parts, edited: _edited, ...item }: DriftItem): DriftItem[] =>
     parts?.every((id) => managed.has(id)) ? [] : [item];
   return lines.flatMap(({ line, drift }) =>
     drift.flatMap(unlessManaged).filter(({ kind, resource }) => {

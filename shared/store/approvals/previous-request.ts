@@ -35,13 +35,13 @@ async function findPreviousRequestReport(
 }
 
 /** What the approvers of a run's latest request were shown. The run may have ended since. */
-export async function readShownRequest(
+export async function readShownReport(
   { objects, table }: Pick<Ports, 'objects' | 'table'>,
   { id, approval: { request }, progress }: RunWithRequest,
-): Promise<ReportedApprovalRequest | undefined> {
+): Promise<RunReport | undefined> {
   const key = (await readApprovalRequest(table, request.digest, id, request.q))?.report ?? progress.report;
   const stored = key === undefined ? undefined : await objects.get(key);
-  return stored && reportOfJson(stored.body).approvalRequest;
+  return stored && reportOfJson(stored.body);
 }
 
 /** Returns undefined unless the run's latest report is its approval request. */

@@ -33,7 +33,7 @@ export async function recordStale(
   run: Pick<Run, 'id' | 'round' | 'phase' | 'approval'>,
   step: string,
   cause: PlanStale['cause'],
-  found: ReplanResult & Pick<PlanStale, 'waited' | 'recipe' | 'files'> = notReplanned,
+  found: ReplanResult & Pick<PlanStale, 'waited' | 'recipe' | 'files' | 'edited'> = notReplanned,
 ): Promise<boolean> {
   const approved = run.approval.consumed?.digest ?? run.approval.request?.digest ?? '';
   const entry: PlanStale = { round: run.round, step, cause, approved, ...usedApproval(run), ...found };
@@ -74,6 +74,10 @@ export const recordRecipeChanged = (ports: BasePorts, run: Run): Promise<boolean
 /** Ends the round because the working tree changed after the plan was made. */
 export const recordFilesChanged = (ports: BasePorts, run: Run, line: string): Promise<boolean> =>
   recordStale(ports, run, line, 'drift', { ...notReplanned, files: true });
+
+/** Ends the round because the plan would overwrite edits of these resources that its request did not show. */
+export const recordUnseenEdits = (ports: BasePorts, run: Run, labels: readonly string[]): Promise<boolean> =>
+  recordStale(ports, run, 'guard', 'drift', { ...notReplanned, edited: labels.slice(0, maxListedResources) });
 
 /** Whether the round has a stale record. The approval check and the lines test this before reading live state. */
 export async function isStale(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {

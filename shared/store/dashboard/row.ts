@@ -134,6 +134,8 @@ export interface Row {
   readonly check?: FailedCheck;
   /** Migration warnings for the changes with this digest. `text` separates them with newlines, and has secrets masked. */
   readonly migrations?: { readonly digest: string; readonly text: string };
+  /** The outside edits that the request of this run undoes, as masked sentences. */
+  readonly overwrites?: { readonly run: string; readonly count: number; readonly texts: readonly string[] };
   readonly lastFailed?: FailedRun;
   /** The last run that applied changes, or a no-op run if none has. */
   readonly applied?: { readonly run: string; readonly commit: string; readonly at: string; readonly by?: string };

@@ -1,17 +1,18 @@
 import { codec } from '../../json/codec.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import type { DetailRef } from '../../model/run/run-line.ts';
+import type { KnownEdits } from '../../model/scan/known-edits.ts';
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isText, unlessDamaged } from '../../table/damaged.ts';
 import { driftFoundKey, driftFoundPrefix, scopePartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { maxLineBytes } from '../ledger/ledger-line.ts';
 import { type DetailPorts, readDetail, storeDetail } from '../runs/detail.ts';
 
 /**
- * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>` where scans are enabled. It is unfenced and separate from the ledger. An
+ * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>`. It is unfenced and separate from the ledger. An
  * older scan never overwrites a newer one.
  */
 export interface DriftState {
@@ -29,8 +30,12 @@ export interface DriftState {
   readonly lastRun?: string;
   /** Set if the last scan failed, with the number of consecutive failures and the time of the first. Earlier findings are kept. */
   readonly failed?: ScanFailure & { readonly times: number; readonly since: string };
+  /** The policy does not enable scans, so the next scan takes no history from this state. */
+  readonly unwatched?: true;
+  /** What releases consult. A failed scan, or one of a draft, leaves it as it is. */
+  readonly known?: KnownEdits;
   readonly version: string;
-  /** `drifted` and `notified` of a wide stack. While this is set, the item has only the first drifted resources. */
+  /** `drifted`, `notified` and `known` of a wide stack. While this is set, the item has only the first drifted resources. */
   readonly detail?: DetailRef;
 }
 
@@ -61,16 +66,32 @@ export async function readDriftStates(
   return states;
 }
 
+/** Returns what releases may rely on, by line id. A damaged item stops no release. */
+export async function readKnownEdits(
+  ports: Pick<DriftPorts, 'table' | 'objects'>,
+  scope: string,
+): Promise<ReadonlyMap<string, KnownEdits>> {
+  const edits = new Map<string, KnownEdits>();
+  for (const item of await ports.table.query(scopePartition(scope), driftFoundPrefix)) {
+    const state = unlessDamaged(() => parseDriftState(item)) && (await wholeState(ports, item));
+    if (state?.known) edits.set(state.line, state.known);
+  }
+  return edits;
+}
+
 /** Every scan stores the detail anew. If it has expired or was altered, the next scan reports the drift again. */
 async function wholeState(ports: Pick<DriftPorts, 'objects'>, item: Item): Promise<DriftState> {
   const { detail, ...state } = parseDriftState(item);
-  return { ...state, ...(detail && (await readDetail<Pick<DriftState, 'drifted' | 'notified'>>(ports, detail))) };
+  return {
+    ...state,
+    ...(detail && (await readDetail<Pick<DriftState, 'drifted' | 'notified' | 'known'>>(ports, detail))),
+  };
 }
 
 async function storedContent(ports: DetailPorts, content: DriftContent): Promise<DriftContent> {
   if (Buffer.byteLength(JSON.stringify(content)) <= maxLineBytes) return content;
-  const { drifted = [], notified, ...rest } = content;
-  const detail = await storeDetail(ports, content.run, { drifted, notified });
+  const { drifted = [], notified, known, ...rest } = content;
+  const detail = await storeDetail(ports, content.run, { drifted, notified, known });
   return { ...rest, drifted: leadingItems(drifted, 32 * 1024), detail };
 }
 

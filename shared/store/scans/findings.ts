@@ -26,6 +26,8 @@ export interface LineFinding {
   readonly cleanAt?: string;
   /** The run that wrote the line last. */
   readonly lastRun?: string;
+  /** The line was scanned with uncommitted or unmerged code that no open release uses. */
+  readonly draft?: true;
   /** Fingerprints of drift that has not been notified yet. */
   readonly news?: readonly string[];
   /** For a stack: the tool's result (`toolScan`) and the effects of its dashboard checkbox (`box`). */

@@ -24,7 +24,7 @@ import { postHotfixNotice } from '../../reporting/publish/slack-hotfix.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { closeOrigins } from '../../store/approvals/carried-decisions.ts';
-import { isStale, recordRecipeChanged, recordStale } from '../../store/approvals/stale-plans.ts';
+import { isStale, recordRecipeChanged, recordStale, recordUnseenEdits } from '../../store/approvals/stale-plans.ts';
 import { dropNotes, type Head } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
@@ -32,12 +32,13 @@ import { endIfRejectedMeanwhile, logBreakGlass } from '../gate/consume-approval.
 import { replan } from '../gate/replan.ts';
 import { passWriteGate } from '../gate/write-gate.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
+import { consultNewerScans } from './newer-scans.ts';
 import { beginRecheck, needsRecheck } from './recheck.ts';
 
 /**
  * The approval check: ensures that only the approved plan is applied (P7). Under the lease it checks, in order: this round's `plan.stale`
- * record, the write gate, the plan document's digest, the ledger state and, if policy requires a recheck, live
- * state. A stale plan is planned again and needs a new approval.
+ * record, the write gate, the plan document's digest, the ledger state, newer scans and, if they or the policy
+ * require a recheck, live state. A stale plan is planned again and needs a new approval.
  */
 export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<void> {
   if (run.progress.stopping?.cause === 'superseded')
@@ -68,15 +69,23 @@ async function checkPlan(
     await recordRecipeChanged(ports, run);
     return replan(ports, run);
   }
+  const ledger = await readLedger(ports.table, runScope(run));
   // mutation-point: approval.state-digest
-  if (!isLedgerUnchanged(plan.document.state, await readLedger(ports.table, runScope(run)), run.id)) {
+  if (!isLedgerUnchanged(plan.document.state, ledger, run.id)) {
     // mutation-point: approval.record-stale
     await recordStale(ports, run, 'guard', 'state');
     // mutation-point: approval.replan
     return replan(ports, run);
   }
-  if (needsRecheck(run, approvedWork, consumed, held.lease))
-    return beginRecheck(ports, run, consumed, held.lease, approvedWork);
+  const { blocks, unseen } = await consultNewerScans(ports, run, plan.document, ledger);
+  if (unseen.length > 0) {
+    await recordUnseenEdits(ports, run, unseen);
+    return replan(ports, run);
+  }
+  // The edit may have been undone or accepted since the scan, so a fresh read decides. A recheck keeps the approval.
+  if (blocks && !wasApproved(consumed)) return replan(ports, run);
+  if (blocks || needsRecheck(run, approvedWork, consumed, held.lease))
+    return beginRecheck(ports, run, consumed, held.lease, approvedWork, blocks ? { afterScan: true } : {});
   await startApprovedLines(ports, run, held, consumed, plan.document);
 }
 

@@ -48,11 +48,12 @@ export async function beginRecheck(
   consumed: ConsumedApproval,
   lease: HeldLease,
   approvedWork: ApprovedWork,
+  cause: { readonly afterScan?: true },
 ): Promise<void> {
   await closeApprovalRequest(ports, { ...consumed, run: run.id });
   await closeOrigins(ports, run);
   const round = run.round + 1;
-  const recheck = { q: consumed.q, round, fence: lease.fence };
+  const recheck = { q: consumed.q, round, fence: lease.fence, ...cause };
   await logBreakGlass(ports, run, consumed);
   const begun = await saveRunOrRetry(
     ports,
@@ -111,6 +112,10 @@ function haveStackValuesChanged(ports: Pick<Ports, 'registry'>, approved: PlanDo
   return stacks.size > 0 && findChangedValues(approved, fresh).some(({ address }) => stacks.has(address));
 }
 
+/** With `on_failure: continue`, a blocked line does not fail the plan, and may have had no changes to lose. */
+const leavesOutMore = (approved: PlanDocument, fresh: PlanDocument): boolean =>
+  fresh.lines.some(({ id, leftOut }) => leftOut && !approved.lines.some((line) => line.id === id && line.leftOut));
+
 /**
  * Compares the fresh plan with the approved plan by address and action; each line compares values before it writes. If they match, the
  * approved plan runs. Otherwise records `plan.stale`, discards the approval and releases the lease.
@@ -125,7 +130,8 @@ export async function evaluateRecheck(
   const approved = await findPlanDocument(ports.objects, consumed.digest);
   if (!approved.document) return { problem: approved.problem };
   const found = compareReplanned(approved.document, document, digest);
-  if (!found.differs && !haveStackValuesChanged(ports, approved.document, document)) {
+  const isBlocked = recheck.afterScan && leavesOutMore(approved.document, document);
+  if (!found.differs && !isBlocked && !haveStackValuesChanged(ports, approved.document, document)) {
     await returnToApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });
     return undefined;
   }

@@ -1,6 +1,7 @@
 import { assessPlan } from '../../approvals/assess-plan.ts';
 import { carryDecisions, carryNothing } from '../../approvals/carry-decisions.ts';
 import { compareWithRequested, staleRequestProblem } from '../../approvals/compare-requested.ts';
+import { withScannedDrift } from '../../approvals/scanned-drift.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -49,7 +50,7 @@ import { switchFiles } from './switch-files.ts';
  */
 export async function finishPlanning(ports: Ports, run: Run, planned: readonly RunLine[]): Promise<void> {
   await decryptSecretsAndOutputs(ports, run, planned); // Registers secrets with the redactor before anything is stored.
-  const lines = blockConflictingLines(await maskLines(ports, planned));
+  const lines = await withScannedDrift(ports, run, blockConflictingLines(await maskLines(ports, planned)));
   const since = staleRequestProblem(run, lines);
   if (since) return closeEarly(ports, run, 'stale', since.message, since);
   if (await switchFiles(ports, run, lines)) return;

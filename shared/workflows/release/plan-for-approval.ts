@@ -26,6 +26,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
 import { saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
+import { knownScansNow } from '../approval/newer-scans.ts';
 
 /**
  * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).
@@ -67,7 +68,11 @@ export async function planForApproval(
 
     ...(requestedEffects ? { approved: requestedEffects } : {}),
     settings: await approvalSettings(ports, loaded.policy, protects, run),
-    approval: { ...(unreleased && { unreleased }), ...(await storeHostSnapshot(ports, run, loaded.source)) },
+    approval: {
+      knownScans: await knownScansNow(ports, run),
+      ...(unreleased && { unreleased }),
+      ...(await storeHostSnapshot(ports, run, loaded.source)),
+    },
   });
 }
 

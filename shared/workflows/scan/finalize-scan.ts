@@ -9,7 +9,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { rulesWithResources, unmatchedResourceNames } from '../../model/scan/ignored.ts';
-import { buildLineFinding } from '../../reporting/drift/line-finding.ts';
+import { buildLineFinding, historyOf } from '../../reporting/drift/line-finding.ts';
 import { publishFindings } from '../../reporting/drift/publish-findings.ts';
 import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
 import { findOrphans } from '../../reporting/report/orphans.ts';
@@ -25,6 +25,7 @@ import { readDriftStates } from '../../store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { readFindings, storeFindings } from '../../store/scans/store-findings.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { findDraftLines } from './draft-lines.ts';
 
 /**
  * Stores and publishes a scan's report and findings. Takes no lease and changes neither the ledger nor the receipt chain (I4). Safe to repeat:
@@ -88,7 +89,7 @@ function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'besi
 }
 
 async function buildFindings(
-  ports: Pick<Ports, 'objects' | 'table'>,
+  ports: Pick<Ports, 'objects' | 'table' | 'codeHost' | 'mode'>,
   run: Run,
   scannedLines: readonly RunLine[],
   endedAt: string,
@@ -98,9 +99,13 @@ async function buildFindings(
   const known = await readDriftStates(ports, scope);
   const ledger = new Map((await readLedger(ports.table, scope)).map((line) => [line.line, line]));
   const selection = scanOf(run)?.lines;
+  const drafts = await findDraftLines(ports, run, scannedLines);
   const found = scannedLines
     .filter(({ spec }) => selection === undefined || selection.includes(spec.id))
-    .map((line) => buildLineFinding({ run, line, known: known.get(line.spec.id), ledger: ledger.get(line.spec.id) }));
+    .map((line) =>
+      buildLineFinding({ run, line, known: historyOf(known.get(line.spec.id)), ledger: ledger.get(line.spec.id) }),
+    )
+    .map((line) => (drafts.has(line.id) ? { ...line, draft: true as const } : line));
   const native = found.filter(({ stack }) => stack === undefined);
   const pending = await storeCheckboxEffects(ports, native, (one) => one.pending === true, true);
   const drifted = await storeCheckboxEffects(

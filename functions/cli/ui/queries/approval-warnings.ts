@@ -1,9 +1,11 @@
 /** What an approver must know besides the changes. The check and Slack show the same. */
+
 import { bindingHolds, holdsOfRun, isShown } from '../../../../shared/approvals/gate/holds-of-run.ts';
 import { holdText } from '../../../../shared/model/approval/hold.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { decisionTexts, freezeConsequenceText, orphanNames } from '../../../../shared/render/text/approval-text.ts';
 import { leftOutText } from '../../../../shared/render/text/left-out.ts';
+import { overwriteTexts } from '../../../../shared/render/text/overwrite-text.ts';
 import { promotionTexts } from '../../../../shared/render/text/promotion.ts';
 import { objectionTexts, reviewTexts } from '../../../../shared/render/text/review-text.ts';
 import type { ShownReport } from '../../../../shared/render/text/shown-report.ts';
@@ -23,6 +25,7 @@ export async function objectionsTo({ store }: View, run: Run, report: ShownRepor
   const { approvalRequest: request, review, promotion: _origin, ...rest } = report;
   const newer = bindingHolds(run, await holdsOfRun(store.table, run)).filter((hold) => !isShown(run, hold));
   return [
+    ...overwriteTexts(report.overwrites ?? [], maxNames),
     ...(request ? objectionTexts(request, review ? 'preview' : 'release') : []),
     ...newer.map((hold) => `${holdText(hold)} This request is older, so Lockkeeper will ask again.`),
     ...(unreleasedText(request)?.rejections ?? []),

@@ -1,0 +1,47 @@
+/** Brings what scans have found into a plan that did not read the live resources, as Pulumi's does not. */
+import { resourceOf } from '../model/approval/differences.ts';
+import type { DriftItem } from '../model/ledger/drift.ts';
+import { stackOpOf } from '../model/op/line-kind.ts';
+import { isDashboardRun, type Run } from '../model/run/run.ts';
+import type { LineSpec, RunLine } from '../model/run/run-line.ts';
+import { runScope } from '../model/run/run-scope.ts';
+import { type KnownEdits, overwrittenByPlan } from '../model/scan/known-edits.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { readKnownEdits } from '../store/scans/drift-state.ts';
+
+/** A tool that plans from its state file reads the live resources only for a dashboard request. */
+export const plansFromState = (
+  { registry }: Pick<Ports, 'registry'>,
+  run: Run,
+  { adapter, op }: Pick<LineSpec, 'adapter' | 'op'>,
+): boolean => stackOpOf(registry.find(adapter, op))?.readsLive === false && !isDashboardRun(run);
+
+/** Adds the known edits that such lines would overwrite to their drift, so that approvers and rules see them. */
+export async function withScannedDrift(
+  ports: Pick<Ports, 'registry' | 'table' | 'objects'>,
+  run: Run,
+  lines: readonly RunLine[],
+): Promise<readonly RunLine[]> {
+  const isBlind = ({ spec, result }: RunLine): boolean =>
+    plansFromState(ports, run, spec) && (result?.effects ?? []).length > 0;
+  if (!lines.some(isBlind)) return lines;
+  const known = await readKnownEdits(ports, runScope(run));
+  return lines.map((line) => {
+    const scan = known.get(line.spec.id);
+    if (!scan || !line.result || !isBlind(line)) return line;
+    return { ...line, result: { ...line.result, drift: [...(line.result.drift ?? []), ...driftOf(run, line, scan)] } };
+  });
+}
+
+function driftOf(run: Run, { spec: { id, adapter, op, commit }, result }: RunLine, scan: KnownEdits): DriftItem[] {
+  const effects = new Map(result?.effects?.map((effect) => [effect.address, effect]));
+  return scan.edits.flatMap((edit) => {
+    const effect = effects.get(edit.address);
+    const edited = effect && overwrittenByPlan(edit, effect, scan.commit === (commit ?? run.commit));
+    if (!edited) return [];
+    const kind = edit.drifted === 'missing' ? 'missing' : 'changed';
+    const resource = { key: resourceOf(edit), label: edit.label };
+    const message = `${edit.label} was ${kind === 'missing' ? 'deleted' : 'changed'} outside Lockkeeper.`;
+    return [{ kind, adapter, op, line: id, resource, edited, scannedAt: scan.at, message }];
+  });
+}

@@ -1,0 +1,29 @@
+/** How every approval channel says that a plan undoes outside edits. The caller must escape the texts. */
+import type { Overwrite } from '../../model/approval/overwrite.ts';
+import { count, formatUtc } from './labels.ts';
+
+export const overwritesTitle = (total: number): string =>
+  `Overwrites ${count(total, 'change')} made outside Lockkeeper`;
+
+/** One sentence for each of the first `most`, and one that counts the rest. */
+export function overwriteTexts(overwrites: readonly Overwrite[], most: number): string[] {
+  const more = overwrites.length - most;
+  return [...overwrites.slice(0, most).map(overwriteText), ...(more > 0 ? [`…and ${more} more.`] : [])];
+}
+
+const [maxPaths, maxNameLength] = [3, 100];
+
+function overwriteText({ line, label, kind, action, paths, scannedAt }: Overwrite): string {
+  // A Pulumi URN has the resource's name at its end.
+  const name = label.length > maxNameLength ? `…${label.slice(-maxNameLength).toWellFormed()}` : label;
+  const subject = `${name} (line ${line})`;
+  const source = scannedAt === undefined ? '' : ` Found by the scan of ${formatUtc(scannedAt)}.`;
+  if (kind === 'missing') {
+    const result = action === 'create' || action === 'replace' ? 'is created again' : 'the plan still updates it';
+    return `${subject} was deleted outside Lockkeeper, and ${result}.${source}`;
+  }
+  const more = paths.length > maxPaths ? ` and ${paths.length - maxPaths} more` : '';
+  const where = paths.length === 0 ? '' : `: ${paths.slice(0, maxPaths).join(', ')}${more}`;
+  const result = action === 'delete' ? 'is deleted with the edit' : 'the edit is overwritten';
+  return `${subject} was edited outside Lockkeeper, and ${result}${where}.${source}`;
+}

@@ -1,0 +1,114 @@
+/** Compares an approved plan with what scans have found since it was made (P7). */
+import { plansFromState } from '../../approvals/scanned-drift.ts';
+import { reconciles } from '../../engine/inspect/inspect.ts';
+import { savedPlanOf } from '../../engine/stacks/effects.ts';
+import { planAppliedBy } from '../../engine/stacks/entry.ts';
+import { resourceOf } from '../../model/approval/differences.ts';
+import { type Effect, isWrite } from '../../model/approval/effect.ts';
+import type { Overwrite } from '../../model/approval/overwrite.ts';
+import { type PlanDocument, type PlannedLine, wouldWrite } from '../../model/approval/plan-document.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
+import { isDashboardRun, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import type { KnownScans } from '../../model/run/run-approval.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { type KnownEdit, overwrittenByPlan } from '../../model/scan/known-edits.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
+import { readShownReport } from '../../store/approvals/previous-request.ts';
+import { readKnownEdits } from '../../store/scans/drift-state.ts';
+import { isoNow } from '../../time/timestamps.ts';
+
+/** Call it before a round plans. Whatever the clocks say, a scan that is known by then cannot stop that plan, so no scan stops a run twice. */
+export async function knownScansNow(ports: Pick<Ports, 'table' | 'objects' | 'clock'>, run: Run): Promise<KnownScans> {
+  const at = isoNow(ports.clock);
+  const known = [...(await readKnownEdits(ports, runScope(run))).values()];
+  return { at, runs: [...new Set(known.flatMap((scan) => (scan.at >= at ? scan.run : [])))] };
+}
+
+export interface NewerFindings {
+  /** An edit would block its line with DRIFT_CHANGED. */
+  readonly blocks: boolean;
+  /** Labels of the resources whose edit the run would overwrite, though its request did not show it. */
+  readonly unseen: readonly string[];
+}
+
+export async function consultNewerScans(
+  ports: Pick<Ports, 'table' | 'objects' | 'registry'>,
+  run: RunWithRequest,
+  document: PlanDocument,
+  ledger: readonly LedgerLine[],
+): Promise<NewerFindings> {
+  if (isRemoval(run.kind) || !wouldWrite(document)) return { blocks: false, unseen: [] };
+  const known = await readKnownEdits(ports, runScope(run));
+  const { at, runs } = run.approval.knownScans ?? { at: run.request.startedAt, runs: [] };
+  const scanned = document.lines.flatMap((line) => {
+    const scan = known.get(line.id);
+    const isNewer = scan && scan.edits.length > 0 && scan.at >= at && !runs.includes(scan.run);
+    return isNewer && !line.leftOut && !isApplied(run, line, ledger) ? [{ line, scan }] : [];
+  });
+  const shown = scanned.length > 0 ? ((await readShownReport(ports, run))?.overwrites ?? []) : [];
+  const verdicts = scanned.flatMap(({ line, scan }) => {
+    const effects = new Map(line.effects.map((effect) => [effect.address, effect]));
+    const seen = new Map(shown.filter((one) => one.line === line.id).map((one) => [one.key, one]));
+    const isSameCommit = scan.commit === run.commit;
+    return scan.edits.map((edit) => {
+      const found = { line, edit, effect: effects.get(edit.address), seen: seen.get(resourceOf(edit)), isSameCommit };
+      return { label: edit.label, verdict: evaluateEdit(ports, run, found) };
+    });
+  });
+  return {
+    blocks: verdicts.some(({ verdict }) => verdict === 'blocks'),
+    unseen: verdicts.filter(({ verdict }) => verdict === 'unseen').map(({ label }) => label),
+  };
+}
+
+/** Whether an earlier round has applied the line's saved plan. */
+function isApplied(run: Run, { id, effects }: PlannedLine, ledger: readonly LedgerLine[]): boolean {
+  const [saved, own] = [savedPlanOf(effects), ledger.find(({ line }) => line === id)];
+  return saved !== undefined && (own?.entries ?? []).some((one) => planAppliedBy(run.id, own, one) === saved.sha256);
+}
+
+interface FoundEdit {
+  readonly line: PlannedLine;
+  readonly edit: KnownEdit;
+  /** The approved effect on the edited resource, and what the request said about it. */
+  readonly effect: Effect | undefined;
+  readonly seen: Overwrite | undefined;
+  readonly isSameCommit: boolean;
+}
+
+type EditVerdict = 'blocks' | 'unseen' | 'passes';
+
+function evaluateEdit(ports: Pick<Ports, 'registry'>, run: Run, found: FoundEdit): EditVerdict {
+  const { line, edit, effect } = found;
+  const stack = stackOpOf(ports.registry.find(line.adapter, line.op));
+  // A stack's plan lists only what it changes. Any other line lists each resource that it declares.
+  if (!stack && (!effect || isSame(edit.live, effect.after))) return 'passes';
+  if (edit.drifted === 'missing' && effect?.action === 'create') return 'passes';
+  const mayOverwrite = (stack && !stack.inCluster) || reconciles(run, line.id) || isDashboardRun(run);
+  if (edit.drifted !== 'missing' && !mayOverwrite) return 'blocks';
+  if (!plansFromState(ports, run, line) && isSame(edit.live, effect?.before)) return 'passes';
+  return (stack ? overwritesInStack(found, stack.inCluster === true) : overwritesResource(run, found))
+    ? 'unseen'
+    : 'passes';
+}
+
+/** A line in a cluster applies all of its objects if it applies any. A saved plan writes only the attributes that it lists. */
+function overwritesInStack({ line, edit, effect, seen, isSameCommit }: FoundEdit, inCluster: boolean): boolean {
+  const inCurrentPlan = effect && overwrittenByPlan(edit, effect, isSameCommit);
+  const written = inCluster && line.effects.some(isWrite) ? edit.paths : inCurrentPlan;
+  if (!written) return false;
+  if (!seen || (seen.kind === 'missing') !== (edit.drifted === 'missing')) return true;
+  return written.some(({ fingerprint }) => !seen.fingerprints.includes(fingerprint));
+}
+
+/** Fingerprints of different commits may cover different fields. The line still compares the values before it writes. */
+function overwritesResource(run: Run, { edit, effect, seen, isSameCommit }: FoundEdit): boolean {
+  if (effect && !isWrite(effect)) return !isDashboardRun(run);
+  return isSameCommit || !seen || edit.drifted === 'missing';
+}
+
+const isSame = (one: Fingerprint | undefined, other: Fingerprint | undefined): boolean =>
+  one !== undefined && other !== undefined && compareFingerprints(one, other) === 'same';
