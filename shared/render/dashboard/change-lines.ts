@@ -1,6 +1,6 @@
 import type { Side } from '../../model/op/value.ts';
 import { type DriftedResource, isDestructiveChange, type PendingChange, type Row } from '../../store/dashboard/row.ts';
-import { code, prose } from '../text/escape.ts';
+import { code, message, prose } from '../text/escape.ts';
 import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
 import { overwritesTitle } from '../text/overwrite-text.ts';
 import { sideMarkup } from '../text/side.ts';
@@ -20,7 +20,7 @@ const changeLine = (one: PendingChange): string => {
 /** Warns above the checkboxes for as long as the request waits. */
 export function overwriteNotes({ open, overwrites }: Row): string[] {
   if (open?.rests !== 'asking' || overwrites?.run !== open.run) return [];
-  return [`⚠️ **${overwritesTitle(overwrites.count)}.** ${overwrites.texts.map((text) => prose(text)).join(' ')}`];
+  return [`⚠️ **${overwritesTitle(overwrites.count)}.** ${overwrites.texts.map((text) => message(text)).join(' ')}`];
 }
 
 const maxAttributes = 10;

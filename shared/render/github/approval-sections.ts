@@ -78,7 +78,7 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
 
 /** Leads the report, and keeps its count however little room is left. */
 export function overwritesSection({ overwrites = [] }: RunReport): Block {
-  const items = overwriteTexts(overwrites, maxDeletedNames).map((text) => `- ${prose(text)}`);
+  const items = overwriteTexts(overwrites, maxDeletedNames).map((text) => `- ${message(text)}`);
   const head = `\n⚠️ **${overwritesTitle(overwrites.length)}**\n\n`;
   return { head, items, tail: '', left: (n) => count(n, 'overwritten change'), rank: 0, share: 1 / 4 };
 }

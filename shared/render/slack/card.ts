@@ -135,7 +135,7 @@ const maxListed = 5;
 
 function overwriteBlocks({ overwrites }: RunReport): ChatBlock[] {
   if (!overwrites) return [];
-  const rows = overwriteTexts(overwrites, maxListed).map((text) => `• ${mrkdwn(text, 400)}`);
+  const rows = overwriteTexts(overwrites, maxListed).map((text) => `• ${message(text, 400)}`);
   return sections([`⚠️ *${overwritesTitle(overwrites.length)}*`, ...rows]);
 }
 

@@ -24,9 +24,9 @@ steps:
       status: awaiting
       card: &named
         - Overwrites 2 changes made outside Lockkeeper
-        - "was edited outside Lockkeeper, and the edit is overwritten: value"
+        - "was edited outside Lockkeeper, and the edit is overwritten: `value`"
         - was deleted outside Lockkeeper, and is created again
-        - "!thing.b (line"
+        - "!`thing.b` (line"
         - "!by hand"
       check: { says: *named }
       dashboard: *named
