@@ -137,7 +137,7 @@ test('a scan uses only read-only credentials if configured', async () => {
   expect(harness.memory.items().filter(({ sk }) => sk === 'SEALED')).toEqual([]);
 });
 
-test('a manual scan reads everything and stores only the run when scans are off', async () => {
+test('a manual scan reads everything and notifies nobody when scans are off', async () => {
   const harness = createHarness('installation');
   await released(harness, 'c1', { version: 1, events: { push: ['preview'] } });
   harness.provider.edit('b', 'by hand');
@@ -159,7 +159,11 @@ test('a manual scan reads everything and stores only the run when scans are off'
     ],
     repair: { lines: [{ id: 'b' }] },
   });
-  expect([...itemsOf(harness, 'DRIFT#'), ...itemsOf(harness, 'SCAN')]).toEqual([]);
+  expect(itemsOf(harness, 'DRIFT#')).toMatchObject([
+    { line: 'a', unwatched: true, known: { edits: [] } },
+    { line: 'b', unwatched: true, known: { edits: [{ label: 'thing b' }] } },
+  ]);
+  expect(itemsOf(harness, 'SCAN')).toEqual([]);
   expect(announced(harness)).toEqual([]);
 });
 

@@ -24,6 +24,7 @@ steps:
   - schedule: 60
   - click: Approve
     as: robin
+    twice: true
     expect:
       status: awaiting
       questions: 2

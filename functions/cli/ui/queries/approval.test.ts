@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { command, configure, holdsOf, send } from '../../../../shared/intake/tests/holds.fixture.ts';
 import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
-import { runAwaitingApproval } from '../../../../test/support/harness/approvals.ts';
+import { answer, runAwaitingApproval } from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
 import { chainPolicy, createChain } from '../../../../test/support/harness/promotion.ts';
 import {
@@ -55,6 +55,17 @@ test('a plan says that its environment is held, whether since before its request
   await send(harness, 'alex', 'hold production', { reason: 'the second reason' });
   await harness.deliver(harness.queues.waiting().at(-1) as Queued);
   expect(await objections()).toMatch(/the first reason.*the second reason.*will ask again/);
+});
+
+test('a plan says which outside edit it overwrites', async () => {
+  const harness = createHarness();
+  const lines = [{ id: 'a', things: { x: '1' } }];
+  await answer(harness, await runAwaitingApproval(harness, lines));
+  harness.provider.remove('x');
+  const { digest } = approvalRequestOf(await runAwaitingApproval(harness, lines, 'two'));
+  expect((await approvalView(viewOf(harness), digest)).objections).toEqual([
+    '`thing x` (line `a`) was deleted outside Lockkeeper, and is created again.',
+  ]);
 });
 
 test('a promoted plan says where it comes from, and that a newer commit has overtaken it', async () => {
