@@ -5,9 +5,9 @@ import { stackOpOf } from '../model/op/line-kind.ts';
 import { isDashboardRun, type Run } from '../model/run/run.ts';
 import type { LineSpec, RunLine } from '../model/run/run-line.ts';
 import { runScope } from '../model/run/run-scope.ts';
-import { type KnownEdits, overwrittenByPlan } from '../model/scan/known-edits.ts';
+import { overwrittenByPlan, type ScannedEdits } from '../model/scan/scanned-edits.ts';
 import type { Ports } from '../runtime/ports.ts';
-import { readKnownEdits } from '../store/scans/drift-state.ts';
+import { readScannedEdits } from '../store/scans/drift-state.ts';
 
 /** A tool that plans from its state file reads the live resources only for a dashboard request. */
 export const plansFromState = (
@@ -25,7 +25,7 @@ export async function withScannedDrift(
   const isBlind = ({ spec, result }: RunLine): boolean =>
     plansFromState(ports, run, spec) && (result?.effects ?? []).length > 0;
   if (!lines.some(isBlind)) return lines;
-  const known = await readKnownEdits(ports, runScope(run));
+  const known = await readScannedEdits(ports, runScope(run));
   return lines.map((line) => {
     const scan = known.get(line.spec.id);
     if (!scan || !line.result || !isBlind(line)) return line;
@@ -33,7 +33,7 @@ export async function withScannedDrift(
   });
 }
 
-function driftOf(run: Run, { spec: { id, adapter, op, commit }, result }: RunLine, scan: KnownEdits): DriftItem[] {
+function driftOf(run: Run, { spec: { id, adapter, op, commit }, result }: RunLine, scan: ScannedEdits): DriftItem[] {
   const effects = new Map(result?.effects?.map((effect) => [effect.address, effect]));
   return scan.edits.flatMap((edit) => {
     const effect = effects.get(edit.address);

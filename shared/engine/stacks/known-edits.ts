@@ -1,12 +1,13 @@
 /** Keeps a stack's outside edits from one tool job to the next. `model/iac/known-edit.ts` says why. */
 
 import { hasDrifted } from '../../drift/format/record.ts';
-import { afterApply, type KnownEdit, nameOfEdit, overlaps } from '../../model/iac/known-edit.ts';
+import { afterApply, type KnownEdit, nameOfEdit } from '../../model/iac/known-edit.ts';
 import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import { notRevertedNote } from '../../model/run/report.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { isTargeted } from '../../model/run/selection.ts';
+import { overlaps } from '../../model/scan/edited-paths.ts';
 import { readKnownEdits, updateKnownEdits } from '../../store/scans/known-edits.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import type { ResolvedStack } from './job.ts';

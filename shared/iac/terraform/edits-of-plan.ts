@@ -5,7 +5,8 @@ import { isMarked, markAt } from '../../drift/readers/parsing/sensitive-marks.ts
 import { blockOf } from '../../drift/readers/terraform-graph.ts';
 import { type AttributePath, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
 import { isList, type Json, type JsonMap } from '../../json/json-value.ts';
-import { type KnownEdit, overlaps } from '../../model/iac/known-edit.ts';
+import type { KnownEdit } from '../../model/iac/known-edit.ts';
+import { overlaps } from '../../model/scan/edited-paths.ts';
 import { exactJson, isBack, segmentsOf } from '../values/expected-value.ts';
 import { recordedAddress, rowsIn } from './restore-expected.ts';
 

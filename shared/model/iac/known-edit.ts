@@ -3,7 +3,7 @@
  * keeps what the state had before, and compares later reads with that.
  */
 
-import { parseAttributePath } from '../../json/attribute-path.ts';
+import { overlaps } from '../scan/edited-paths.ts';
 
 /**
  * `argument`: a configuration could set it. `read-only`: the provider computes it, and it is the only sign of the edit.
@@ -43,12 +43,6 @@ export const nameOfEdit = ({ address, path }: KnownEdit): string => JSON.stringi
 export function changeFinder(changes: readonly Change[]): (edit: KnownEdit) => Change | undefined {
   const byAddress = new Map(changes.map((change) => [change.previousAddress ?? change.address, change]));
   return ({ address }) => byAddress.get(address);
-}
-
-/** Whether one path is at or below the other. The empty path is the whole resource. */
-export function overlaps(first: string, second: string): boolean {
-  const [a = [], b = []] = [parseAttributePath(first), parseAttributePath(second)];
-  return a.slice(0, b.length).every((step, index) => String(step) === String(b[index]));
 }
 
 /** Whether the change gives the edited attribute another value. Any update may do so with a value that the provider computes. */

@@ -1,7 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { resourceOf } from '../approval/differences.ts';
 import type { Overwrite } from '../approval/overwrite.ts';
-import { changeOfEffect, overwrittenPaths } from '../scan/known-edits.ts';
+import { changeOfEffect, overwrittenPaths } from '../scan/scanned-edits.ts';
 import type { RunLine } from './run-line.ts';
 
 /** The drift that planned lines write over. Drift that they leave in place, such as accepted drift, is not listed. */

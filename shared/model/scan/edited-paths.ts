@@ -33,15 +33,16 @@ export function writtenPaths<T extends { readonly path: string }>(
 ): T[] {
   if (change && writesWhole(change)) return [...drifted];
   if (!change?.actions.includes('update')) return [];
-  const written = change.paths.map(stepsOf);
-  return drifted.filter(({ path }) => {
-    const edited = stepsOf(path);
-    return written.some((one) => overlap(one, edited));
-  });
+  return drifted.filter(({ path }) => change.paths.some((one) => overlaps(one, path)));
 }
 
-const stepsOf = (path: string): AttributePath => parseAttributePath(path) ?? [path];
+const stepsOf = (path: string): AttributePath => parseAttributePath(path) ?? (path === '' ? [] : [path]);
 
-/** A drift record may name a list's item by an id where a plan has its index. Those may be the same item. */
-const overlap = (one: AttributePath, other: AttributePath): boolean =>
-  one.slice(0, other.length).every((step, at) => step === other[at] || typeof step !== typeof other[at]);
+/**
+ * Whether one path is at or below the other. The empty path is the whole resource.
+ * A drift record may name a list's item by an id where a plan has its index. Those may be the same item.
+ */
+export function overlaps(first: string, second: string): boolean {
+  const [one, other] = [stepsOf(first), stepsOf(second)];
+  return one.slice(0, other.length).every((step, at) => step === other[at] || typeof step !== typeof other[at]);
+}

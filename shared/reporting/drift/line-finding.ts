@@ -2,7 +2,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import { knownEditsOf } from '../../model/scan/known-edits.ts';
+import { scannedEditsOf } from '../../model/scan/scanned-edits.ts';
 import type { KnownResource, ScannedLine } from '../../model/scan/scanned-line.ts';
 import { lastWriterOf } from '../../store/ledger/written-by.ts';
 import type { DriftState } from '../../store/scans/drift-state.ts';
@@ -110,7 +110,7 @@ export function nextDriftState(
   const known =
     finding.draft || finding.looked === 'failed'
       ? before?.known
-      : { ...scan, commit: finding.commit ?? run.commit, edits: knownEditsOf(finding.resources) };
+      : { ...scan, commit: finding.commit ?? run.commit, edits: scannedEditsOf(finding.resources) };
   const own = { ...scan, ...definedFields({ lastRun: finding.lastRun, known }) };
   if (finding.looked === 'failed') {
     const { version: _version, line: _line, ...previous } = historyOf(before) ?? { version: '', line: '' };

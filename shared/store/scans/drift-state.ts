@@ -1,7 +1,7 @@
 import { codec } from '../../json/codec.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import type { DetailRef } from '../../model/run/run-line.ts';
-import type { KnownEdits } from '../../model/scan/known-edits.ts';
+import type { ScannedEdits } from '../../model/scan/scanned-edits.ts';
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
@@ -33,7 +33,7 @@ export interface DriftState {
   /** The policy does not enable scans, so the next scan takes no history from this state. */
   readonly unwatched?: true;
   /** What releases consult. A failed scan, or one of a draft, leaves it as it is. */
-  readonly known?: KnownEdits;
+  readonly known?: ScannedEdits;
   readonly version: string;
   /** `drifted`, `notified` and `known` of a wide stack. While this is set, the item has only the first drifted resources. */
   readonly detail?: DetailRef;
@@ -67,11 +67,11 @@ export async function readDriftStates(
 }
 
 /** Returns what releases may rely on, by line id. A damaged item stops no release. */
-export async function readKnownEdits(
+export async function readScannedEdits(
   ports: Pick<DriftPorts, 'table' | 'objects'>,
   scope: string,
-): Promise<ReadonlyMap<string, KnownEdits>> {
-  const edits = new Map<string, KnownEdits>();
+): Promise<ReadonlyMap<string, ScannedEdits>> {
+  const edits = new Map<string, ScannedEdits>();
   for (const item of await ports.table.query(scopePartition(scope), driftFoundPrefix)) {
     const state = unlessDamaged(() => parseDriftState(item)) && (await wholeState(ports, item));
     if (state?.known) edits.set(state.line, state.known);

@@ -13,17 +13,17 @@ import { isDashboardRun, type Run, type RunWithRequest } from '../../model/run/r
 import type { KnownScans } from '../../model/run/run-approval.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { type KnownEdit, overwrittenByPlan } from '../../model/scan/known-edits.ts';
+import { overwrittenByPlan, type ScannedEdit } from '../../model/scan/scanned-edits.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
 import { readShownReport } from '../../store/approvals/previous-request.ts';
-import { readKnownEdits } from '../../store/scans/drift-state.ts';
+import { readScannedEdits } from '../../store/scans/drift-state.ts';
 import { isoNow } from '../../time/timestamps.ts';
 
 /** Call it before a round plans. Whatever the clocks say, a scan that is known by then cannot stop that plan, so no scan stops a run twice. */
 export async function knownScansNow(ports: Pick<Ports, 'table' | 'objects' | 'clock'>, run: Run): Promise<KnownScans> {
   const at = isoNow(ports.clock);
-  const known = [...(await readKnownEdits(ports, runScope(run))).values()];
+  const known = [...(await readScannedEdits(ports, runScope(run))).values()];
   return { at, runs: [...new Set(known.flatMap((scan) => (scan.at >= at ? scan.run : [])))] };
 }
 
@@ -41,7 +41,7 @@ export async function consultNewerScans(
   ledger: readonly LedgerLine[],
 ): Promise<NewerFindings> {
   if (isRemoval(run.kind) || !wouldWrite(document)) return { blocks: false, unseen: [] };
-  const known = await readKnownEdits(ports, runScope(run));
+  const known = await readScannedEdits(ports, runScope(run));
   const { at, runs } = run.approval.knownScans ?? { at: run.request.startedAt, runs: [] };
   const scanned = document.lines.flatMap((line) => {
     const scan = known.get(line.id);
@@ -72,7 +72,7 @@ function isApplied(run: Run, { id, effects }: PlannedLine, ledger: readonly Ledg
 
 interface FoundEdit {
   readonly line: PlannedLine;
-  readonly edit: KnownEdit;
+  readonly edit: ScannedEdit;
   /** The approved effect on the edited resource, and what the request said about it. */
   readonly effect: Effect | undefined;
   readonly seen: Overwrite | undefined;

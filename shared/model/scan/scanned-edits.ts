@@ -5,16 +5,16 @@ import { type EditedPath, type PathChange, writesWhole, writtenPaths } from './e
 import type { ScannedResource } from './scanned-line.ts';
 
 /** What the newest scan that a release may rely on found in one line. That scan read the line, and ran code that is merged or being released. */
-export interface KnownEdits {
+export interface ScannedEdits {
   readonly run: string;
   /** When the scan began, ISO 8601. */
   readonly at: string;
   readonly commit: string;
   /** Without ignored and accepted drift. */
-  readonly edits: readonly KnownEdit[];
+  readonly edits: readonly ScannedEdit[];
 }
 
-export interface KnownEdit extends Pick<ScannedResource, 'address' | 'label'> {
+export interface ScannedEdit extends Pick<ScannedResource, 'address' | 'label'> {
   readonly drifted: NonNullable<ScannedResource['drifted']>;
   /** Known only for a stack's resource. `kept`: the scan's own plan leaves the attribute as it is. */
   readonly paths: readonly (EditedPath & { readonly kept?: true })[];
@@ -22,7 +22,7 @@ export interface KnownEdit extends Pick<ScannedResource, 'address' | 'label'> {
   readonly live?: Fingerprint;
 }
 
-export const knownEditsOf = (resources: readonly ScannedResource[]): KnownEdit[] =>
+export const scannedEditsOf = (resources: readonly ScannedResource[]): ScannedEdit[] =>
   resources.flatMap(({ address, label, drifted, edited = [], effect }) => {
     if (!drifted) return [];
     const reverted = new Set(writtenPaths(edited, effect && changeOfEffect(effect)));
@@ -51,7 +51,7 @@ export function overwrittenPaths(
 }
 
 /** Like {@link overwrittenPaths}, for a plan that did not read the edit. An edit that the same commit keeps has the planned value already. */
-export function overwrittenByPlan(edit: KnownEdit, effect: Effect, isSameCommit: boolean): EditedPath[] | undefined {
+export function overwrittenByPlan(edit: ScannedEdit, effect: Effect, isSameCommit: boolean): EditedPath[] | undefined {
   // The plan knows that the resource does not exist.
   if (effect.action === 'create') return undefined;
   const change = changeOfEffect(effect);
