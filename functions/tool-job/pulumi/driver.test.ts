@@ -174,7 +174,7 @@ describe('the Pulumi driver', () => {
     expect(fixture.backend().world()).toMatchObject({ a: { size: 1 }, c: { acl: 'public' } });
     expect(await drifted({})).toEqual([]);
     expect(await drifted({ knownEdits })).toEqual([[demo('c'), ['acl']]]);
-    fixture.edit('c', { acl: undefined });
+    fixture.edit('c', { acl: '' });
     expect(await drifted({ knownEdits })).toEqual([]);
   });
 

@@ -26,7 +26,7 @@ async function startInstallation() {
   onTestFinished(() => harness.stop());
   const { control } = harness.sim;
   control.edit('github.role', { login: 'robin', role: 'maintain' });
-  const issue = () => harness.sim.state().github.repositories[0]?.issues.at(-1) ?? expect.fail('no dashboard');
+  const issue = () => harness.sim.state().github.repositories[0]?.issues?.at(-1) ?? expect.fail('no dashboard');
   /** Skips the waits of the next two minutes. */
   async function settle(): Promise<void> {
     for (;;) {
@@ -50,7 +50,7 @@ async function startInstallation() {
       await control.deliver(harness.webhookUrl, control.webhook('push', { before }), harness.webhookSecret);
       await settle();
     },
-    async press(button: string) {
+    async press(button: 'Approve' | 'Reject') {
       await press(harness, { user: 'U0000ROBIN', button });
       await settle();
     },
