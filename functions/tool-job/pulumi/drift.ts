@@ -57,7 +57,11 @@ async function previewRefresh(job: StackContext, args: readonly string[]): Promi
   }
 }
 
-const contextOf = (job: StackContext): ReaderContext => ({ ...readerContext(job), graph: { has: () => false } });
+const contextOf = (job: StackContext): ReaderContext => ({
+  ...readerContext(job),
+  listsKeys: true,
+  graph: { has: () => false },
+});
 
 /** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
 export function recordedDrift(job: StackContext, state: ExportedState): readonly DriftRecord[] {

@@ -1,4 +1,5 @@
 import type { DriftFields } from '../../../shared/drift/format/record.ts';
+import { whyLeftAlone } from '../../../shared/drift/readers/refresh/left-alone.ts';
 import type { AttributeUses } from '../../../shared/drift/readers/refresh/refreshed.ts';
 import { markState, objectsOfState } from '../../../shared/drift/readers/terraform.ts';
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
@@ -38,12 +39,17 @@ export function readPlan(bytes: Uint8Array, job: StackContext, uses: AttributeUs
     const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
     const changes = changesOfPlan(json, { key, show, mask: job.log.maskValue });
+    const { records } = readTerraformPlan(json, readerContext(job), {
+      engine,
+      uses,
+      leftAlone: whyLeftAlone(json, uses),
+    });
     return {
       bytes,
       json,
       changes,
       unsaved: new Set(rowsIn(printed, 'resource_drift').map(recordedAddress)),
-      drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine, uses }).records, job.log.maskValue),
+      drift: maskDrift(records, job.log.maskValue),
     };
   });
 }

@@ -54,7 +54,10 @@ const record: Json = map(
     unobserved,
     attributes: { type: 'array', items: attribute },
     attributesUnobserved: unobserved,
-    setApart: { type: 'array', items: map({ path: text, reason: { enum: setApartReasons } }, ['path', 'reason']) },
+    setApart: {
+      type: 'array',
+      items: map({ path: text, reason: { enum: setApartReasons }, by: text }, ['path', 'reason']),
+    },
     ownership,
     evidence: map({ tool: anyText, version: anyText, command: anyText, engineCode: anyText }),
   },

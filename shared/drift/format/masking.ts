@@ -1,6 +1,7 @@
 import { createRedactor } from '../../redact/redactor.ts';
 import type { Attribute, DriftFields } from './record.ts';
 import { parseEmbeddedJson } from './sensitive-key.ts';
+import { knownFieldsOf } from './set-apart.ts';
 import { fieldOrder, isJson } from './validate-record.ts';
 
 /**
@@ -139,7 +140,7 @@ export function createMasking(): Masking {
       ...(attributesUnobserved === undefined
         ? {}
         : { attributesUnobserved: maskFreeText(attributesUnobserved, maskText) }),
-      ...(setApart && { setApart: setApart.map(({ path, reason }) => ({ path: maskName(path), reason })) }),
+      ...(setApart && { setApart: setApart.map((one) => ({ ...knownFieldsOf(one), path: maskName(one.path) })) }),
       ...(ownership === undefined ? {} : { ownership: maskFreeText(ownership, maskText) }),
       ...(evidence === undefined ? {} : { evidence: maskFreeText(evidence, maskText) }),
     };

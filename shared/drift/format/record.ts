@@ -91,10 +91,13 @@ export const setApartReasons = [
   'ignored',
 ] as const;
 
-/** A top-level attribute with a difference that is not drift. */
+/** An attribute with a difference that is not drift. */
 export interface SetApart {
+  /** A top-level attribute, except that an `ignored` edit other than a part has its whole path. */
   readonly path: string;
   readonly reason: (typeof setApartReasons)[number];
+  /** What ignores it, if not `drift.ignore`. This is no new reason, because earlier readers of `v1` refuse a reason that they do not know. */
+  readonly by?: 'configuration';
 }
 
 export interface AttributeFingerprints {

@@ -2,7 +2,7 @@ import type { Attribute, DriftFields, SetApart } from './record.ts';
 
 export type ComparedRecord = Pick<DriftFields, 'address' | 'status' | 'attributes' | 'setApart'>;
 
-const setApartLabels: Readonly<Record<SetApart['reason'], string>> = {
+const setApartLabels: Readonly<Record<SetApart['reason'] | 'configuration', string>> = {
   sibling: 'managed by another resource',
   removed: 'removed and not declared',
   'filled-in': 'filled in by the refresh',
@@ -10,13 +10,23 @@ const setApartLabels: Readonly<Record<SetApart['reason'], string>> = {
   computed: 'maintained by the service',
   default: 'undeclared but the service’s default',
   ignored: 'listed in drift.ignore',
+  configuration: 'ignored by the configuration',
 };
+
+export const isIgnoredByConfiguration = ({ by }: SetApart): boolean => by === 'configuration';
+
+/** Another writer's fields may hold anything. */
+export const knownFieldsOf = (one: SetApart): SetApart => ({
+  path: one.path,
+  reason: one.reason,
+  ...(isIgnoredByConfiguration(one) && { by: 'configuration' }),
+});
 
 /** One text per reason, such as `only reformatted: policy`. */
 export function setApartTexts({ attributes = [], setApart = [] }: ComparedRecord): string[] {
   const drifted = new Set(attributes.map(topLevelOf));
   const nameOf = ({ path }: SetApart): string => (drifted.has(path) ? `other parts of ${path}` : path);
-  return [...Map.groupBy(setApart, ({ reason }) => reason)].map(
+  return [...Map.groupBy(setApart, (one) => (isIgnoredByConfiguration(one) ? 'configuration' : one.reason))].map(
     ([reason, all]) => `${setApartLabels[reason]}: ${all.map(nameOf).join(', ')}`,
   );
 }

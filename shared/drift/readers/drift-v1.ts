@@ -11,6 +11,7 @@ import { DriftInputError } from '../format/input-error.ts';
 import { nodeOf } from '../format/placement.ts';
 import { type ReadDocument, readErrors } from '../format/read-document.ts';
 import type { Attribute, DriftRecord, Engine } from '../format/record.ts';
+import { knownFieldsOf } from '../format/set-apart.ts';
 import { decodeDriftLines, type NumberedLine, type ReadIdentity } from '../format/stream.ts';
 import { driftDocumentShape, driftFrameShape } from './known-shapes.ts';
 import { valuesOf } from './parsing/disclose.ts';
@@ -98,7 +99,7 @@ function copyRecord(record: DriftRecord, member: string, context: ReaderContext)
     ...(unobserved && { unobserved: { reason: unobserved.reason } }),
     ...(attributes && { attributes: attributes.map((one) => shownOnly(one, resourceType, context)) }),
     ...(attributesUnobserved && { attributesUnobserved: { reason: attributesUnobserved.reason } }),
-    ...(record.setApart && { setApart: record.setApart.map(({ path, reason }) => ({ path, reason })) }),
+    ...(record.setApart && { setApart: record.setApart.map(knownFieldsOf) }),
     ...(ownership && { ownership: { verdict: ownership.verdict, ...(ownership.by && { by: ownership.by }) } }),
     evidence: { tool: engine, ...token('tool', evidence?.tool), ...token('engineCode', evidence?.engineCode) },
   });

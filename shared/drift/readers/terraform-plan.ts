@@ -21,7 +21,8 @@ import { type Engine, hasDrifted, type Status } from '../format/record.ts';
 import { attributesOf, attributesOr, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { isMarked } from './parsing/sensitive-marks.ts';
-import type { AttributeUses } from './refresh/refreshed.ts';
+import type { WhyLeftAlone } from './refresh/left-alone.ts';
+import type { AttributeUses, RefreshResult } from './refresh/refreshed.ts';
 import {
   engineOf,
   evidenceOf,
@@ -35,7 +36,14 @@ import {
   type TerraformObject,
 } from './terraform.ts';
 import { declaredBlocks, isDeclared } from './terraform-graph.ts';
-import { type RefreshResult, refreshResults } from './terraform-refresh.ts';
+import { refreshResults } from './terraform-refresh.ts';
+
+interface PlanOptions {
+  readonly engine?: Engine;
+  readonly uses?: AttributeUses;
+  /** Without it, an edit is drift whatever the configuration says, as `drift ingest` and `drift --member` report it. */
+  readonly leftAlone?: WhyLeftAlone;
+}
 
 /**
  * Reads drift from `terraform show -json <plan>`. `resource_drift` rows with an edit are `drifted` or `missing`; creates are `pending`; imports are
@@ -48,7 +56,7 @@ import { type RefreshResult, refreshResults } from './terraform-refresh.ts';
 export function readTerraformPlan(
   document: Json,
   context: ReaderContext,
-  { engine: given, uses = () => 'unknown' }: { readonly engine?: Engine; readonly uses?: AttributeUses } = {},
+  { engine: given, uses = () => 'unknown', leftAlone }: PlanOptions = {},
 ): DriftReading {
   const root = rootNode(document);
   const [changes, drift] = [childNode(root, 'resource_changes'), childNode(root, 'resource_drift')];
@@ -57,7 +65,7 @@ export function readTerraformPlan(
   const evidence = evidenceOf(root, engine, 'show -json <plan>');
   const masking = createMasking();
   markPlan(root, masking);
-  const results = refreshResults(root, uses);
+  const results = refreshResults(root, uses, leftAlone);
   const findings = findingsIn(root, results).map((one) => withRefresh(one, results.get(one.address), context));
   const timestamp = textOrNone(childNode(root, 'timestamp'), timeForm, 'a time');
   const notes = flagIn(childNode(root, 'errored'))

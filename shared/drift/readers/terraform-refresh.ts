@@ -2,25 +2,24 @@
 import { type AttributePath, differences, valueAt } from '../../json/attribute-path.ts';
 import { childNode, hasValue, type JsonNode, mapIn, optionalChild } from '../../json/json-node.ts';
 import { isList, isMap, type Json, jsonEquals } from '../../json/json-value.ts';
-import type { SetApart } from '../format/record.ts';
-import type { MarkedDifference } from './parsing/disclose.ts';
 import { isMarked } from './parsing/sensitive-marks.ts';
 import { siblingTagFinder } from './refresh/aws-tags.ts';
 import { compareResource } from './refresh/compare-resource.ts';
 import { isEmpty } from './refresh/equivalence.ts';
+import { withoutEditsLeftAlone } from './refresh/ignored-edits.ts';
+import type { WhyLeftAlone } from './refresh/left-alone.ts';
 import { textsOf } from './refresh/mirror.ts';
 import { type Instance, managedBy, mirrorsOf } from './refresh/parts.ts';
-import type { AttributeUses, Refreshed } from './refresh/refreshed.ts';
+import type { AttributeUses, Refreshed, RefreshResult } from './refresh/refreshed.ts';
 import { objectsIn, objectsOfState, type TerraformObject } from './terraform.ts';
 import { blockOf, configuredBlocks } from './terraform-graph.ts';
 
-export interface RefreshResult {
-  readonly edits: readonly MarkedDifference[];
-  readonly setApart: readonly SetApart[];
-}
-
 /** The results by address, for each resource that the refresh changed or that can hold undeclared parts. @throws UnreadableError */
-export function refreshResults(root: JsonNode, uses: AttributeUses): Map<string, RefreshResult> {
+export function refreshResults(
+  root: JsonNode,
+  uses: AttributeUses,
+  leftAlone?: WhyLeftAlone,
+): Map<string, RefreshResult> {
   const [drifted = [], planned = []] = ['resource_drift', 'resource_changes'].map((name) =>
     objectsIn(childNode(root, name), 'deposed'),
   );
@@ -47,10 +46,11 @@ export function refreshResults(root: JsonNode, uses: AttributeUses): Map<string,
       marks.some((mark) =>
         isMarked(mark, mirrorsOf(type).some(({ attribute }) => attribute === path[0]) ? path.slice(0, 1) : path),
       );
-    return [
-      address,
-      { setApart, edits: edits.map((edit) => (isSensitive(edit.segments) ? { ...edit, sensitive: true } : edit)) },
-    ];
+    const result = {
+      setApart,
+      edits: edits.map((edit) => (isSensitive(edit.segments) ? { ...edit, sensitive: true } : edit)),
+    };
+    return [address, leftAlone ? withoutEditsLeftAlone(object, result, leftAlone) : result];
   }
 
   const mirroring = planned.filter(

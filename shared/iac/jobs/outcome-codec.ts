@@ -64,7 +64,9 @@ const drift = z.looseObject({
   address: text,
   status: z.enum(statuses),
   attributes: z.array(z.looseObject({ path: z.string(), part: digest.optional() })).optional(),
-  setApart: z.array(z.object({ path: text, reason: z.enum(setApartReasons) })).optional(),
+  setApart: z
+    .array(z.object({ path: text, reason: z.enum(setApartReasons), by: z.literal('configuration').optional() }))
+    .optional(),
 });
 
 const edit = z.object({

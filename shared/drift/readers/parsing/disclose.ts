@@ -1,4 +1,4 @@
-import { type Difference, formatAttributePath } from '../../../json/attribute-path.ts';
+import { type Difference, differences, formatAttributePath } from '../../../json/attribute-path.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import { isList, isMap, type Json, toPlainJson } from '../../../json/json-value.ts';
 import { fingerprint } from '../../../secrets/fingerprint.ts';
@@ -11,6 +11,8 @@ export interface Disclosure {
   /** Attributes whose values may be shown. Others show only their path, plus fingerprints if `key` is set. */
   readonly show: readonly ShowPattern[];
   readonly key?: FingerprintKey;
+  /** Reports a map that appeared or disappeared {@link byKey}. */
+  readonly listsKeys?: true;
 }
 
 export interface MarkedDifference extends Difference {
@@ -31,12 +33,21 @@ export function attributesOf(
   disclosure: Disclosure,
 ): Attribute[] {
   const byPath = new Map<string, Attribute>();
-  for (const one of differs) {
+  for (const one of disclosure.listsKeys ? differs.flatMap(byKey) : differs) {
     const path = one.written ?? formatAttributePath(one.segments);
     if (!byPath.has(path))
       byPath.set(path, { path, ...valuesOf(one, type, disclosure), ...(one.part && { part: one.part }) });
   }
   return [...byPath.values()];
+}
+
+/** Splits a map that appeared or disappeared into its keys, so that a rule for one tag also covers a first or a last tag. */
+export function byKey(difference: MarkedDifference): MarkedDifference[] {
+  const { segments, before, after, sensitive } = difference;
+  const [from, to] = [before ?? {}, after ?? {}];
+  const isSplit = !sensitive && typeof segments.at(-1) === 'string' && isMap(from) && isMap(to);
+  const keys = isSplit ? differences(from, to, segments) : [];
+  return keys.length > 0 ? keys.map((key) => ({ ...difference, ...key })) : [difference];
 }
 
 /** The attributes of a drifted resource, or `detail` as the reason why none is known. */

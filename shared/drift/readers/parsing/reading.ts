@@ -15,6 +15,8 @@ export interface ReaderContext {
   readonly show: readonly ShowPattern[];
   /** Key for fingerprinting hidden values. Without it, only their paths are reported. */
   readonly key?: FingerprintKey;
+  /** See `Disclosure`. */
+  readonly listsKeys?: true;
   readonly graph: MemberGraph;
 }
 

@@ -24,3 +24,11 @@ export function isComputedByAws(type: string, attribute: string, live: JsonMap):
 }
 
 const ofIssuing = ['status', 'not_before', 'not_after', 'renewal_eligibility', 'renewal_summary'];
+
+const revisionMarks = new Map([
+  ['aws_lambda_function', 'last_modified'],
+  ['aws_ssm_parameter', 'version'],
+]);
+
+/** Whether this read-only attribute changes with every edit. Alone, it is the sign of an edit that the refresh does not show. */
+export const isRevisionMark = (type: string, attribute: string): boolean => revisionMarks.get(type) === attribute;

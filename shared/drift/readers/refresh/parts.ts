@@ -21,6 +21,10 @@ const bySiblingType = Map.groupBy(
 
 export const mirrorsOf = (type: string): Mirror[] => (byType.get(type) ?? []).map(({ mirror }) => mirror);
 
+/** Whether the attribute lists parts, whose paths have ids in place of positions. */
+export const isCollectionOfParts = (type: string, attribute: unknown): boolean =>
+  mirrorsOf(type).some((mirror) => mirror.attribute === attribute && mirror.kind === 'collection');
+
 /** The same in every root. It digests names only, never the content of a policy. */
 export const partId = ({ types, attribute }: Mirror, parent: string, name = ''): string =>
   sha256(JSON.stringify([types[0], attribute, parent, name])).slice(0, 12);
