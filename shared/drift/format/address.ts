@@ -20,6 +20,13 @@ function parseSteps(address: string): Step[] | undefined {
   return undefined;
 }
 
+/** Whether `address` is `block` or one of its instances. A module call or a block without a key stands for every key. */
+export function isInstanceOf(address: string, block: string): boolean {
+  const [steps, wanted] = [parseSteps(address), parseSteps(block)];
+  if (!steps || steps.length !== wanted?.length) return address === block;
+  return wanted.every(({ name, key }, at) => name === steps[at]?.name && (key === '' || key === steps[at]?.key));
+}
+
 /** A graph node relative to its member's root. `instanceOf` names the block if the node is a keyed instance. */
 export interface GraphPosition {
   readonly node: string;

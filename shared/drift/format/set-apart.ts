@@ -1,6 +1,9 @@
 import type { Attribute, DriftFields, SetApart } from './record.ts';
 
-export type ComparedRecord = Pick<DriftFields, 'address' | 'status' | 'attributes' | 'setApart'>;
+export type ComparedRecord = Pick<
+  DriftFields,
+  'address' | 'status' | 'unobserved' | 'attributes' | 'attributesUnobserved' | 'setApart'
+>;
 
 const setApartLabels: Readonly<Record<SetApart['reason'] | 'configuration', string>> = {
   sibling: 'managed by another resource',
@@ -34,18 +37,24 @@ export function setApartTexts({ attributes = [], setApart = [] }: ComparedRecord
 const topLevelOf = ({ path }: Attribute): string => path.replace(/[.[].*/s, '');
 
 /** Moves the chosen parts from `attributes` to `setApart`. A record with no other attribute is then in sync. */
-export function setPartsApart<T extends ComparedRecord>(
+export const setPartsApart = <T extends ComparedRecord>(
   record: T,
   reason: SetApart['reason'],
-  isChosen: (part: string, attribute: Attribute) => boolean,
+  isChosen: (part: string) => boolean,
+): T => setAttributesApart(record, reason, ({ part }) => part !== undefined && isChosen(part));
+
+/** The same for any attribute. */
+export function setAttributesApart<T extends ComparedRecord>(
+  record: T,
+  reason: SetApart['reason'],
+  isChosen: (attribute: Attribute) => boolean,
 ): T {
   const { attributes = [], setApart = [], ...rest } = record;
-  const chosen = attributes.filter((one) => one.part !== undefined && isChosen(one.part, one));
+  const [chosen, left] = [attributes.filter(isChosen), attributes.filter((one) => !isChosen(one))];
   if (chosen.length === 0) return record;
-  const left = attributes.filter((one) => !chosen.includes(one));
-  const paths = new Set(chosen.map(topLevelOf));
+  const paths = new Set(chosen.map((one) => (one.part === undefined ? one.path : topLevelOf(one))));
   const others = setApart.filter((one) => one.reason !== reason || !paths.has(one.path));
-  const changed: ComparedRecord = {
+  const changed: Pick<ComparedRecord, 'address' | 'status' | 'attributes' | 'setApart'> = {
     ...rest,
     ...(left.length > 0 ? { attributes: left } : { status: 'in-sync' }),
     setApart: [...others, ...[...paths].map((path) => ({ path, reason }))],

@@ -8,10 +8,11 @@ import { isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { isTargeted } from '../../model/run/selection.ts';
 import { overlaps } from '../../model/scan/edited-paths.ts';
+import { withoutIgnored } from '../../model/scan/ignored.ts';
 import { readKnownEdits, updateKnownEdits } from '../../store/scans/known-edits.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import type { ResolvedStack } from './job.ts';
-import { unignoredDrift, withPartsOfLedger } from './parts.ts';
+import { withPartsOfLedger } from './parts.ts';
 import { listAddresses } from './problem.ts';
 
 type Context = Pick<InspectContext, 'ports' | 'run' | 'scope' | 'line'>;
@@ -39,7 +40,7 @@ const isWorthKeeping = ({ run }: Context, { kind }: KnownEdit): boolean =>
 async function reportedEdits(job: Context, stack: string, plan: StackPlan): Promise<KnownEdit[]> {
   const { drift, changes } = await withPartsOfLedger(job, plan);
   const moved = new Map(changes.map(({ address, previousAddress = address }) => [address, previousAddress]));
-  const records = unignoredDrift({ drift, changes: [] }, stack, job.line.spec.ignores ?? []).filter(hasDrifted);
+  const records = drift.map((one) => withoutIgnored(one, stack, job.line.spec.ignores ?? []).record).filter(hasDrifted);
   const reported = new Map(records.map((record) => [moved.get(record.address) ?? record.address, record]));
   return (plan.edits ?? []).map((edit) => {
     const record = reported.get(edit.address);

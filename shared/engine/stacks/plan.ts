@@ -46,7 +46,7 @@ import { failureProblem, lostProblem } from './problem.ts';
 import { blockedChanges, stackDrift, stackNames, stackResult } from './result.ts';
 import { runForPlan } from './run.ts';
 import { storeSavedPlan } from './saved-plan.ts';
-import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
+import { partlyScannedStack, scannedStack } from './scan-result.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';
 
@@ -129,7 +129,7 @@ export async function planStack(
     const status =
       outcome.cause === 'output-missing' || (isScan(run.kind) && outcome.planned === undefined) ? 'blocked' : 'error';
     const scanned = isScan(run.kind)
-      ? { scanned: { looked: 'busy', resources: [], stack: summarizeDriftRecords(outcome.drift ?? []) } as const }
+      ? { scanned: partlyScannedStack(resolved.identity, outcome.drift ?? [], line.spec.ignores ?? []) }
       : {};
     return {
       result: {
@@ -249,7 +249,8 @@ async function plannedResult(
     ...(needsEffects(run) ? { effects, ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}) } : {}),
     ...(Object.keys(notes).length > 0 && { notes }),
     names: stackNames(resolved, writes, entry !== undefined, toolResult.stack?.observed),
-    drift: stackDrift(line.spec, identity.key, plan),
+    // A scan overwrites nothing.
+    drift: stackDrift(line.spec, identity.key, isScan(run.kind) ? { ...plan, changes: [] } : plan),
     stack: { ...stack, ...(saved ? { saved } : {}) },
   };
   return { result, secret: stored.secret };

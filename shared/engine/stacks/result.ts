@@ -1,5 +1,6 @@
 /** Converts a tool job's outcome to line result fields. */
 
+import { type Attribute, hasDrifted } from '../../drift/format/record.ts';
 import type { Problem } from '../../errors/error.ts';
 import {
   savedPlansPrefix,
@@ -8,19 +9,25 @@ import {
   toolOutputPrefix,
 } from '../../iac/jobs/stored-object.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
-import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
+import type {
+  EncryptedObjectRef,
+  StackChange,
+  StackPlan,
+  ToolOutcome,
+  ToolWarning,
+} from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';
 import type { LineResult, NamedResource, RunLine, StackResult, StackSpec } from '../../model/run/run-line.ts';
-import { editedPathOf } from '../../model/scan/edited-paths.ts';
+import { editedPathOf, writtenPaths } from '../../model/scan/edited-paths.ts';
+import { withoutIgnored } from '../../model/scan/ignored.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { saveLine } from '../../store/runs/run-store.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { listed } from '../../text/quoted.ts';
 import { inStack, stackChanges } from './effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
-import { unignoredDrift } from './parts.ts';
 import { outputWithProgress } from './progress.ts';
 
 /** Stores the tool output and returns the fields common to all stack results. */
@@ -118,33 +125,42 @@ export function blockedChanges(
   return { changes: stackChanges(key, plan), drift: code === 'DRIFT_CHANGED' ? stackDrift(line, key, plan) : [] };
 }
 
-/** Drift items for stack resources that differ from the tool's state. */
+/** Drift items for stack resources that differ from the tool's state. An approver still sees an ignored edit that the plan overwrites. */
 export function stackDrift(
   line: Pick<RunLine['spec'], 'id' | 'adapter' | 'op' | 'ignores'>,
   stack: string,
   plan: Pick<StackPlan, 'drift' | 'changes'>,
 ): DriftItem[] {
-  return unignoredDrift(plan, stack, line.ignores ?? []).flatMap(
-    ({ address, status, attributes = [] }): DriftItem[] => {
-      const kind = status === 'drifted' ? 'changed' : status === 'missing' ? 'missing' : undefined;
-      if (kind === undefined) return [];
-      const parts = attributes.flatMap(({ part }) => part ?? []);
-      const isDeleted = plan.changes.some((one) => one.address === address && one.actions.includes('delete'));
-      const kept =
-        parts.length > 0 && !isDeleted ? '. Updating it does not remove its undeclared policy, rule or setting' : '';
-      const message = `${foreignText(address)} was ${kind === 'changed' ? 'changed' : 'deleted'} outside Lockkeeper${kept}.`;
-      return [
-        {
-          kind,
-          adapter: line.adapter,
-          op: line.op,
-          line: line.id,
-          resource: { key: inStack(stack, address), label: address },
-          ...(parts.length > 0 && parts.length === attributes.length && { parts }),
-          ...(attributes.length > 0 && { edited: attributes.map(editedPathOf) }),
-          message,
-        },
-      ];
-    },
-  );
+  const changes = new Map(plan.changes.map((change) => [change.address, change]));
+  return plan.drift.filter(hasDrifted).flatMap((found): DriftItem[] => {
+    const { record } = withoutIgnored(found, stack, line.ignores ?? []);
+    const { address, attributes = [] } = record;
+    const change = changes.get(address);
+    const overwritten = writtenPaths(found.attributes ?? [], change);
+    const isWritten = found.attributes?.length ? overwritten.length > 0 : change !== undefined;
+    if (!hasDrifted(record) && !isWritten) return [];
+    const kind = found.status === 'missing' ? 'missing' : 'changed';
+    const parts = attributes.flatMap(({ part }) => part ?? []);
+    const edited = [...new Set([...attributes, ...overwritten])];
+    const isOnlyParts = parts.length > 0 && edited.every(({ part }) => part !== undefined);
+    const kept =
+      parts.length > 0 && !change?.actions.includes('delete')
+        ? '. Updating it does not remove its undeclared policy, rule or setting'
+        : '';
+    const message = hasDrifted(record)
+      ? `${foreignText(address)} was ${kind === 'changed' ? 'changed' : 'deleted'} outside Lockkeeper${kept}.`
+      : `${foreignText(address)} has drift that \`drift.ignore\` lists, and the plan overwrites it.`;
+    return [
+      {
+        kind,
+        adapter: line.adapter,
+        op: line.op,
+        line: line.id,
+        resource: { key: inStack(stack, address), label: address },
+        ...(isOnlyParts && { parts }),
+        ...(edited.length > 0 && { edited: edited.map(editedPathOf) }),
+        message,
+      },
+    ];
+  });
 }

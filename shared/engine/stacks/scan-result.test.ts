@@ -149,6 +149,15 @@ describe('ignored stack drift', () => {
     });
   });
 
+  it('does not make the rest of a resource’s drift new when it changes', () => {
+    const printWith = (after: string) => {
+      const attributes = [{ path: 'x', after }, { path: 'z' }];
+      const drift = [{ ...of('a'), status: 'drifted', attributes }] as const;
+      return scan({ ...nothing, drift }, [{ path: 'x', reason: 'r' }]).resources[0]?.fingerprint ?? expect.fail();
+    };
+    expect(printWith('1')).toBe(printWith('2'));
+  });
+
   it('has no effects if nothing else changes', () => {
     const { resources, stack } = scan(plan, ignoreAll);
     expect(

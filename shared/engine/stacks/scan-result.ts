@@ -8,11 +8,10 @@ import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
-import { type EditedPath, editedPathOf, overlaps } from '../../model/scan/edited-paths.ts';
-import { type IgnoreRule, ignoredPaths } from '../../model/scan/ignored.ts';
+import { editedPathOf, overlaps } from '../../model/scan/edited-paths.ts';
+import { type IgnoreRule, withoutIgnored } from '../../model/scan/ignored.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
 import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './effects.ts';
-import { withIgnoredParts } from './parts.ts';
 
 /**
  * Builds a stack's scan result: the drift and planned change of each resource. A tool applies its whole plan, so the result includes every
@@ -25,8 +24,13 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   );
   const shown = new Map(stackChanges(identity.key, plan).map((change) => [change.key, change]));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
-  const drifted = new Map(plan.drift.filter(hasDrifted).map((record) => [record.address, record]));
   const edits = Map.groupBy(plan.edits ?? [], ({ address }) => address);
+  const filtered = plan.drift.map((record) => withoutIgnored(record, identity.key, rules));
+  const drifted = new Map(
+    filtered
+      .filter(({ record, reasons }) => hasDrifted(record) || reasons.length > 0)
+      .map((one) => [one.record.address, one]),
+  );
   const inputs = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
     const key = inStack(identity.key, address);
     return {
@@ -36,15 +40,16 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
       effect: effects.get(addressInStack(identity, address)),
       change: changes.get(address),
       shown: shown.get(key),
-      record: drifted.get(address),
+      record: drifted.get(address)?.record,
+      ignored: drifted.get(address)?.reasons ?? [],
       edits: edits.get(changes.get(address)?.previousAddress ?? address) ?? [],
     };
   });
   // An undeclared part can stay for good, and must not hide pending outputs for that long.
-  const isAnyDrifted = [...drifted.values()].some(
-    ({ attributes = [] }) => attributes.length === 0 || attributes.some(({ part }) => !part),
-  );
-  const classified = inputs.map((one) => classify(one, rules, isAnyDrifted));
+  const isAnyDrifted = plan.drift
+    .filter(hasDrifted)
+    .some(({ attributes = [] }) => attributes.length === 0 || attributes.some(({ part }) => !part));
+  const classified = inputs.map((one) => classify(one, isAnyDrifted));
   const hasFindings = classified.some(({ isReported, pending }) => isReported || pending);
   const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
   const head = effects.get(stackHeadEffect(identity).address);
@@ -52,11 +57,25 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
     looked: 'yes',
     resources,
     stack: {
-      ...summarizeDriftRecords(withIgnoredParts(plan.drift, identity.key, rules), plan.version),
+      ...summarizeDriftRecords(
+        filtered.map(({ record }) => record),
+        plan.version,
+      ),
       ...(head && hasFindings ? { head } : {}),
     },
   };
 }
+
+/** What a tool had read before its plan failed. */
+export const partlyScannedStack = (
+  identity: Identity,
+  records: readonly DriftFields[],
+  rules: readonly IgnoreRule[],
+): ScannedLine => ({
+  looked: 'busy',
+  resources: [],
+  stack: summarizeDriftRecords(records.map((one) => withoutIgnored(one, identity.key, rules).record)),
+});
 
 /** Reduces the tool's drift records to the fields that reports use. */
 export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
@@ -85,7 +104,10 @@ export function summarizeDriftRecords(records: readonly DriftFields[], version?:
       }),
   );
   const others = isReported.filter(({ status }) => !isPlain(status));
-  const plain = isReported.filter(({ status }) => isPlain(status));
+  // The cap must not drop what a report lists as ignored.
+  const plain = isReported
+    .filter(({ status }) => isPlain(status))
+    .toSorted((a, b) => Number(hasIgnored(b)) - Number(hasIgnored(a)));
   const [first] = records;
   return {
     ...(first ? { engine: first.engine, read: first.read } : {}),
@@ -99,6 +121,9 @@ export function summarizeDriftRecords(records: readonly DriftFields[], version?:
 const maxPlainRecords = 500;
 const isPlain = (status: DriftFields['status']): boolean => status === 'in-sync' || status === 'recorded';
 
+const hasIgnored = ({ setApart = [] }: Pick<DriftFields, 'setApart'>): boolean =>
+  setApart.some(({ reason }) => reason === 'ignored');
+
 const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T[K] | undefined }): T =>
   definedFields(fields) as T;
 
@@ -110,31 +135,29 @@ interface ScanInput {
   readonly effect: Effect | undefined;
   readonly change: StackChange | undefined;
   readonly shown: ShownChange | undefined;
+  /** Set if the resource has drifted, even if the policy ignores all of that. It lacks the ignored attributes. */
   readonly record: DriftFields | undefined;
   readonly edits: readonly KnownEdit[];
+  readonly ignored: NonNullable<ScannedResource['ignored']>;
 }
 
 interface ClassifiedResource extends ScanInput {
   readonly drifted: 'changed' | 'missing' | undefined;
   readonly isReported: boolean;
   readonly pending: boolean;
-  readonly ignored: NonNullable<ScannedResource['ignored']>;
   /** Drifted attributes that policy does not ignore. `before` is the live value and `after` the recorded one. */
   readonly fields: ShownChange['fields'];
 }
 
-function classify(input: ScanInput, rules: readonly IgnoreRule[], isAnyDrifted: boolean): ClassifiedResource {
-  const { key, address, record, effect, change } = input;
+function classify(input: ScanInput, isAnyDrifted: boolean): ClassifiedResource {
+  const { record, effect, change } = input;
   const drifted = record === undefined ? undefined : record.status === 'missing' ? 'missing' : 'changed';
   const fields = (record?.attributes ?? []).map(fieldOf);
   const writes = effect !== undefined && isWrite(effect);
   // When resources have drifted, an output change may only be a result of that drift, so it does not count as pending.
   const follows = change?.type === 'output' && isAnyDrifted;
-  if (drifted === undefined)
-    return { ...input, drifted, isReported: false, pending: writes && !follows, ignored: [], fields };
-  const { reasons, left, all } = ignoredPaths(rules, { key, label: address, fields }, drifted);
-  const pending = writes && change?.putsBack !== true;
-  return { ...input, drifted, isReported: !all, pending, ignored: reasons, fields: left };
+  const pending = writes && (record ? change?.putsBack !== true : !follows);
+  return { ...input, drifted, isReported: record !== undefined && hasDrifted(record), pending, fields };
 }
 
 function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
@@ -143,12 +166,13 @@ function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResou
   const pending = one.pending || (appliedWithOthers && drifted !== undefined);
   if (!isReported && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
   const change = changeOf(one, pending);
+  const edited = one.record?.attributes ?? [];
   return {
     key,
     label: shown?.label ?? address,
     address: effectAddress,
-    ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one), edited: editedPaths(one) } : {}),
-    ...(isReported && hasUnignoredParts(one) && { hasParts: true }),
+    ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one), edited: edited.map(editedPathOf) } : {}),
+    ...(isReported && edited.some(({ part }) => part !== undefined) && { hasParts: true }),
     ...(isReported && definedFields({ stays: staysOf(one) })),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
@@ -172,12 +196,6 @@ function staysOf({ effect, change, record, fields, edits }: ClassifiedResource):
   if (left.length === 0) return undefined;
   return left.length === paths.length ? 'all' : left;
 }
-
-const editedPaths = ({ record, fields }: ClassifiedResource): EditedPath[] =>
-  (record?.attributes ?? []).filter(({ path }) => fields.some((one) => one.path === path)).map(editedPathOf);
-
-const hasUnignoredParts = ({ record, fields }: ClassifiedResource): boolean =>
-  (record?.attributes ?? []).some(({ path, part }) => part !== undefined && fields.some((one) => one.path === path));
 
 function changeOf(
   { key, address, shown, drifted, isReported, fields }: ClassifiedResource,

@@ -4,7 +4,7 @@
  */
 import type { ClusterWork } from '../../model/iac/cluster-work.ts';
 import type { StackPlan, StateLimits } from '../../model/iac/tool-work.ts';
-import { ignoredPaths } from '../../model/scan/ignored.ts';
+import { withoutIgnored } from '../../model/scan/ignored.ts';
 
 export type Permissions = Pick<ClusterWork, 'adopts' | 'reconciles' | 'ignores' | 'mustAdopt'> &
   Pick<StateLimits, 'takesOver'>;
@@ -19,12 +19,9 @@ export const importedAddresses = ({ changes }: Pick<StackPlan, 'changes'>): stri
 
 /** The edits to fields that the line sets, except those that the policy ignores. @param stack the stack's key. */
 export function outsideEdits(stack: string, { drift }: StackPlan, { ignores = [] }: Permissions): ObjectEdit[] {
-  const unshown = { state: 'unshown' } as const;
-  return drift.flatMap(({ address, status, attributes = [] }) => {
-    if (status !== 'drifted') return [];
-    const fields = attributes.map(({ path }) => ({ path, before: unshown, after: unshown }));
-    const { left, all } = ignoredPaths(ignores, { key: `${stack}/${address}`, label: address, fields }, 'changed');
-    return all ? [] : [{ address, paths: left.map(({ path }) => path) }];
+  return drift.flatMap((found) => {
+    const { address, status, attributes = [] } = withoutIgnored(found, stack, ignores).record;
+    return status === 'drifted' ? [{ address, paths: attributes.map(({ path }) => path) }] : [];
   });
 }
 

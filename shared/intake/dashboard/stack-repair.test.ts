@@ -359,9 +359,37 @@ test('ignored drift produces no finding, notice or checkbox', async () => {
   await scanned(self);
   expect(states(self)['net']).toBe('in-sync');
   expect(boxesNow(self.harness).map(({ marker }) => marker.box)).toEqual(['rescan']);
+  expect(documents(self).at(-1)?.counts.drifted).toBe(0);
   self.state().live.set('thing.b', 'by hand');
   await scanned(self);
   expect(rows(self)['net']?.pending).toMatchObject({ changes: [{ change: { label: 'thing.a' } }] });
+});
+
+test('a row in sync notes what the configuration ignores, until a scan no longer finds it', async () => {
+  const self = await released();
+  const setApart = [{ path: 'size', reason: 'ignored', by: 'configuration' }] as const;
+  const drift = [...'abcd'].map(
+    (name) => ({ ...ofStack, read: 'plan', address: `thing.${name}`, status: 'in-sync', setApart }) as const,
+  );
+  self.instead = () => ({
+    format: 1,
+    toolOutput: '',
+    did: 'planned',
+    plan: { changes: [], drift, outputs: {}, version: '1' },
+  });
+  await scanned(self);
+  expect(states(self)['net']).toBe('in-sync');
+  expect(bodyNow(self.harness)).toMatch(
+    /ignored by the configuration: `thing.a` \(`size`\), .*, and 1 more resource\./,
+  );
+  expect(
+    documents(self)
+      .at(-1)
+      ?.records.find(({ address }) => address === 'thing.a'),
+  ).toMatchObject({ setApart });
+  self.instead = undefined;
+  await scanned(self);
+  expect(bodyNow(self.harness)).not.toContain('ignored by');
 });
 
 test('a scan is discarded if another run overlapped it', async () => {

@@ -19,7 +19,9 @@ export const ignored = z
       .string()
       .min(1)
       .optional()
-      .describe('Resource name as shown in a plan, or its key. Default: all resources.'),
+      .describe(
+        'Resource name as shown in a plan, or its key. A Terraform address without keys covers every instance. Default: all resources.',
+      ),
     path: z
       .string()
       .min(1)

@@ -107,6 +107,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
       `⚠️ ${times} with ${code(check.code)}. ${drift || pending ? 'This row may be out of date' : 'There may be undetected drift'}.`,
     );
   }
+  if (row.ignored) notes.push(ignoredNote(row.ignored));
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
@@ -122,6 +123,12 @@ function repairNote({ by, run, at, unread, left }: NonNullable<Row['repaired']>,
   return left
     ? `🔧 Repair applied${when}. A later scan still found the drift that is listed here.`
     : `🔧 Drift repaired${when}.`;
+}
+
+function ignoredNote({ count: total, resources }: NonNullable<Row['ignored']>): string {
+  const listed = resources.map(({ label, paths }) => `${code(label)} (${paths.map((path) => code(path)).join(', ')})`);
+  const more = total > resources.length ? `, and ${count(total - resources.length, 'more resource')}` : '';
+  return `ℹ️ Not drift, ignored by the configuration: ${listed.join(', ')}${more}.`;
 }
 
 const isSummarized = ({ line, pending, drift }: Row): boolean =>

@@ -24,6 +24,7 @@ import {
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { issueKey } from '../../table/keys.ts';
 import { repairAfterRead } from './drift-after-run.ts';
+import { ignoredEditsOf } from './ignored-edits.ts';
 import {
   countByKind,
   countedAs,
@@ -112,7 +113,13 @@ function fullScanPatch(before: RowContent, findings: Findings, source: Source, u
     : pendingOf(before.pending, findings, source);
   if (unscanned.size > 0) return { pending };
   const orphans = findings.beside.filter(({ kind }) => kind === 'orphan').length;
-  return { pending, lastRead: source, unsure: undefined, orphans: orphans === 0 ? undefined : orphans };
+  return {
+    pending,
+    lastRead: source,
+    unsure: undefined,
+    orphans: orphans === 0 ? undefined : orphans,
+    ignored: ignoredEditsOf(findings.lines),
+  };
 }
 
 /**

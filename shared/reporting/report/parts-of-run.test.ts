@@ -81,20 +81,21 @@ it('drift.ignore covers one policy, in scans and plans', () => {
   expect(stackDrift({ ...spec, ignores }, 'iam', planWith('b', 'c'))).toHaveLength(1);
 });
 
-it('drift.ignore covers any attribute in a plan, unless the plan changes the resource or another one drifted', () => {
+it('drift.ignore covers any attribute in a plan, unless the plan overwrites it or another one drifted', () => {
   const edited = { address: 'any_thing.a', recorded: { a: 1, b: 1 }, live: { a: 2, b: 2 } };
   const drift = readTerraformPlan(planOf([edited]), context).records;
   const count = (paths: string[], changes: StackPlan['changes'] = []): number =>
     stackDrift({ ...spec, ignores: paths.map((path) => ({ path, reason: 'r' })) }, 'iam', { drift, changes }).length;
   const update = { address: edited.address, type: 'any_thing', actions: ['update'], paths: ['a'] } as const;
   expect([count(['a', 'b']), count(['a']), count(['a', 'b'], [update])]).toEqual([0, 1, 1]);
+  expect(count(['a', 'b'], [{ ...update, paths: ['c'] }])).toBe(0);
 });
 
 it('drift.ignore matches a stack’s resource that is in sync', () => {
   const rules = ['aws_iam_role.app', 'iam/aws_iam_role.app', 'typo'].map((resource) => ({ resource, reason: 'r' }));
-  expect(unmatchedResourceNames([rulesWithResources(rules, scannedStack(identity, planWith(), rules))])).toEqual([
-    'typo',
-  ]);
+  expect(unmatchedResourceNames([rulesWithResources(rules, scannedStack(identity, planWith(), rules), 'iam')])).toEqual(
+    ['typo'],
+  );
 });
 
 it('does not say that a part stays when its resource is deleted', () => {

@@ -34,10 +34,9 @@ function withoutParts(scanned: ScannedLine, managed: ReadonlySet<string>): Scann
   return { ...scanned, resources, stack: { ...stack, records } };
 }
 
-/** @param paths those that have still drifted. */
-function narrowed(resource: ScannedResource, paths: readonly string[]): ScannedResource[] {
+/** @param left the paths that have still drifted. */
+function narrowed(resource: ScannedResource, left: readonly string[]): ScannedResource[] {
   const { drifted: _drifted, fingerprint: _fingerprint, change, ...rest } = resource;
-  const left = paths.filter((path) => !resource.ignored?.some((one) => one.path === path));
   if (resource.pending || !change) return [left.length > 0 ? resource : { ...rest, ...(change && { change }) }];
   if (left.length === 0) return rest.effect || rest.ignored ? [rest] : [];
   return [{ ...resource, change: { ...change, fields: change.fields.filter(({ path }) => left.includes(path)) } }];

@@ -99,6 +99,7 @@ export const resetRow = (kind: RunKind): RowPatch => ({
   applied: undefined,
   repaired: undefined,
   orphans: undefined,
+  ignored: undefined,
   unsure: true,
 });
 

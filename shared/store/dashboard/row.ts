@@ -153,6 +153,11 @@ export interface Row {
   readonly unsure?: true;
   /** Number of resources whose lines were removed from the plan. */
   readonly orphans?: number;
+  /** The resources with edits that their configuration ignores, as the last scan found them. `resources` has the first few of `count`. */
+  readonly ignored?: {
+    readonly count: number;
+    readonly resources: readonly { readonly label: string; readonly paths: readonly string[] }[];
+  };
   readonly version: string;
 }
 

@@ -117,7 +117,9 @@ async function buildFindings(
   const unmatched = isPartial(run)
     ? []
     : unmatchedResourceNames(
-        scannedLines.map(({ spec, result }) => rulesWithResources(spec.ignores ?? [], result?.scanned)),
+        scannedLines.map(({ spec, result }) =>
+          rulesWithResources(spec.ignores ?? [], result?.scanned, result?.stack?.key),
+        ),
       );
   const outside = orphanDrift.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');
   return {
