@@ -1,7 +1,7 @@
 import type { DriftFields } from '../../../shared/drift/format/record.ts';
-import { whyLeftAlone } from '../../../shared/drift/readers/refresh/left-alone.ts';
 import type { AttributeUses } from '../../../shared/drift/readers/refresh/refreshed.ts';
 import { markState, objectsOfState } from '../../../shared/drift/readers/terraform.ts';
+import { whyLeftAlone } from '../../../shared/drift/readers/terraform-left-alone.ts';
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../shared/drift/readers/terraform-state.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';

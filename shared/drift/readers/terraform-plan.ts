@@ -21,8 +21,7 @@ import { type Engine, hasDrifted, type Status } from '../format/record.ts';
 import { attributesOf, attributesOr, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { isMarked } from './parsing/sensitive-marks.ts';
-import type { WhyLeftAlone } from './refresh/left-alone.ts';
-import type { AttributeUses, RefreshResult } from './refresh/refreshed.ts';
+import type { AttributeUses } from './refresh/refreshed.ts';
 import {
   engineOf,
   evidenceOf,
@@ -36,7 +35,8 @@ import {
   type TerraformObject,
 } from './terraform.ts';
 import { declaredBlocks, isDeclared } from './terraform-graph.ts';
-import { refreshResults } from './terraform-refresh.ts';
+import type { WhyLeftAlone } from './terraform-left-alone.ts';
+import { type RefreshResult, refreshResults } from './terraform-refresh.ts';
 
 interface PlanOptions {
   readonly engine?: Engine;

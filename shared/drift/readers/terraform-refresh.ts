@@ -1,18 +1,25 @@
 /** Collects from a plan's JSON what is needed to tell edits from the other results of its refresh. */
-import { type AttributePath, differences, valueAt } from '../../json/attribute-path.ts';
+import { type AttributePath, differences, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
 import { childNode, hasValue, type JsonNode, mapIn, optionalChild } from '../../json/json-node.ts';
 import { isList, isMap, type Json, jsonEquals } from '../../json/json-value.ts';
+import type { SetApart } from '../format/record.ts';
+import { byKey, type MarkedDifference } from './parsing/disclose.ts';
 import { isMarked } from './parsing/sensitive-marks.ts';
+import { isRevisionMark } from './refresh/aws-computed.ts';
 import { siblingTagFinder } from './refresh/aws-tags.ts';
 import { compareResource } from './refresh/compare-resource.ts';
 import { isEmpty } from './refresh/equivalence.ts';
-import { withoutEditsLeftAlone } from './refresh/ignored-edits.ts';
-import type { WhyLeftAlone } from './refresh/left-alone.ts';
 import { textsOf } from './refresh/mirror.ts';
-import { type Instance, managedBy, mirrorsOf } from './refresh/parts.ts';
-import type { AttributeUses, Refreshed, RefreshResult } from './refresh/refreshed.ts';
+import { type Instance, isCollectionOfParts, managedBy, mirrorsOf } from './refresh/parts.ts';
+import type { AttributeUses, Refreshed } from './refresh/refreshed.ts';
 import { objectsIn, objectsOfState, type TerraformObject } from './terraform.ts';
 import { blockOf, configuredBlocks } from './terraform-graph.ts';
+import type { WhyLeftAlone } from './terraform-left-alone.ts';
+
+export interface RefreshResult {
+  readonly edits: readonly MarkedDifference[];
+  readonly setApart: readonly SetApart[];
+}
 
 /** The results by address, for each resource that the refresh changed or that can hold undeclared parts. @throws UnreadableError */
 export function refreshResults(
@@ -58,6 +65,24 @@ export function refreshResults(
   );
   const updated = drifted.filter((object) => jsonEquals(childNode(changeOf(object), 'actions').value, ['update']));
   return new Map([...mirroring.map((one) => compare(one, 'before')), ...updated.map((one) => compare(one, 'after'))]);
+}
+
+/** Sets apart the edits that the configuration ignores, and drops those that it has adopted. */
+function withoutEditsLeftAlone(
+  { address, type }: TerraformObject,
+  { edits, setApart }: RefreshResult,
+  why: WhyLeftAlone,
+): RefreshResult {
+  const all = edits
+    .flatMap((edit) => (isCollectionOfParts(type, edit.segments[0]) ? [edit] : byKey(edit)))
+    .map((edit) => ({ edit, path: formatAttributePath(edit.segments), verdict: why(address, edit.segments) }));
+  const ignored = all
+    .filter(({ verdict }) => verdict === 'ignored')
+    .map(({ path }): SetApart => ({ path, reason: 'ignored', by: 'configuration' }));
+  const left = all.filter(({ verdict }) => verdict !== 'ignored' && verdict !== 'adopted');
+  const isExplained = left.length < all.length && left.every(({ path }) => isRevisionMark(type, path));
+  const counters = isExplained ? left.map(({ path }): SetApart => ({ path, reason: 'computed' })) : [];
+  return { edits: isExplained ? [] : left.map(({ edit }) => edit), setApart: [...setApart, ...ignored, ...counters] };
 }
 
 const changeOf = ({ at }: TerraformObject): JsonNode => childNode(at, 'change');

@@ -1,7 +1,6 @@
 import type { AttributePath, Difference } from '../../../json/attribute-path.ts';
 import type { JsonMap } from '../../../json/json-value.ts';
 import type { SetApart } from '../../format/record.ts';
-import type { MarkedDifference } from '../parsing/disclose.ts';
 
 /** What a resource's block does with an attribute. `ignores`: it is in `ignore_changes`. `unknown`: the block was not read. */
 export type AttributeUse = 'omits' | 'sets' | 'ignores' | 'unknown';
@@ -29,8 +28,3 @@ export type Edit = Difference & { readonly part?: string };
 
 /** A difference is an edit, or has a reason why it is none. */
 export type Verdict = Edit | SetApart['reason'];
-
-export interface RefreshResult {
-  readonly edits: readonly MarkedDifference[];
-  readonly setApart: readonly SetApart[];
-}

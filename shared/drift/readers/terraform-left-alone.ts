@@ -1,21 +1,21 @@
 /** Tells from a plan's JSON whether the configuration sets an attribute that the plan leaves alone. */
-import { type AttributePath, differences, valueAt } from '../../../json/attribute-path.ts';
-import { childNode, rootNode } from '../../../json/json-node.ts';
-import { isList, type Json, jsonEquals, toPlainJson } from '../../../json/json-value.ts';
-import { markAt } from '../parsing/sensitive-marks.ts';
-import { objectsIn, type TerraformObject } from '../terraform.ts';
-import { blockOf, configuredBlocks } from '../terraform-graph.ts';
-import { argumentsAt, type ConfiguredValue, configuredValue } from './configured-value.ts';
-import { isEmpty, isSameDocument, isSameSet } from './equivalence.ts';
-import { textsOf } from './mirror.ts';
-import { isCollectionOfParts } from './parts.ts';
-import type { AttributeUses } from './refreshed.ts';
+import { type AttributePath, differences, valueAt } from '../../json/attribute-path.ts';
+import { childNode, rootNode } from '../../json/json-node.ts';
+import { isList, type Json, jsonEquals, toPlainJson } from '../../json/json-value.ts';
+import { markAt } from './parsing/sensitive-marks.ts';
+import { argumentsAt, type ConfiguredValue, configuredValue } from './refresh/configured-value.ts';
+import { isEmpty, isSameDocument, isSameSet } from './refresh/equivalence.ts';
+import { textsOf } from './refresh/mirror.ts';
+import { isCollectionOfParts } from './refresh/parts.ts';
+import type { AttributeUses } from './refresh/refreshed.ts';
+import { objectsIn, type TerraformObject } from './terraform.ts';
+import { blockOf, configuredBlocks } from './terraform-graph.ts';
 
 /**
  * Why the plan keeps the live value of an attribute that the configuration sets. `adopted`: the configuration has that value. `ignored`:
  * it has another, or names the attribute in `ignore_changes`. `doubtful`: the plan does not give the expression's value, which may be null.
  */
-export type LeftAlone = 'adopted' | 'ignored' | 'doubtful';
+type LeftAlone = 'adopted' | 'ignored' | 'doubtful';
 
 /** Undefined if the plan changes the attribute, if the configuration does not set it, and for a part such as an inline policy. */
 export type WhyLeftAlone = (address: string, path: AttributePath) => LeftAlone | undefined;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { parseAttributePath } from '../../../json/attribute-path.ts';
-import type { Json, JsonMap } from '../../../json/json-value.ts';
-import { setApartTexts } from '../../format/set-apart.ts';
-import { context } from '../reader.fixture.ts';
-import { type PlannedResource, planOf, role } from '../refresh.fixture.ts';
-import { readTerraformPlan } from '../terraform-plan.ts';
-import { whyLeftAlone } from './left-alone.ts';
-import type { AttributeUse } from './refreshed.ts';
+import { parseAttributePath } from '../../json/attribute-path.ts';
+import type { Json, JsonMap } from '../../json/json-value.ts';
+import { setApartTexts } from '../format/set-apart.ts';
+import { context } from './reader.fixture.ts';
+import type { AttributeUse } from './refresh/refreshed.ts';
+import { type PlannedResource, planOf, role } from './refresh.fixture.ts';
+import { whyLeftAlone } from './terraform-left-alone.ts';
+import { readTerraformPlan } from './terraform-plan.ts';
 
 const constant = (value: unknown) => ({ constant_value: value });
 const refers = (...references: string[]) => ({ references });
