@@ -1,14 +1,15 @@
 import type { DriftFields } from '../../../shared/drift/format/record.ts';
 import type { AttributeUses } from '../../../shared/drift/readers/refresh/refreshed.ts';
 import { markState, objectsOfState } from '../../../shared/drift/readers/terraform.ts';
-import { whyLeftAlone } from '../../../shared/drift/readers/terraform-left-alone.ts';
+import { type WhyLeftAlone, whyLeftAlone } from '../../../shared/drift/readers/terraform-left-alone.ts';
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../shared/drift/readers/terraform-state.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { changesOfPlan, valuesOfPlan } from '../../../shared/iac/terraform/changes.ts';
-import type { ComparedPlan } from '../../../shared/iac/terraform/edits-of-plan.ts';
+import { among, type ComparedPlan, type EditPlace } from '../../../shared/iac/terraform/edits-of-plan.ts';
 import { recordedAddress, rowsIn, withExpectedValues } from '../../../shared/iac/terraform/restore-expected.ts';
 import { UnsupportedPlanError } from '../../../shared/iac/values/unsupported-plan.ts';
+import { formatAttributePath } from '../../../shared/json/attribute-path.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { hasValue, optionalChild, rootNode } from '../../../shared/json/json-node.ts';
 import type { Json } from '../../../shared/json/json-value.ts';
@@ -28,8 +29,16 @@ export interface PlanDocument extends ComparedPlan {
   readonly changes: readonly StackChange[];
 }
 
-/** @throws ToolFailed `not-understood`, with the address where there is one. */
-export function readPlan(bytes: Uint8Array, job: StackContext, uses: AttributeUses): PlanDocument {
+/**
+ * @param adopted doubtful edits that the code is known to have adopted.
+ * @throws ToolFailed `not-understood`, with the address where there is one.
+ */
+export function readPlan(
+  bytes: Uint8Array,
+  job: StackContext,
+  uses: AttributeUses,
+  adopted: readonly EditPlace[] = [],
+): PlanDocument {
   return parseOrFail(() => {
     const printed = parseJson(inputBytes(bytes));
     const json = withExpectedValues(printed, job.work.knownEdits ?? []);
@@ -39,19 +48,36 @@ export function readPlan(bytes: Uint8Array, job: StackContext, uses: AttributeUs
     const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
     const changes = changesOfPlan(json, { key, show, mask: job.log.maskValue });
-    const { records } = readTerraformPlan(json, readerContext(job), {
-      engine,
-      uses,
-      leftAlone: whyLeftAlone(json, uses),
-    });
+    // An edit that becomes doubtful only after it was found has a new expression, which the plan agrees with.
+    const earlier = (job.work.knownEdits ?? []).filter(({ isDoubtful }) => !isDoubtful);
+    const { leftAlone, doubts } = resolvingDoubts(whyLeftAlone(json, uses), [...adopted, ...earlier]);
+    const { records } = readTerraformPlan(json, readerContext(job), { engine, uses, leftAlone });
     return {
       bytes,
       json,
       changes,
+      doubts,
       unsaved: new Set(rowsIn(printed, 'resource_drift').map(recordedAddress)),
       drift: maskDrift(records, job.log.maskValue),
     };
   });
+}
+
+/** `doubts` collects the edits that stay doubtful while `leftAlone` is used. */
+function resolvingDoubts(
+  why: WhyLeftAlone,
+  adopted: readonly EditPlace[],
+): { readonly leftAlone: WhyLeftAlone; readonly doubts: readonly EditPlace[] } {
+  const isAdopted = among(adopted);
+  const doubts: EditPlace[] = [];
+  const leftAlone: WhyLeftAlone = (address, path) => {
+    const verdict = why(address, path);
+    if (verdict !== 'doubtful') return verdict;
+    if (isAdopted(address, path)) return 'adopted';
+    doubts.push({ address, path: formatAttributePath(path) });
+    return verdict;
+  };
+  return { leftAlone, doubts };
 }
 
 /** The complete diff of a plan that `readPlan` has read, if the job was asked for it. */

@@ -11,6 +11,7 @@ import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { rejectMissingOutputs, rejectMissingTargets } from '../stack/validate.ts';
+import { adoptedEdits } from './adopted-edits.ts';
 import { callFailed, type StreamResult } from './call-result.ts';
 import type { Calls } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
@@ -54,7 +55,7 @@ export async function createPlan(
   // Only the plan's document tells whether an address matched.
   const unchanged = work.targeting ? undefined : await unchangedPlan(job, calls, file, result);
   if (unchanged) return { ...unchanged, ...(state === undefined ? {} : { state }), version };
-  const shown = await showPlan(job, calls, file, 'plan-failed');
+  const shown = await withAdoptedEdits(job, calls, await showPlan(job, calls, file, 'plan-failed'));
   const { changes, drift, json } = shown;
   if (work.destroys !== true) rejectUndeclaredVariables(work, json);
   rejectMissingOutputs(job, outputNamesOfPlan(json));
@@ -73,6 +74,12 @@ export async function createPlan(
     outputs: outputsOfPlan(json),
     version,
   };
+}
+
+async function withAdoptedEdits(job: StackContext, calls: Calls, plan: PlanDocument): Promise<PlanDocument> {
+  const adopted = job.work.destroys ? [] : await adoptedEdits(job, calls, plan);
+  if (adopted.length === 0) return plan;
+  return readPlan(plan.bytes, job, readAttributeUses(job.root, calls.data, job.work.tool), adopted);
 }
 
 /** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */

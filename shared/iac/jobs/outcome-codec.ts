@@ -75,6 +75,7 @@ const edit = z.object({
   kind: z.enum(editKinds),
   expected: z.string().optional(),
   marks: z.string().optional(),
+  isDoubtful: z.literal(true).optional(),
   status: z.enum(editStatuses),
 });
 

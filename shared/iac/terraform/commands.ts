@@ -27,16 +27,25 @@ export interface PlanCall {
   /** Later files win, so the file with the line's variables comes last. */
   readonly varFiles: readonly string[];
   readonly destroys?: boolean;
+  /** Defaults to true. */
+  readonly refreshes?: boolean;
   readonly targeting?: Targeting | undefined;
 }
 
-/** Passes `-refresh=true` explicitly so that `TF_CLI_ARGS` cannot disable the refresh. */
-export const planArgs = ({ out, lock, varFiles, destroys = false, targeting }: PlanCall): string[] => [
+/** Passes `-refresh` explicitly so that `TF_CLI_ARGS` cannot disable the refresh. */
+export const planArgs = ({
+  out,
+  lock,
+  varFiles,
+  destroys = false,
+  refreshes = true,
+  targeting,
+}: PlanCall): string[] => [
   'plan',
   '-input=false',
   '-no-color',
   '-json',
-  '-refresh=true',
+  `-refresh=${refreshes}`,
   `-lock=${lock}`,
   `-out=${out}`,
   ...(destroys ? ['-destroy'] : []),

@@ -16,7 +16,7 @@ function read(resource: PlannedResource, known: readonly KnownEdit[] = [], adjus
   const json = withExpectedValues(printed, known);
   const { records } = readTerraformPlan(json, context, { uses: () => 'ignores' });
   const unsaved = new Set(rowsIn(printed, 'resource_drift').map(recordedAddress));
-  const edits = editsOfPlan({ json, drift: records, unsaved }, known, (_, [name]) => name === 'modified');
+  const edits = editsOfPlan({ json, drift: records, unsaved, doubts: [] }, known, (_, [name]) => name === 'modified');
   const changes = changesOfPlan(json, { key, show: [] });
   const found = records.flatMap(({ status, attributes = [] }) => [status, ...attributes.map(({ path }) => path)]);
   return { found: found.join(' '), edits, changes, left: afterApply(edits, changes) };

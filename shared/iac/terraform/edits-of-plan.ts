@@ -19,17 +19,28 @@ export interface ComparedPlan {
   readonly drift: readonly DriftFields[];
   /** The addresses, as in the state, whose live values the state does not have. */
   readonly unsaved: ReadonlySet<string>;
+  /** The edits that the plan keeps, of arguments whose value it does not give. */
+  readonly doubts: readonly EditPlace[];
+}
+
+export type EditPlace = Pick<KnownEdit, 'address' | 'path'>;
+
+/** Returns a test of whether an attribute is at, above or below one of these places. */
+export function among(places: readonly EditPlace[]): (address: string, path: AttributePath) => boolean {
+  const byAddress = Map.groupBy(places, ({ address }) => address);
+  return (address, path) => (byAddress.get(address) ?? []).some((one) => overlaps(one.path, formatAttributePath(path)));
 }
 
 /** Returns the `known` edits with their new status, and then the new ones. */
 export function editsOfPlan(
-  { json: plan, drift: records, unsaved }: ComparedPlan,
+  { json: plan, drift: records, unsaved, doubts }: ComparedPlan,
   known: readonly KnownEdit[],
   isReadOnly: IsReadOnly,
 ): KnownEdit[] {
   const rowsOf = (list: Parameters<typeof rowsIn>[1]) =>
     new Map(rowsIn(plan, list).map((row) => [row['address'], row]));
   const [drifted, planned, used] = [rowsOf('resource_drift'), rowsOf('resource_changes'), usedBlocks(plan)];
+  const isDoubtful = among(doubts);
   const knownOf = Map.groupBy(known, ({ address }) => address);
   const open = records.filter(hasDrifted).flatMap((record) => {
     const row = drifted.get(record.address);
@@ -39,9 +50,17 @@ export function editsOfPlan(
     const hasArguments = paths.some((path) => !isReadOnly(row, path));
     return paths.map((path): KnownEdit => {
       const earlier = knownOf.get(address)?.find((one) => one.path === formatAttributePath(path));
+      const doubt = isDoubtful(record.address, path) && ({ isDoubtful: true } as const);
       const computed = hasArguments ? 'side-effect' : 'read-only';
       const kind = mayBeEcho(row, path, used) ? 'echo' : isReadOnly(row, path) ? computed : 'argument';
-      return { address, path: formatAttributePath(path), kind, ...expectedAt(row, path), ...earlier, status: 'open' };
+      return {
+        address,
+        path: formatAttributePath(path),
+        kind,
+        ...expectedAt(row, path),
+        ...(earlier ?? doubt),
+        status: 'open',
+      };
     });
   });
   const openOf = Map.groupBy(open, ({ address }) => address);

@@ -26,6 +26,8 @@ export interface KnownEdit {
   readonly expected?: string;
   /** The JSON of the tool's marks on the sensitive parts of `expected`. */
   readonly marks?: string;
+  /** When it was found, the block already had an expression for it, which may be null. */
+  readonly isDoubtful?: true;
   readonly status: (typeof editStatuses)[number];
 }
 

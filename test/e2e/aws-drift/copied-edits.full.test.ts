@@ -79,3 +79,39 @@ it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'])(
     expect(stored.filter((file) => readFileSync(file).includes(canary))).toEqual([]);
   },
 );
+
+const withLocals = (days: number, release: number): string => `${providerBlock}
+locals {
+  days  = ${days}
+  unset = null
+}
+resource "terraform_data" "release" { input = ${release} }
+resource "aws_cloudwatch_log_group" "api" {
+  name              = "api"
+  retention_in_days = local.days
+}
+resource "aws_ssm_parameter" "mode" {
+  name        = "/mode"
+  type        = "String"
+  value       = "express"
+  tier        = local.unset
+}
+`;
+
+it.skipIf(missingForRoots().length > 0)(
+  'an edit that a local adopts is in sync, and one behind a null local stays drift',
+  { timeout: 900_000 },
+  async () => {
+    const { url, user, run, scan } = await startRepository('tofu', { 'app/main.tf': withLocals(7, 1) });
+    const call = jsonApi(url);
+    await run(0, 'apply');
+    await call('logs', 'Logs_20140328.PutRetentionPolicy', { logGroupName: 'api', retentionInDays: 1 });
+    const parameter = { Name: '/mode', Type: 'String', Value: 'express', Tier: 'Advanced', Overwrite: true };
+    await call('ssm', 'AmazonSSM.PutParameter', parameter);
+    commitFiles(user.folder, { 'app/main.tf': withLocals(1, 2) });
+    const left = [expect.stringContaining('drifted aws_ssm_parameter.mode tier')];
+    expect(findings(await scan(1))).toEqual(left);
+    await run(0, 'apply');
+    expect(findings(await scan(1))).toEqual(left);
+  },
+);
