@@ -1,6 +1,6 @@
 /** Converts a tool job's outcome to line result fields. */
 
-import { type Attribute, hasDrifted } from '../../drift/format/record.ts';
+import { hasDrifted } from '../../drift/format/record.ts';
 import type { Problem } from '../../errors/error.ts';
 import {
   savedPlansPrefix,
@@ -9,13 +9,7 @@ import {
   toolOutputPrefix,
 } from '../../iac/jobs/stored-object.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
-import type {
-  EncryptedObjectRef,
-  StackChange,
-  StackPlan,
-  ToolOutcome,
-  ToolWarning,
-} from '../../model/iac/tool-work.ts';
+import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';

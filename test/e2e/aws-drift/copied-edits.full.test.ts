@@ -48,7 +48,7 @@ it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'])(
     await keepFor(1);
     await put('/mode', { Type: 'String', Value: canary });
     expect(await release(2)).toMatch(/not reverted.*aws_cloudwatch_log_group\.audit/);
-    expect(readFileSync(join(folder, 'app.tfstate'), 'utf8')).toContain('"retention_in_days": 1');
+    expect(readFileSync(join(folder, 'app.tfstate'), 'utf8')).toMatch(/"retention_in_days": ?1/);
     expect(findings(await scan(1))).toEqual([expect.stringContaining(audit)]);
 
     await keepFor(3);
