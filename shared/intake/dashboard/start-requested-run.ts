@@ -12,7 +12,8 @@ import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { createRun, runIdOf } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
-import type { AuthorizedRequest, RowRequest } from './validate-request.ts';
+import type { RowRequest } from './requested-rows.ts';
+import type { AuthorizedRequest } from './validate-request.ts';
 
 /** A safety limit on runs for the same checkbox and digest. */
 const maxAttempts = 100;
@@ -78,16 +79,15 @@ export async function startRequestedRun(
   ports: BasePorts,
   request: RowRequest,
   sk: string,
-  { run, asking, by, expiresAt }: AuthorizedRequest & Pick<RequestedChanges, 'by' | 'expiresAt'>,
+  { run, changes, asking, by, expiresAt }: AuthorizedRequest & Pick<RequestedChanges, 'by' | 'expiresAt'>,
 ): Promise<void> {
   if (asking) return approveWaitingRun(ports, request, sk, asking, by);
   const { start, id, open } = await findCheckboxRun(ports, request, sk);
   if (!open) {
-    const { box, digest, at, line } = request;
-    const changes = { box, digest, by, at, requestKey: sk, expiresAt, ...(line === undefined ? {} : { line }) };
+    const requested = { ...changes, by, at: request.at, requestKey: sk, expiresAt };
     await createRun(ports, start, {
       ...run,
-      purpose: { name: `dashboard-${box}`, request: changes },
+      purpose: { name: `dashboard-${changes.box}`, request: requested },
       options: { busy: 'wait' },
     });
   }

@@ -3,27 +3,23 @@ import type { Problem } from '../../errors/error.ts';
 import { loadPlan, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { findEffects, normalizeWrites } from '../../model/approval/effects-document.ts';
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
-import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
+import { isSameCheckbox } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run, RunTarget, RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { migrationWarning } from '../../reporting/dashboard/migration-warning.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { markerRun, showedWarning } from '../../store/dashboard/checkbox-warning.ts';
-import { parseRow } from '../../store/dashboard/codec.ts';
-import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
+import { showedWarning } from '../../store/dashboard/checkbox-warning.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
-import { rowKey } from '../../table/keys.ts';
+import { type CheckedRows, findCheckedRows, type RowRequest } from './requested-rows.ts';
 
-/** An apply or repair request. */
-export type RowRequest = DashboardRequest & { readonly box: RowCheckboxKind };
-
-export interface AuthorizedRequest {
+export interface AuthorizedRequest extends Pick<CheckedRows, 'changes'> {
   /** What the run to create acts on. */
   readonly run: RunTarget;
   /** A run that awaits approval for the same changes. The request approves it instead of starting another. */
@@ -31,8 +27,7 @@ export interface AuthorizedRequest {
 }
 
 /**
- * Checks that the checkbox is current, no run is in progress, there is no freeze and the user is authorized. Markers can be edited, so only
- * data that matches the stored row is trusted.
+ * Checks that the checkbox is current, no run is in progress, there is no freeze and the user is authorized.
  * @throws code host, plan file and policy errors.
  */
 export async function validateDashboardRequest(
@@ -41,16 +36,17 @@ export async function validateDashboardRequest(
   repository: Repository,
   login: string,
 ): Promise<AuthorizedRequest | Problem> {
-  const found = await ports.table.get(rowKey(repository.id, request.plan, request.environment, request.line));
-  const row = found && parseRow(found);
-  const old = staleCheckboxProblem(request, row);
-  // mutation-point: dashboard.stale-request
-  if (old) return old;
-  const open = row?.open && (await readIntactRun(ports.table, row.open.run));
-  if (open && !hasEnded(open) && row?.open?.rests !== 'asking') return runInProgressProblem(open);
+  const checked = await findCheckedRows(ports, request, repository);
+  if ('code' in checked) return checked;
+  const { rows, changes } = checked;
+  let open: Run | undefined;
+  for (const row of rows) {
+    open = row.open && (await readIntactRun(ports.table, row.open.run));
+    if (open && isBlockedBy(open, row, changes)) return runInProgressProblem(open);
+  }
   const run = await runOf(ports, request, repository);
   if ('code' in run) return run;
-  const protects = await protectedOf(ports, request, run);
+  const protects = await protectedOf(ports, changes.digest, run);
   const target = { repository, environment: request.environment, settings: { protects } };
   const freeze = await findActiveFreeze(ports, target);
   if (freeze) return frozenProblem(freeze);
@@ -58,16 +54,15 @@ export async function validateDashboardRequest(
   const refused = await authorizeRequester(ports, policy, { ...run, protects }, login);
   // mutation-point: dashboard.authorize
   if (refused) return refused;
-  const isAsking = open && isAwaitingApproval(open) && request.box === 'apply';
-  return isAsking && (await awaitsApprovalFor(ports, open, request)) ? { run, asking: open } : { run };
+  const asking = open && isAwaitingApproval(open) && request.box === 'apply' ? open : undefined;
+  return asking && (await awaitsApprovalFor(ports, asking, request)) ? { run, changes, asking } : { run, changes };
 }
 
-function staleCheckboxProblem({ box, digest, run }: RowRequest, row: Row | undefined): Problem | undefined {
-  const now = box === 'apply' ? row?.pending : row?.drift;
-  if (row && now?.digest === digest && markerRun(row, now) === run) return undefined;
-  const message =
-    now === undefined ? 'The row no longer has these changes.' : 'The row has changed since the checkbox was shown.';
-  return { code: 'TICK_STALE', message };
+/** A run blocks the row unless it waits for approval, or another checkbox started it and the two can take turns. */
+function isBlockedBy(open: Run, { open: shown }: Row, changes: CheckedRows['changes']): boolean {
+  if (hasEnded(open) || shown?.rests === 'asking') return false;
+  const other = dashboardRequestOf(open);
+  return !other || shown?.rests === 'waiting' || isSameCheckbox(other, changes);
 }
 
 const runInProgressProblem = ({ id, phase }: Run): Problem => ({
@@ -91,7 +86,7 @@ async function runOf(
 }
 
 /** The protected environments that the requested lines change, under the current plan and policy. */
-async function protectedOf(ports: Ports, { digest }: RowRequest, run: RunTarget): Promise<string[]> {
+async function protectedOf(ports: Ports, digest: string, run: RunTarget): Promise<string[]> {
   const requested = (await findEffects(ports.objects, digest)).map(({ id }) => id);
   const loaded = await loadPlan(ports, run);
   return protectedEnvironments(ports, run, { ...loaded, lines: withDependencies(loaded.lines, requested) });

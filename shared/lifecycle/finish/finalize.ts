@@ -64,7 +64,7 @@ import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
 import { withLiveCommits } from './live-commits.ts';
 import { bridgeNeeds, settleNeeds } from './settle-needs.ts';
-import { supersedeRollbacks } from './supersede.ts';
+import { endIncludedRequests, supersedeRollbacks } from './supersede.ts';
 
 /**
  * Finalizes a round of an apply or removal under its lease: resolves intents, marks orphans, writes the receipt and head, publishes, and
@@ -310,6 +310,7 @@ async function recordReceiptAndEnd(
   });
   if (saved.promotes) await recordStageResult(ports, { run, report, receipt: key, ledger });
   await supersedeRollbacks(ports, run, report, head);
+  await endIncludedRequests(ports, run, report, head);
   await clearEmptyLines(ports, run, lease, ledger, report);
   if (saved.hasDeployments) await endDeployments(ports, run, report, lease.fence);
   await publish(ports, run, report);

@@ -1,7 +1,8 @@
 import { releasesCommit } from '../../approvals/gate/holds-of-run.ts';
-import type { CodedProblem } from '../../errors/error.ts';
+import type { CodedProblem, Problem } from '../../errors/error.ts';
+import { includesRequest } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -75,6 +76,19 @@ export async function supersedeRollbacks(ports: Ports, by: Run, report: RunRepor
   );
 }
 
+/** Ends the waiting repairs that this **Repair all** has carried out, so that nobody is asked to approve them. */
+export async function endIncludedRequests(ports: Ports, by: Run, { status }: RunReport, head: Head): Promise<void> {
+  const all = dashboardRequestOf(by);
+  if (!all?.rows || status !== 'complete') return;
+  const message = `Run ${by.id.slice(0, 12)} has made these changes, as part of Repair all.`;
+  const problem = { ...supersededProblem(by), message, hint: 'No action needed.' };
+  for (const other of await otherOpenRuns(ports, by, head.openRuns)) {
+    const request = dashboardRequestOf(other);
+    if (request && isAwaitingApproval(other) && includesRequest(all, request))
+      await stopAwaitingRun(ports, other, problem);
+  }
+}
+
 /** Ends all other paused runs of a scope. Call under that scope's lease. */
 export async function supersedeOpenRuns(
   ports: Ports,
@@ -96,14 +110,18 @@ async function endOpenRuns(ports: Ports, by: Run, ids: readonly string[], scope:
 async function supersede(ports: Ports, id: string, by: Run): Promise<boolean> {
   const run = await readIntactRun(ports.table, id);
   if (!run || hasEnded(run)) return true;
-  if (isAwaitingApproval(run)) await stopAwaitingRun(ports, run, by);
+  if (isAwaitingApproval(run)) await stopAwaitingRun(ports, run, supersededProblem(by, run));
   if (!isWaitingForEvent(run)) return false;
   return endWaiting(ports, run, 'superseded', supersededProblem(by, run));
 }
 
 /** Asks a run that is waiting for approval to stop. Its next step closes the approval request and ends the Step Functions wait (P6). */
-async function stopAwaitingRun(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, run: Run, by: Run): Promise<void> {
-  const stopping = { cause: 'superseded', round: run.round, problem: supersededProblem(by, run) };
+async function stopAwaitingRun(
+  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
+  run: Run,
+  problem: Problem,
+): Promise<void> {
+  const stopping = { cause: 'superseded', round: run.round, problem };
   // The new version makes a concurrent step's save fail. A run already in its approval check is not stopped.
   const stillAwaiting = all(present, lacks('stopping'), equal('phase', 'awaiting'));
   await write(ports, runKey(run.id), (writeId) => ({ set: { stopping, version: writeId } }), stillAwaiting);

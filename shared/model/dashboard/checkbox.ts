@@ -1,7 +1,7 @@
 import { sha256 } from '../../json/sha256.ts';
 
-/** What a checkbox requests: apply pending changes, repair drift, or rescan the repository. */
-export type CheckboxKind = 'apply' | 'repair' | 'rescan';
+/** What a checkbox requests: apply a row's pending changes, repair the drift of one row or of all in a plan and environment, or rescan the repository. */
+export type CheckboxKind = 'apply' | 'repair' | 'repair-all' | 'rescan';
 
 /** The hidden data next to a checkbox. A request covers exactly these changes and starts nothing if they are out of date. */
 export interface CheckboxMarker {
@@ -13,7 +13,7 @@ export interface CheckboxMarker {
   readonly line?: string;
   /** The run that computed the digest, with a suffix if the row warns about these changes. */
   readonly run: string;
-  /** SHA-256 (hex) of the effects that the checkbox approves. */
+  /** SHA-256 (hex) of the effects that the checkbox approves. For `repair-all`, of its rows' digests. */
   readonly digest: string;
   /** Sequence number. It increases after each finished request, so a cleared checkbox has a new identity. */
   readonly no: number;
@@ -43,7 +43,7 @@ export const checkboxId = ({
     .map(encodeURIComponent)
     .join('#');
 
-/** Placeholder run id for the rescan checkbox. */
+/** Placeholder run id for a checkbox that belongs to no single row. */
 export const rescanRun = 'all';
 
 /** A rescan approves nothing, so its digest is constant per repository. */

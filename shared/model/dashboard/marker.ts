@@ -36,7 +36,7 @@ export function formatCheckboxMarker({ box, plan, environment, line, run, digest
 
 const opening = '<!-- lockkeeper:';
 const checkboxPrefix = /^- \[([ xX])\] /;
-const marked = /^<!-- lockkeeper:(apply|repair|rescan) ((?:[a-z]+="[A-Za-z0-9%._!~*'()]*" )+)-->$/;
+const marked = /^<!-- lockkeeper:(apply|repair|repair-all|rescan) ((?:[a-z]+="[A-Za-z0-9%._!~*'()]*" )+)-->$/;
 
 export interface ParsedCheckbox {
   readonly marker: CheckboxMarker;

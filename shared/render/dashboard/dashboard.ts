@@ -16,6 +16,7 @@ import type { CommandTarget, DashboardData } from './dashboard-data.ts';
 import { environmentParts } from './environments.ts';
 import { countsLine, statusBanner } from './header.ts';
 import { fitParts, fixedPart, type Part } from './layout.ts';
+import { renderRepairAll } from './repair-all.ts';
 import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
 import {
   byText,
@@ -73,7 +74,9 @@ export function renderDashboard(data: DashboardData, longest = maxDashboardLengt
     fixedPart(statusBanner(tally(rows), data.pictures), rank.head),
     fixedPart(countsLine(tally(rows)), rank.head),
     ...data.freezes.map(freezeLine),
-    fixedPart(`\n${rescanLine(data)}${ageLine(data)}`, rank.head),
+    fixedPart(`\n${rescanLine(data)}`, rank.head),
+    ...renderRepairAll(rows, data).map((checkbox) => fixedPart(checkbox, rank.row.drift)),
+    fixedPart(ageLine(data), rank.head),
     ...caution(byState),
     ...environmentParts(data.environments ?? [], data.at, rank.environments),
     ...sections.flatMap(({ state, title, intro }) => section(state, title, intro, byState[state] ?? [], data)),
@@ -207,7 +210,7 @@ function headOf(row: Row, { at, environments }: DashboardData): string {
     case 'pending':
       return `${name} · ${pendingText(pending?.counts ?? {})}${driftSuffix(row)}${asOf(pending)}${approvalNote(open, at, environments)}`;
     case 'drift':
-      return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift)}`;
+      return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift)}${open?.box ? approvalNote(open, at, environments) : ''}`;
     case 'in-sync':
       return `${name}${asOf(lastRead)}`;
     case 'unknown':

@@ -1,25 +1,22 @@
 import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
-import { markerRun } from '../../store/dashboard/checkbox-warning.ts';
-import { type Row, repairCounts, rowState } from '../../store/dashboard/row.ts';
+import { offeredChanges } from '../../store/dashboard/offered-checkboxes.ts';
+import { type Row, repairCounts } from '../../store/dashboard/row.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import type { DashboardData } from './dashboard-data.ts';
 
-/** A row has no checkboxes while it is deploying, because its changes are about to become stale. */
 export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
-  if (rowState(row) === 'deploying') return [];
   const { plan, environment, line, pending, drift } = row;
-  const names = { plan, environment, ...(line === undefined ? {} : { line }) };
   const isStack = line !== undefined;
   const boxes: string[] = [];
-  const add = (box: RowCheckboxKind, run: string, digest: string, text: string) =>
-    boxes.push(renderCheckbox({ box, ...names, run, digest }, text, facts));
-  if (pending?.digest !== undefined)
-    add('apply', markerRun(row, pending), pending.digest, `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
-  if (drift?.digest !== undefined)
-    add('repair', markerRun(row, drift), drift.digest, repairText(repairCounts(drift), isStack));
+  const add = (box: RowCheckboxKind, text: string): void => {
+    const changes = offeredChanges(row, box);
+    if (changes) boxes.push(renderCheckbox({ box, plan, environment, ...changes }, text, facts));
+  };
+  if (pending) add('apply', `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
+  if (drift) add('repair', repairText(repairCounts(drift), isStack));
   return boxes;
 }
 

@@ -67,9 +67,8 @@ async function loadMarkerValidator(
   { id }: Repository,
   edits: readonly IssueEdit[],
 ): Promise<(marker: CheckboxMarker) => boolean> {
-  const rows = new Set(
-    (await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])),
-  );
+  const stored = await readRows(table, id);
+  const rows = new Set(stored.map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])));
   const checkboxNumbers = currentCheckboxNumbers(await readDashboardRequests(table, id));
   const wrote = new Set(
     edits
@@ -81,7 +80,9 @@ async function loadMarkerValidator(
     const isKnown =
       box === 'rescan'
         ? plan === '' && environment === '' && run === rescanRun && digest === rescanDigest(id)
-        : rows.has(JSON.stringify([plan, environment, line]));
+        : box === 'repair-all'
+          ? line === undefined && stored.some((row) => row.plan === plan && row.environment === environment)
+          : rows.has(JSON.stringify([plan, environment, line]));
     return (
       isKnown && (no <= (checkboxNumbers.get(checkboxKey(marker)) ?? 0) || wrote.has(formatCheckboxMarker(marker)))
     );

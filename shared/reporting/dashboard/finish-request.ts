@@ -30,6 +30,7 @@ export async function refuseDashboardRequest(
 const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = {
   apply: 'Apply',
   repair: 'Repair',
+  'repair-all': 'Repair all',
   rescan: 'Rescan all',
 };
 

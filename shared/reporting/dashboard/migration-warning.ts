@@ -1,6 +1,7 @@
 /** A checkbox counts as an approval, so its row must show the warning about changed migrations. Scans do not find it. */
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { requestedRows } from '../../model/dashboard/requested-changes.ts';
 import { migrationsNote } from '../../model/ledger/migration-record.ts';
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -26,21 +27,23 @@ export function migrationWarning(digest: string | undefined, lines: readonly Run
   return { digest, text: [...texts, ...more].join('\n') };
 }
 
-/** If the requester's page lacked the run's warning, adds it to the row and returns why the run must end. Idempotent. */
+/** If the requester's page lacked the run's warning, adds it to the first requested row and returns why the run must end. Idempotent. */
 export async function showUnseenWarning(
   ports: DashboardPorts,
   run: Run,
   lines: readonly RunLine[],
 ): Promise<Problem | undefined> {
   const request = dashboardRequestOf(run);
-  const migrations = migrationWarning(request?.digest, lines);
+  const [row] = request ? requestedRows(request) : [];
+  const migrations = migrationWarning(row?.digest, lines);
   if (!request || !migrations || !run.settings.protects?.length) return undefined;
   const checked = await ports.table.get({ pk: dashboardPartition(run.repository.id), sk: request.requestKey });
-  if (checked && showedWarning(parseDashboardRequest(checked), migrations.text)) return undefined;
-  const at = { ...rowAddressOf(run), ...definedFields({ line: request.line }) };
+  const markers = request.rows ?? (checked ? [parseDashboardRequest(checked)] : []);
+  if (markers.some((marker) => showedWarning(marker, migrations.text))) return undefined;
+  const at = { ...rowAddressOf(run), ...definedFields({ line: row?.line }) };
   // A row that has moved on keeps the warning of its newer changes.
   await updateRow(ports, at, (before) =>
-    [before.pending?.digest, before.drift?.digest].includes(request.digest) ? { ...before, migrations } : undefined,
+    [before.pending?.digest, before.drift?.digest].includes(migrations.digest) ? { ...before, migrations } : undefined,
   );
   return { code: 'TICK_STALE', message: `The row did not show this warning. ${migrations.text}` };
 }

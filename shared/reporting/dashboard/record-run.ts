@@ -1,4 +1,5 @@
 import { definedFields } from '../../json/defined-fields.ts';
+import { requestedRows } from '../../model/dashboard/requested-changes.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { firstCause, hasFailedButWaits } from '../../model/run/on-failure.ts';
@@ -57,11 +58,11 @@ export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: Ope
   }
 }
 
-/** The rows of the run's plan and stacks, or only the requested row if the run was started from the dashboard. */
+/** The rows of the run's plan and stacks, or only the requested rows if the run was started from the dashboard. */
 async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promise<readonly RowAddress[]> {
   const at = rowAddressOf(run);
   const asked = dashboardRequestOf(run);
-  if (asked) return [asked.line === undefined ? at : { ...at, line: asked.line }];
+  if (asked) return requestedRows(asked).map(({ line }) => (line === undefined ? at : { ...at, line }));
   return [at, ...(await readStackRows(table, at)).map(({ line }) => ({ ...at, line }))];
 }
 

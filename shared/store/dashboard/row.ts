@@ -1,5 +1,5 @@
 import type { Code } from '../../errors/codes.ts';
-import type { CheckboxKind } from '../../model/dashboard/checkbox.ts';
+import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
@@ -22,7 +22,7 @@ export interface OpenRun {
   /** GitHub login of the user who started the run. */
   readonly by?: string;
   /** The checkbox that started the run. */
-  readonly box?: CheckboxKind;
+  readonly box?: RowCheckboxKind;
   /** Why the run is paused: `asking` for approval, or `waiting` for an event. Absent while running. */
   readonly rests?: 'asking' | 'waiting';
 }

@@ -1,3 +1,4 @@
+import { isSameCheckbox } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
@@ -32,7 +33,8 @@ export function canSupersede(newer: Run, older: Run): boolean {
   const [dashboardRequest, selection] = [dashboardRequestOf(newer), selectionOf(newer)];
   // mutation-point: selection.supersede
   if (selection) return isSameSelection(selection, selectionOf(older));
-  if (dashboardRequest) return dashboardRequestOf(older)?.box === dashboardRequest.box;
+  const earlierRequest = dashboardRequestOf(older);
+  if (dashboardRequest) return earlierRequest !== undefined && isSameCheckbox(dashboardRequest, earlierRequest);
   if (newer.approval.gate?.trailsTip && followsBranch(older) && older.commit !== newer.commit) return false;
   // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;

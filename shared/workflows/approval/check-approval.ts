@@ -5,12 +5,7 @@ import { markUsedHotfixes } from '../../approvals/used-hotfixes.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { isWrite } from '../../model/approval/effect.ts';
-import {
-  findPlanDocument,
-  isLedgerUnchanged,
-  type PlanDocument,
-  wouldWrite,
-} from '../../model/approval/plan-document.ts';
+import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
@@ -32,6 +27,7 @@ import { endIfRejectedMeanwhile, logBreakGlass } from '../gate/consume-approval.
 import { replan } from '../gate/replan.ts';
 import { passWriteGate } from '../gate/write-gate.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
+import { fitsLedger } from './ledger-changes.ts';
 import { consultNewerScans } from './newer-scans.ts';
 import { beginRecheck, needsRecheck } from './recheck.ts';
 
@@ -71,7 +67,7 @@ async function checkPlan(
   }
   const ledger = await readLedger(ports.table, runScope(run));
   // mutation-point: approval.state-digest
-  if (!isLedgerUnchanged(plan.document.state, ledger, run.id)) {
+  if (!(await fitsLedger(ports, run, plan.document, ledger, approvedWork))) {
     // mutation-point: approval.record-stale
     await recordStale(ports, run, 'guard', 'state');
     // mutation-point: approval.replan

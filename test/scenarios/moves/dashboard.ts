@@ -4,7 +4,7 @@ import { dashboardIssueOf } from '../dashboard.ts';
 import { sendWebhook } from '../fixture.ts';
 import { move } from '../move.ts';
 
-const box = z.enum(['apply', 'repair', 'rescan']);
+const box = z.enum(['apply', 'repair', 'repair-all', 'rescan']);
 
 const tabs = new WeakMap<object, string>();
 
