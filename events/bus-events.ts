@@ -138,6 +138,7 @@ export const busEvents = {
 };
 
 const { kind: _kind, ...ofScan } = ofRun;
+const dashboardUrl = text.optional().describe('The dashboard issue, if the repository has one.');
 
 /** The events about any run, which notifications also send. The bus does not retry them, and only a webhook gets the test. */
 export const runEvents = {
@@ -169,6 +170,7 @@ export const runEvents = {
   'drift.found': z
     .object({
       ...ofScan,
+      dashboardUrl,
       lines: z.array(
         z.object({
           line: text,
@@ -178,6 +180,26 @@ export const runEvents = {
       ),
     })
     .describe('A scan found drift that had not been reported.'),
+  'scan.failed': z
+    .object({
+      id: ofRun.id,
+      repository: ofRun.repository,
+      plan: text.optional().describe('The name of the plan. Absent if no plan could be scanned.'),
+      environment: text,
+      run: text.optional().describe('The latest scan, unless none could start.'),
+      url: ofRun.url,
+      dashboardUrl,
+      failures: z.array(
+        z.object({
+          line: text.optional().describe('Absent if the whole scan failed.'),
+          code: text.describe('The error code.'),
+          times: z.int().describe('The number of consecutive failures.'),
+          since: time,
+        }),
+      ),
+      truncated: ofRun.truncated,
+    })
+    .describe('Scans have failed as often in a row as `drift.notify_after_failures` says.'),
   'notification.test': z
     .object({ id: ofRun.id, repository: ofRun.repository })
     .describe('Somebody ran `lockkeeper doctor --send-test`.'),

@@ -128,6 +128,7 @@ function driftOf(settings: EnvironmentContent['drift'] = {}): DriftPolicy {
     scheduleMs: durationMs(schedule),
     ...(lines && { lines }),
     notify,
+    ...definedFields({ notifyAfterFailures: settings.notify_after_failures }),
     ignore,
     ...(show && { show }),
     ...(!showsWorkloads && { hidesWorkloads: true }),

@@ -29,8 +29,8 @@ export function notifyProblems(policy: Policy, positionOf: PositionOf): Problem[
 /** Warns about an entry that can never be sent. An entry for several things may list some that its environments lack. */
 export function notifyWarnings(policy: Policy, positionOf: PositionOf): Problem[] {
   const scans = (name: string): boolean => {
-    const { enabled, notify } = environmentPolicy(policy, name).drift;
-    return enabled && notify;
+    const { enabled, notify, notifyAfterFailures } = environmentPolicy(policy, name).drift;
+    return enabled && (notify || notifyAfterFailures !== undefined);
   };
   return (policy.notify ?? []).flatMap(({ on, environments = environmentsIn(policy) }, index): Problem[] => {
     if (on.some((topic) => topic !== 'drift') || environments.some(scans)) return [];

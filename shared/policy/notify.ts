@@ -2,7 +2,8 @@
 import type { NotifyEntry, NotifyTopic, Receiver } from '../model/config/notify.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { RunSettings } from '../model/run/run-settings.ts';
-import { alwaysProtected } from './policy.ts';
+import type { FailureNoticeSettings } from '../model/scan/failure-streak.ts';
+import { alwaysProtected, environmentPolicy } from './policy.ts';
 
 type WithNotify = Pick<Policy, 'notify'>;
 
@@ -37,4 +38,12 @@ export const notifySecrets = (policy: WithNotify, environment?: string): string[
 export function notifySettings(policy: WithNotify, environment: string): Pick<RunSettings, 'notifies'> {
   const topics = new Set(notifyEntriesOf(policy, environment).flatMap(({ on }) => on));
   return topics.size === 0 ? {} : { notifies: [...topics] };
+}
+
+/** Undefined unless the environment asks to hear of failing scans. */
+export function failureNoticeSettings(policy: Policy, environment: string): FailureNoticeSettings | undefined {
+  const { drift, slack } = environmentPolicy(policy, environment);
+  if (!drift.enabled || drift.notifyAfterFailures === undefined) return undefined;
+  const hasReceivers = receiversOf(policy, environment, 'drift').length > 0;
+  return { after: drift.notifyAfterFailures, hasReceivers, ...(slack && { channel: slack.channel }) };
 }

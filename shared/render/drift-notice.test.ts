@@ -1,26 +1,64 @@
 import { expect, test } from 'vitest';
 import type { Findings } from '../store/scans/findings.ts';
 import { partsAdvice } from './dashboard/row-text.ts';
-import { renderDriftNotice } from './drift-notice.ts';
+import type { NoticeTarget, Remedy } from './drift-advice.ts';
+import { type DriftNotice, renderDriftNotice } from './drift-notice.ts';
+import { driftNotice } from './notice.ts';
 
-const records = [{ address: 'role.b', attributes: [{ path: 'inline_policy', part: 'one' }] }];
+const repository = { owner: 'acme', name: 'shop' };
+const commands = { environment: 'production', branch: 'main' };
 
-test.each([
-  [{ label: 'queue.a' }, '**Apply**'],
-  [{ label: 'role.b (was role.a)', hasParts: true }, `\`inline_policy\`\n\n${partsAdvice}`],
-])('a pending resource has no Repair checkbox: %j', (resource, advice) => {
-  const resources = [{ ...resource, drifted: 'changed', pending: true, fingerprint: 'f' }];
-  const lines = [{ id: 'app', news: ['f'], resources, stack: { toolScan: { records } } }];
-  const findings = { run: 'r', commit: 'c', plan: 'main', environment: 'production', lines } as unknown as Findings;
-  const { body } = renderDriftNotice(findings, findings.lines);
-  expect(body).toContain(advice);
-  expect(body).not.toContain('**Repair**');
+function noticeOf(lines: object[], remedies: Record<string, Remedy>, at: Partial<NoticeTarget> = {}): DriftNotice {
+  const findings = {
+    run: 'r',
+    commit: 'c',
+    plan: 'main',
+    environment: 'production',
+    repository,
+    lines,
+  } as unknown as Findings;
+  return { findings, lines: findings.lines, remedies: new Map(Object.entries(remedies)), at: { commands, ...at } };
+}
+
+const lineOf = (id: string, resource: object = {}, more: object = {}): object => ({
+  id,
+  news: [id],
+  resources: [{ label: id, drifted: 'changed', fingerprint: id, ...resource }],
+  ...more,
+});
+
+test('a pending resource whose drift is only an undeclared part gets no checkbox', () => {
+  const records = [{ address: 'role.b', attributes: [{ path: 'inline_policy', part: 'one' }] }];
+  const resource = { label: 'role.b (was role.a)', hasParts: true, pending: true };
+  const { body } = renderDriftNotice(noticeOf([lineOf('app', resource, { stack: { toolScan: { records } } })], {}));
+  expect(body).toContain(`\`inline_policy\`\n\n${partsAdvice}`);
+  expect(body).not.toContain('select');
 });
 
 test('a missing resource is not offered to absorb or accept', () => {
-  const lines = [{ id: 'app', news: ['f'], resources: [{ label: 'hook', drifted: 'missing', fingerprint: 'f' }] }];
-  const findings = { run: 'r', commit: 'c', plan: 'main', environment: 'production', lines } as unknown as Findings;
-  const { body } = renderDriftNotice(findings, findings.lines);
+  const { body } = renderDriftNotice(noticeOf([lineOf('app', { drifted: 'missing' })], { app: 'repair' }));
   expect(body).toContain('remove it from the plan file');
   expect(body).not.toMatch(/absorb|accept/);
+});
+
+test('a receiver gets every step, however many resources have drifted', () => {
+  const kinds = ['repair', 'apply', 'reconcile', 'refresh'] as const;
+  const remedies = Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`l${at}`, kinds[at % 4] as Remedy]));
+  const { rows } = driftNotice(
+    noticeOf(
+      Object.keys(remedies).map((id) => lineOf(id)),
+      remedies,
+      { inCi: true },
+    ),
+  );
+  expect(rows.slice(6)).toEqual([
+    'and 15 more resources',
+    'To revert the drift in `l0`, `l4`, `l8` and others, select Repair on the dashboard.',
+    expect.stringContaining('select Apply on the dashboard'),
+    expect.stringContaining('run `lockkeeper drift reconcile l2 --env production --branch main`'),
+    expect.stringContaining(
+      '`pulumi refresh` on the stack, and then `lockkeeper apply --env production --branch main`',
+    ),
+    expect.stringContaining('Run workflow'),
+  ]);
 });

@@ -1,9 +1,8 @@
 /** What a chat notification says, whatever the service. */
 
 import type { RunReport } from '../model/run/report.ts';
-import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { formatUtc } from '../time/timestamps.ts';
-import { driftSummary } from './drift-notice.ts';
+import { type DriftNotice, driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf } from './text/outcome.ts';
@@ -103,8 +102,8 @@ export function waitNotice(report: ShownReport, line: string, by: string | undef
 export const jobNotice = (subject: Subject, title: string, messages: readonly string[]): Notice =>
   noticeOf('❌', subject, [title, ...firstOf(messages, 'more error')]);
 
-export const driftNotice = (findings: Findings, news: readonly LineFinding[]): Notice =>
-  noticeOf('🔀', findings, driftSummary(findings, news));
+export const driftNotice = (drift: DriftNotice): Notice =>
+  noticeOf('🔀', drift.findings, driftSummary(drift, noticeLimits.rows));
 
 export const testNotice = ({ owner, name }: Pick<Subject['repository'], 'owner' | 'name'>): Notice => ({
   title: plain(`🔔 ${owner}/${name}: test`, noticeLimits.title),

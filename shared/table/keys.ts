@@ -114,6 +114,12 @@ export const scanKey = (repository: string, environment: string): Key => ({
   sk: 'SCAN',
 });
 
+/** The failing scans of a plan or, without one, of an environment in which no scan could start. */
+export const failingScansKey = (repository: string, environment: string, plan = ''): Key => ({
+  ...scanKey(repository, environment),
+  sk: `FAILING#${encodePart(plan)}`,
+});
+
 /** Looks up a repository by name. Lowercased because GitHub names are case-insensitive. */
 export const repositoryNameKey = (owner: string, name: string): Key => ({
   pk: `NAME#${encodePart(`${owner}/${name}`.toLowerCase())}`,

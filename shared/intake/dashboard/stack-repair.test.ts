@@ -4,7 +4,6 @@ import { createStackHarness, type StackHarness, stackLine } from '../../../test/
 import type { ReadDocument } from '../../drift/format/read-document.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import { always } from '../../ports/condition.ts';
-import { renderDriftNotice } from '../../render/drift-notice.ts';
 import {
   bodyNow,
   boxesNow,
@@ -18,7 +17,6 @@ import {
 } from '../../reporting/dashboard/dashboard.fixture.ts';
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
-import { readFindings } from '../../store/scans/store-findings.ts';
 
 const watched = '{drift: {enabled: true}, stacks: {}}';
 const plan = (things: object = { a: '1', b: '2' }) => [stackLine('net', things), { id: 'app', things: { x: '1' } }];
@@ -243,10 +241,10 @@ const ofStack = { member: 'infra', engine: 'terraform', node: null, observedAt: 
 const recorded = { ...ofStack, read: 'state', status: 'recorded', fellBackFrom: 'plan' } as const;
 
 test.each([
-  ['an undeclared part', [{ path: 'policy', part: '5d0c7e1b92af' }], true, false],
-  ['an edit', [{ path: 'name' }], false, true],
-  ['both', [{ path: 'policy', part: '5d0c7e1b92af' }, { path: 'name' }], true, true],
-])('the row and the notice give the next step for %s', async (_what, attributes, hasPart, hasEdit) => {
+  ['an undeclared part', [{ path: 'policy', part: '5d0c7e1b92af' }], true],
+  ['an edit', [{ path: 'name' }], false],
+  ['both', [{ path: 'policy', part: '5d0c7e1b92af' }, { path: 'name' }], true],
+])('the row and the notice give the next step for %s', async (_what, attributes, hasPart) => {
   const self = await released();
   const drift = [{ ...ofStack, read: 'plan', address: 'thing.a', status: 'drifted', attributes }] as const;
   self.instead = () => ({
@@ -255,11 +253,12 @@ test.each([
     did: 'planned',
     plan: { changes: [], drift, outputs: {}, version: '' },
   });
-  const findings = await readFindings(self.harness.world(), await self.harness.run(await scanned(self)));
-  const notice = findings && renderDriftNotice(findings, findings.lines).body;
+  await scanned(self);
+  const [, notice] = [...self.harness.code.comments].find(([place]) => place.includes('lockkeeper drift:')) ?? [];
   expect(states(self)['net']).toBe('drift');
   expect(bodyNow(self.harness).includes('Remove it, import it')).toBe(hasPart);
-  expect([notice?.includes('Remove it, import it'), notice?.includes('**Repair**')]).toEqual([hasPart, hasEdit]);
+  expect([notice?.includes('Remove it, import it'), notice?.includes('Undo it by hand')]).toEqual([hasPart, !hasPart]);
+  expect(notice).not.toContain('**Repair**');
 });
 
 test('an undeclared part outlasts a release without a second notice, until a release finds it gone', async () => {

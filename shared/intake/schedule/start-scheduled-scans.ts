@@ -15,6 +15,7 @@ import { isoTime } from '../../time/timestamps.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { isServed } from '../requests/is-served.ts';
 import { findPolicy } from '../requests/policy.ts';
+import { countScanStart, missingPlanFile, unreadableRepository } from './unstarted-scans.ts';
 
 /**
  * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
@@ -29,8 +30,10 @@ export async function startScheduledScans(ports: Ports, { group, environment, sl
     return void (await advanceScanSchedule(ports, item, nextSlot(slotAt(item, ports.clock.now()), item.scheduleMs)));
   }
   const repository = await findOnCodeHost(ports, item.repository);
-  if (!repository && !hasLapsed(item, ports.clock.now()))
-    return ports.log.warn('delayed a scan: the GitHub App cannot read the repository', logFields);
+  if (!repository && !hasLapsed(item, ports.clock.now())) {
+    ports.log.warn('delayed a scan: the GitHub App cannot read the repository', logFields);
+    return countScanStart(ports, item, slot, unreadableRepository);
+  }
   if (!repository || !(await isServed(ports, repository))) {
     ports.log.warn('disabled scans: the repository is missing, inaccessible or not on the allow-list', logFields);
     // If the repository returns, the sweep handles its default branch again, which restores the schedule.
@@ -40,11 +43,13 @@ export async function startScheduledScans(ports: Ports, { group, environment, sl
   const { policy, broken } = await findPolicy(ports, repository);
   if (broken) {
     ports.log.warn('skipped a scan: the policy is invalid', { ...logFields, code: broken.code });
+    await countScanStart(ports, item, slot, broken);
     return void (await advanceScanSchedule(ports, item, nextSlot(slot, item.scheduleMs)));
   }
   const { drift } = environmentPolicy(policy, environment);
   if (!drift.enabled) return deleteScanSchedule(ports, item);
-  const plans = await start(ports, repository, policy, environment, slot);
+  await countScanStart(ports, item, slot);
+  const plans = await start(ports, repository, policy, item, slot);
   await advanceScanSchedule(ports, item, nextSlot(slot, drift.scheduleMs), { plans, scheduleMs: drift.scheduleMs });
 }
 
@@ -59,14 +64,18 @@ async function start(
   ports: Ports,
   repository: Repository,
   policy: Policy,
-  environment: string,
+  schedule: ScanSchedule,
   slot: string,
 ): Promise<string[]> {
+  const { environment } = schedule;
   const commit = await ports.codeHost.defaultTip(repository);
   if (commit === undefined) return [];
   const started: string[] = [];
   for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {
-    if (!(await planFileAt(ports.codeHost, repository, path, commit))) continue;
+    if (!(await planFileAt(ports.codeHost, repository, path, commit))) {
+      await countScanStart(ports, schedule, slot, missingPlanFile(path, repository.defaultBranch), name);
+      continue;
+    }
     await startScan(ports, { repository, plan: { name, path }, environment, commit, scan: { by: 'schedule', slot } });
     started.push(name);
   }

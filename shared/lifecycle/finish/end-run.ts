@@ -17,6 +17,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
 import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
+import { countEndedScan } from '../../reporting/drift/count-ended-scan.ts';
 import { announceRefusal } from '../../reporting/publish/approval-events.ts';
 import { announcePromoted } from '../../reporting/publish/promotion-events.ts';
 import { announceRunEnd, notifyRunEnd } from '../../reporting/publish/run-settled.ts';
@@ -71,6 +72,7 @@ export async function endRun(
   await announceRefusal(ports, run, report);
   await announcePromoted(ports, run, report);
   await notifyRunEnd(ports, run, report);
+  await countEndedScan(ports, run, report);
   await makeWayAfter(ports, run, report);
   // If this save loses, another step ends the run and releases the lease.
   const ended = await saveRunOrRetry(

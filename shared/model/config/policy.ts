@@ -231,6 +231,8 @@ export interface DriftPolicy {
   readonly lines?: readonly string[];
   /** Whether new drift triggers a notification. */
   readonly notify: boolean;
+  /** The number of consecutive failed scans that triggers a notification. Absent: none does. */
+  readonly notifyAfterFailures?: number;
   readonly ignore: readonly {
     readonly line?: string;
     readonly resource?: string;

@@ -58,6 +58,14 @@ export const drift = z
       .optional()
       .describe('Lines to scan, along with their dependencies. Default: all.'),
     notify: z.boolean().optional().describe('Sends a notification for new drift. Default: `true`.'),
+    notify_after_failures: z
+      .int()
+      .min(1)
+      .max(100)
+      .optional()
+      .describe(
+        'Sends one notification when a line, or the whole scan, has failed this many times in a row. Needs `enabled`. Default: none.',
+      ),
     ignore: z
       .array(ignored)
       .optional()

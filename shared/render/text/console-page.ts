@@ -49,6 +49,9 @@ export function requestPage(report: ShownReport): ConsolePage | undefined {
 export const diffPage = (report: ShownReport): ConsolePage | undefined =>
   requestPage(report) ?? consolePage(report, report.run);
 
+export const dashboardPage = (url: string | undefined): ConsolePage | undefined =>
+  url === undefined ? undefined : { url, label: 'Open the dashboard' };
+
 /** Links Markdown text to the page, if there is one. */
 export const linked = (text: string, page: ConsolePage | undefined): string =>
   page ? `[${text}](${page.url.replaceAll('(', '%28').replaceAll(')', '%29')})` : text;

@@ -1,23 +1,17 @@
-import { problemOf } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
+import { type DriftNotice, renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
 import { driftNotice } from '../../render/notice.ts';
-import { linkedMessage } from '../../render/slack/console-links.ts';
-import { consolePage, inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { issueItemOf } from '../../store/dashboard/issue-item.ts';
-import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
+import { readRowsOfPlan } from '../../store/dashboard/row-store.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { issueKey } from '../../table/keys.ts';
 import { aboutRun } from '../publish/announce.ts';
 import { type PublishedEvent, queueNotification, wantsNotification } from '../publish/notification.ts';
-import { postComment } from '../publish/outbox-comment.ts';
-import { tryPublish } from '../publish/published.ts';
-
-const purpose = 'drift';
+import { findRemedies } from './remedies.ts';
+import { announceScanEvent, findDashboardIssue, postScanMessage } from './scan-channel.ts';
 
 /** The share of an event's 256 KB that the resources of all stacks may take. */
 const maxStackBytes = 200 * 1024;
@@ -33,13 +27,28 @@ export async function notifyNewDrift(
   findings: Findings,
   newDrift: readonly LineFinding[],
 ): Promise<boolean> {
-  const event = driftEvent(ports, run, findings, newDrift);
-  const published = await announce(ports, run, event);
+  const issue = await findDashboardIssue(ports, run.repository);
+  const dashboardUrl = run.scan.onDashboard && issue?.url;
+  const rows = dashboardUrl === undefined ? [] : await readRowsOfPlan(ports.table, findings);
+  const commands = { ...contextOfRun(run), branch: run.repository.defaultBranch, installation: ports.installation };
+  const at = { commands, dashboardUrl, inCi: ports.jobUrl !== undefined };
+  const drift = { findings, lines: newDrift, remedies: await findRemedies(ports, newDrift, rows), at };
+  const event = driftEvent(ports, run, drift);
+  const published = await announceScanEvent(ports, run.id, event);
   if (wantsNotification(ports, run, 'drift')) {
-    const notice = driftNotice(findings, newDrift);
+    const notice = driftNotice(drift);
     await queueNotification(ports, run, { topic: 'drift', event, notice, once: identityOf(run, newDrift) });
   }
-  const notified = await notifyUsers(ports, run, findings, newDrift);
+  const notified = await postScanMessage(ports, {
+    id: run.id,
+    purpose: 'drift',
+    scan: run,
+    run: run.id,
+    channel: run.settings.slack?.channel,
+    issue: issue && { number: issue.number, ...definedFields({ url: dashboardUrl }) },
+    slack: (blockId) => slackDriftNotice(blockId, drift),
+    comment: () => renderDriftNotice(drift),
+  });
   return notified ?? published;
 }
 
@@ -55,9 +64,9 @@ const identityOf = (run: Run, newDrift: readonly LineFinding[]): unknown[] => [
 function driftEvent(
   ports: Pick<Ports, 'consoleUrl'>,
   run: Run,
-  { repository, plan, environment, scope, commit }: Findings,
-  newDrift: readonly LineFinding[],
+  { findings, lines: newDrift, at }: DriftNotice,
 ): PublishedEvent {
+  const { repository, plan, environment, scope, commit } = findings;
   const { id, owner, name } = repository;
   const stacks = newDrift.filter(({ stack }) => stack).length;
   const lines = newDrift.map((line) => {
@@ -70,47 +79,6 @@ function driftEvent(
   });
   const { url } = aboutRun(ports, run);
   const about = { id: run.id, run: run.id, repository: { id, owner, name }, plan, environment, scope, commit };
-  const detail = { ...about, ...(url !== undefined && { url }), lines };
+  const detail = { ...about, ...definedFields({ url, dashboardUrl: at.dashboardUrl }), lines };
   return { type: 'drift.found', detail };
-}
-
-async function announce(
-  ports: Pick<Ports, 'bus' | 'log'>,
-  run: Run,
-  { type, detail }: PublishedEvent,
-): Promise<boolean> {
-  try {
-    await ports.bus.publish(type, detail);
-    return true;
-  } catch (error) {
-    ports.log.warn('could not publish the drift.found event', { run: run.id, code: problemOf(error).code });
-    return false;
-  }
-}
-
-/** Returns undefined if there is no Slack channel and no dashboard issue. */
-async function notifyUsers(
-  ports: Ports,
-  run: Run,
-  findings: Findings,
-  newDrift: readonly LineFinding[],
-): Promise<boolean | undefined> {
-  const { chat } = ports;
-  const channel = run.settings.slack?.channel;
-  const at = { installation: ports.installation, plan: run.plan.path, planName: contextOfRun(run).planName };
-  let sent = false;
-  if (chat && channel !== undefined) {
-    await tryPublish(ports, run, async () => {
-      const blockId = blockIdOf(run, purpose);
-      const page = consolePage(inConsole(ports, run.repository), run.id);
-      const notice = linkedMessage(slackDriftNotice(blockId, findings, newDrift, at), page);
-      await postOnce(ports, chat, run, purpose, channel, notice);
-      sent = true;
-    });
-    return sent;
-  }
-  const issue = issueItemOf(await ports.table.get(issueKey(run.repository.id)))?.number;
-  if (issue === undefined || !ports.codeHost.channels) return undefined;
-  await postComment(ports, run.repository, issue, renderDriftNotice(findings, newDrift, at), run.id);
-  return true;
 }

@@ -12,7 +12,11 @@ import { checkUrlOf } from './run-check.ts';
 /** A documented event. `detail.url` is set if the installation has a console. */
 export interface PublishedEvent {
   readonly type: string;
-  readonly detail: { readonly id: string; readonly url?: string | undefined };
+  readonly detail: {
+    readonly id: string;
+    readonly url?: string | undefined;
+    readonly dashboardUrl?: string | undefined;
+  };
 }
 
 /** One event for all its receivers. Their list and their secrets are read when it is sent. */

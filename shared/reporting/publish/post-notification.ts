@@ -101,7 +101,9 @@ async function post(
 ): Promise<Attempt> {
   const { type, detail } = event;
   const text = JSON.stringify(
-    format === 'webhook' ? { type, timestamp, data: detail } : chatBodies[format](notice, detail.url),
+    format === 'webhook'
+      ? { type, timestamp, data: detail }
+      : chatBodies[format](notice, detail.url, detail.dashboardUrl),
   );
   const body = { type: 'application/json; charset=utf-8', text };
   const listed = privateHostAt(environmentPolicy(policy, environment), url);

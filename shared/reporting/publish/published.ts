@@ -49,7 +49,11 @@ export async function savePublishedIds(
 type LogPorts = Pick<Ports, 'redactor' | 'table' | 'clock' | 'ids' | 'log'>;
 
 /** Logs publishing errors instead of failing the run. Returns whether there was none. */
-export async function tryPublish(ports: LogPorts, run: Run, show: () => Promise<void>): Promise<boolean> {
+export async function tryPublish(
+  ports: LogPorts,
+  run: Pick<Run, 'id' | 'round'>,
+  show: () => Promise<void>,
+): Promise<boolean> {
   try {
     await show();
     return true;
@@ -61,7 +65,11 @@ export async function tryPublish(ports: LogPorts, run: Run, show: () => Promise<
   }
 }
 
-export async function logRefusal(ports: LogPorts, run: Run, refusal: Problem | undefined): Promise<void> {
+export async function logRefusal(
+  ports: LogPorts,
+  run: Pick<Run, 'id' | 'round'>,
+  refusal: Problem | undefined,
+): Promise<void> {
   if (refusal)
     await logEvent(ports, run, 'surface failed', {
       problem: maskProblem(ports, { code: 'SURFACE_FAILED', message: refusal.message }),

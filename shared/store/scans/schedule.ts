@@ -1,4 +1,5 @@
 import { isPlainMap } from '../../json/json-value.ts';
+import type { FailureNoticeSettings } from '../../model/scan/failure-streak.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
@@ -13,6 +14,8 @@ export interface ScanSchedule {
   readonly environment: string;
   /** Scan interval from the most recently read policy. */
   readonly scheduleMs: number;
+  /** From the same policy, for when the next one cannot be read. */
+  readonly failureNotice?: FailureNoticeSettings;
   /** Time of the next scan (ISO 8601). Part of the scan's run id. */
   readonly next: string;
   /** When scans were enabled (ISO 8601). */
@@ -41,11 +44,13 @@ export function parseScanSchedule(item: Item): ScanSchedule {
       isPlainMap(repository) && isText(environment) && isNumber(scheduleMs) && isText(next) && isText(version),
   );
   const ended = Object.entries(item).filter(([name]) => name.startsWith(endedPrefix));
-  const { repository, environment, scheduleMs, next, began, plans, version } = item as unknown as ScanSchedule;
+  const { repository, environment, scheduleMs, next, began, plans, failureNotice, version } =
+    item as unknown as ScanSchedule;
   return {
     repository,
     environment,
     scheduleMs,
+    ...(failureNotice && { failureNotice }),
     next,
     began,
     plans: plans ?? [],

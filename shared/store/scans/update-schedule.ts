@@ -1,4 +1,6 @@
+import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { failureNoticeSettings } from '../../policy/notify.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';
@@ -29,35 +31,42 @@ export async function syncScanSchedules(
   if (!ports.codeHost.deliveries) return;
   for (const environment of Object.keys(policy.environments)) {
     const { drift } = environmentPolicy(policy, environment);
-    if (drift.enabled) await syncSchedule(ports, repository, environment, drift.scheduleMs);
+    const failureNotice = failureNoticeSettings(policy, environment);
+    const wanted = { scheduleMs: drift.scheduleMs, ...(failureNotice && { failureNotice }) };
+    if (drift.enabled) await syncSchedule(ports, repository, environment, wanted);
   }
 }
+
+type FromPolicy = Pick<ScanSchedule, 'scheduleMs' | 'failureNotice'>;
 
 async function syncSchedule(
   ports: Parameters<typeof syncScanSchedules>[0],
   repository: Repository,
   environment: string,
-  scheduleMs: number,
+  wanted: FromPolicy,
 ): Promise<void> {
+  const { scheduleMs, failureNotice = null } = wanted;
   const now = ports.clock.now();
   const known = await readScanSchedule(ports, repository.id, environment);
-  if (!known) return createSchedule(ports, repository, environment, scheduleMs, isoTime(startOfSecond(now)));
+  if (!known) return createSchedule(ports, repository, environment, wanted, isoTime(startOfSecond(now)));
   const { owner, name, defaultBranch } = known.repository;
   const same = owner === repository.owner && name === repository.name && defaultBranch === repository.defaultBranch;
-  if (same && known.scheduleMs === scheduleMs) return;
+  const isSameNotice = canonicalJson(known.failureNotice ?? null) === canonicalJson(failureNotice);
+  if (same && known.scheduleMs === scheduleMs && isSameNotice) return;
   const next = isoTime(Math.min(Date.parse(known.next), now + scheduleMs));
   // If this write loses a race, the next policy read repeats it.
-  await updateSchedule(ports, known, { repository: { ...repository }, scheduleMs, next, since: next });
+  const changed = { repository: { ...repository }, scheduleMs, ...(!isSameNotice && { failureNotice }) };
+  await updateSchedule(ports, known, { ...changed, next, since: next });
 }
 
 async function createSchedule(
   writer: Writer,
   repository: Repository,
   environment: string,
-  scheduleMs: number,
+  wanted: FromPolicy,
   at: string,
 ): Promise<void> {
-  const times = { scheduleMs, next: at, began: at, status: scanStatus, since: at };
+  const times = { ...wanted, next: at, began: at, status: scanStatus, since: at };
   const put = (version: string) => ({
     put: { format: 1, repository: { ...repository }, environment, ...times, plans: [], version },
   });

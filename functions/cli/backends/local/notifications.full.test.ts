@@ -6,7 +6,8 @@ import { localProject, planOf } from './project.fixture.ts';
 async function project(formats: readonly string[], isListed = true) {
   const receiver = await startReceiver();
   onTestFinished(receiver.close);
-  const settings = { ...(isListed && { private_hosts: [receiver.privateHost] }), drift: { enabled: true } };
+  const drift = { enabled: true, notify_after_failures: 2 };
+  const settings = { ...(isListed && { private_hosts: [receiver.privateHost] }), drift };
   const notify = formats.map((format) => entryFor(format, { environments: ['preview'] }));
   const policy = JSON.stringify({ version: 1, notify, environments: { preview: settings } });
   const files = { 'release.plan.yaml': planOf('a'), 'lockkeeper.yaml': policy };
@@ -54,6 +55,14 @@ test('a scan sends new drift once', async () => {
   sim.control.edit('clerk.delete', { url: 'https://a.example.test/' });
   for (let times = 0; times < 2; times += 1) await run('drift --env preview', '', []);
   expect(receiver.events.map(({ type }) => type)).toEqual(['run.settled', 'drift.found']);
+});
+
+test('scans that keep failing are sent once', async () => {
+  const { run, receiver, sim } = await project(['webhook']);
+  await run('apply', '', []);
+  sim.control.rule({ provider: 'clerk', on: 'GET /redirect_urls', times: 100, fail: { status: 401 } });
+  for (let times = 0; times < 3; times += 1) await run('drift --env preview', '', []);
+  expect(receiver.events.map(({ type }) => type)).toEqual(['run.settled', 'scan.failed']);
 });
 
 test('doctor sends a test, and follows no redirect [SEC-1008]', async () => {

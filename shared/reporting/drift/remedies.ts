@@ -1,0 +1,37 @@
+import { type Effect, isWrite } from '../../model/approval/effect.ts';
+import { findEffects } from '../../model/approval/effects-document.ts';
+import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
+import type { Remedy } from '../../render/drift-advice.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { offeredChanges } from '../../store/dashboard/offered-checkboxes.ts';
+import type { Row } from '../../store/dashboard/row.ts';
+import type { LineFinding } from '../../store/scans/findings.ts';
+
+/**
+ * How each drifted resource can be reverted, by fingerprint: with the checkbox whose stored effects write it, or else with a command.
+ * @param rows those of the scan's plan and environment, after the scan has updated them. Empty without a dashboard.
+ */
+export async function findRemedies(
+  { objects, registry }: Pick<Ports, 'objects' | 'registry'>,
+  lines: readonly LineFinding[],
+  rows: readonly Row[],
+): Promise<ReadonlyMap<string, Remedy>> {
+  const checkboxes = new Map<string, RowCheckboxKind>();
+  for (const row of rows.filter(({ line }) => line === undefined || lines.some(({ id }) => id === line)))
+    for (const box of ['apply', 'repair'] as const) {
+      const digest = offeredChanges(row, box)?.digest;
+      for (const { id, effects } of digest === undefined ? [] : await findEffects(objects, digest))
+        for (const effect of effects) checkboxes.set(keyOf(id, effect), box);
+    }
+  const remedies = new Map<string, Remedy>();
+  for (const { id, adapter, op, resources } of lines) {
+    const command = stackOpOf(registry.find(adapter, op))?.readsLive === false ? 'refresh' : 'reconcile';
+    for (const { fingerprint, effect, stays } of resources)
+      if (fingerprint && effect && isWrite(effect) && stays !== 'all')
+        remedies.set(fingerprint, checkboxes.get(keyOf(id, effect)) ?? command);
+  }
+  return remedies;
+}
+
+const keyOf = (line: string, { address }: Effect): string => JSON.stringify([line, address]);
