@@ -1,6 +1,6 @@
 import type { ChatMessage } from '../ports/chat.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
-import { driftedLabels } from './dashboard/row-text.ts';
+import { driftedLabels, driftedText } from './dashboard/row-text.ts';
 import {
   type AdvisedDrift,
   type Code,
@@ -43,7 +43,7 @@ function findNewDrift({ lines, remedies }: DriftNotice): NewDrift[] {
   return lines.flatMap(({ id, resources, news = [], stack }) => {
     const isNew = new Set(news);
     const found = resources.flatMap(
-      ({ label, drifted, fingerprint, change, pending, stays, hasParts = false }): NewDrift[] => {
+      ({ label, drifted, cause, fingerprint, change, pending, stays, hasParts = false }): NewDrift[] => {
         if (!drifted || fingerprint === undefined || !isNew.has(fingerprint)) return [];
         // A pending change has the plan's fields, and its label can name a former address.
         const record =
@@ -53,7 +53,7 @@ function findNewDrift({ lines, remedies }: DriftNotice): NewDrift[] {
         const paths = drifted === 'changed' ? (record?.attributes ?? change?.fields ?? []).map(({ path }) => path) : [];
         const remedy = remedies.get(fingerprint);
         const isMissing = drifted === 'missing';
-        const what = driftedLabels[isMissing ? 'gone' : drifted];
+        const what = driftedText(isMissing ? 'gone' : drifted, cause);
         const advised = { line: id, isStack: stack !== undefined, isMissing, hasParts, remedy };
         return [{ ...advised, stays: stays !== undefined || remedy === undefined, label, what, paths }];
       },

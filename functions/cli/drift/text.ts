@@ -1,3 +1,4 @@
+import { causeTexts } from '../../../shared/drift/format/causes.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import {
   type Attribute,
@@ -155,6 +156,7 @@ function recordRows(record: DriftRecord, { paint, columns, width }: Layout): str
     ...(isLong
       ? [`${paint(tone, mark)} ${address}`, `    ${paint(tone, label)}`]
       : [`${paint(tone, mark)} ${address.padEnd(width)}  ${paint(tone, label)}`]),
+    ...causeTexts(record).map((text) => `    ${text}`),
     ...reasonRows(record, paint),
     ...sinceRows(record, paint),
     ...(record.attributes ?? []).map((attribute) => `    ${plain(attribute.path)}${valuesText(attribute, paint)}`),

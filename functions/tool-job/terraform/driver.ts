@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { valuesAfterPartialApply, valuesOfState } from '../../../shared/iac/terraform/applied-values.ts';
 import { isHcp } from '../../../shared/iac/terraform/backend.ts';
 import { stateFactsOf, stateLocation } from '../../../shared/iac/terraform/state-facts.ts';
 import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
+import type { AppliedValues, StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { holdsInputSecret } from '../diagnostics/tool-log.ts';
@@ -35,6 +36,10 @@ export function terraformDriver(job: StackContext): StackDriver {
   let approvedFile: string | undefined;
   let ahead: StreamResult | undefined;
   let watched: SavePlan | undefined;
+  /** The state as first read. */
+  let found: string | undefined;
+  /** Set once an apply has begun. */
+  let valuesAfter: ((state: string | undefined) => AppliedValues | undefined) | undefined;
   const watch = (): SavePlan | undefined =>
     (watched ??= work.do === 'plan' && !work.discardsPlan ? watchPlan(job, calls) : undefined);
 
@@ -69,7 +74,9 @@ export function terraformDriver(job: StackContext): StackDriver {
         ahead,
       );
       if (created.changes.length > 0) rejectPlanOfSpareFolder(job, calls);
-      return created;
+      const isSettled = work.do === 'plan' && created.changes.length === 0 && !work.targeting && !work.destroys;
+      const values = isSettled && !work.drift ? valuesOfState(work, await calls.pulledText()) : undefined;
+      return values && values !== work.lastApply?.values ? { ...created, values } : created;
     } catch (error) {
       await discard();
       throw error;
@@ -83,6 +90,7 @@ export function terraformDriver(job: StackContext): StackDriver {
 
   async function readState(): Promise<StateFacts | undefined> {
     const text = await calls.pulledText();
+    found ??= text;
     const location = stateLocation(prepared.backend, workspaceOf(job), work.environment);
     const facts = text === undefined ? undefined : stateFactsOf(text, location, holdsInputSecret(work));
     // An encrypted plan file would make every later job plan twice.
@@ -90,8 +98,13 @@ export function terraformDriver(job: StackContext): StackDriver {
       (file) => file && existsSync(file) && plannedState(file) === undefined,
     );
     const content = isOpaque ? undefined : contentOf(job, text);
+    const values = work.destroys ? undefined : valuesAfter?.(text);
     return (
-      facts && { ...facts, ...definedFields({ content }), ...(prepared.workspace === 'deleted' && { deleted: true }) }
+      facts && {
+        ...facts,
+        ...definedFields({ content, values }),
+        ...(prepared.workspace === 'deleted' && { deleted: true }),
+      }
     );
   }
 
@@ -112,9 +125,12 @@ export function terraformDriver(job: StackContext): StackDriver {
     restoreFiles(job, bundle?.files ?? []);
     const isFresh = wanted.file === undefined;
     const isIdle = isFresh && wanted.changes.length === 0 && !work.destroys;
+    const planned = wanted.changes.map(({ address }) => address);
+    valuesAfter = (state) => valuesAfterPartialApply(work, found, state, planned);
     const applied =
       (isIdle && (await skipApply(job, calls, planFile))) ||
       (await applyPlan(job, calls, { file: planFile, isFresh, ...wanted }));
+    if (!work.targeting?.target) valuesAfter = (state) => valuesOfState(work, state);
     if (work.destroys) await removeWorkspace();
     return applied;
   }

@@ -17,6 +17,7 @@ import type { Calls } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
 import { diffOf, jsonOf, type PlanDocument, readPlan } from './documents.ts';
 import { findEdits } from './find-edits.ts';
+import { withOutsideDrift } from './outside-drift.ts';
 import type { SavePlan } from './saved-plan.ts';
 import { unchangedPlan } from './state-outline.ts';
 import { variableFiles } from './variable-files.ts';
@@ -55,7 +56,8 @@ export async function createPlan(
   // Only the plan's document tells whether an address matched.
   const unchanged = work.targeting ? undefined : await unchangedPlan(job, calls, file, result);
   if (unchanged) return { ...unchanged, ...(state === undefined ? {} : { state }), version };
-  const shown = await withAdoptedEdits(job, calls, await showPlan(job, calls, file, 'plan-failed'));
+  const refreshed = await withAdoptedEdits(job, calls, await showPlan(job, calls, file, 'plan-failed'));
+  const shown = withOutsideDrift(job, refreshed, await calls.pulledText());
   const { changes, drift, json } = shown;
   if (work.destroys !== true) rejectUndeclaredVariables(work, json);
   rejectMissingOutputs(job, outputNamesOfPlan(json));
@@ -68,7 +70,7 @@ export async function createPlan(
     ...diffOf(job, json, changes),
     ...jsonOf(job, shown),
     drift,
-    ...(await findEdits(job, calls, shown)),
+    ...(await findEdits(job, calls, refreshed)),
     ...(state === undefined ? {} : { state }),
     ...(bytes === undefined ? {} : { saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) } }),
     outputs: outputsOfPlan(json),

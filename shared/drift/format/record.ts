@@ -100,6 +100,10 @@ export interface SetApart {
   readonly by?: 'configuration';
 }
 
+/** What made the drift, where that is known. `causes.ts` has the meaning of each. */
+export const driftCauses = ['outside-apply', 'added-by-outside-apply', 'possible-outside-apply'] as const;
+export type DriftCause = (typeof driftCauses)[number];
+
 export interface AttributeFingerprints {
   /** Id of the fingerprint key. Fingerprints from different keys cannot be compared. */
   readonly key: string;
@@ -148,6 +152,8 @@ export interface DriftFields {
   /** The failed read that this one replaces. */
   readonly fellBackFrom?: string;
   readonly status: Status;
+  /** On `drifted` and `missing` only. */
+  readonly cause?: DriftCause;
   /** Present exactly when the status is `not-observed`. */
   readonly unobserved?: Unobserved;
   /** On `drifted` only; one per path, sorted by path in code units. */

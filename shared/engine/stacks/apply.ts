@@ -23,6 +23,7 @@ import { finishApply, identityFields, markStale, staleMessage, stateLimits } fro
 import { checkStackRunnable, lastSeenOf, stackLabel, stackOwnedByOther, stackRequest } from './job.ts';
 import { isRecordedState, isSettled } from './judge-state.ts';
 import { withEditsLeft } from './known-edits.ts';
+import { lastApplyOf } from './last-apply.ts';
 import { wantedOutputs } from './outputs.ts';
 import { planStack, resolveStack } from './plan.ts';
 import { recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
@@ -169,6 +170,7 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
         ...wantedOutputs(job.op, line.spec),
         ...limits,
         ...lastSeenOf(job.ledger, resolved.identity),
+        ...lastApplyOf(job, resolved),
         ...asks,
       }),
     );

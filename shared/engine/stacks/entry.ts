@@ -1,5 +1,5 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { StateFacts } from '../../model/iac/state-facts.ts';
+import type { AppliedValues, StateFacts } from '../../model/iac/state-facts.ts';
 import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -15,7 +15,7 @@ import { afterLaterJob, withUnsaved } from './unsaved.ts';
 
 export const observedState = (
   { ports, run }: Pick<StackContext, 'ports' | 'run'>,
-  found: StateFacts,
+  { values: _values, ...found }: StateFacts,
 ): ObservedState => ({
   ...found,
   sequence: ports.ids.fresh(),
@@ -66,7 +66,7 @@ export function begunEntry(
       ...(known ? { state: known } : {}),
       ...definedFields({ applied: planAppliedBy(run.id, job.ledger, before) }),
       ...(before?.stack?.made ? { made: before.stack.made } : {}),
-      ...definedFields({ unsaved: before?.stack?.unsaved }),
+      ...definedFields({ unsaved: before?.stack?.unsaved, values: before?.stack?.values }),
       ...(before?.stack?.fresh ? { fresh: true as const } : {}),
       ...(before?.stack?.previous?.run === run.id ? { previous: before.stack.previous } : {}),
       begun: true,
@@ -123,6 +123,7 @@ export interface StackJobFacts {
   readonly state?: StateVersion;
   /** The state as the job left it. Absent if it could not be read back. */
   readonly observed?: ObservedState | undefined;
+  readonly values?: AppliedValues | undefined;
   /** The job imported a resource, or may have. Lockkeeper did not create it. */
   readonly imported?: boolean;
   /** Set after a successful apply. `found`: the stack has resources that Lockkeeper did not create. `plan`: SHA-256 of the saved plan. */
@@ -149,13 +150,14 @@ const mergeCreatedAddresses = (
 export function finalizedEntry(
   ports: Pick<WorkerPorts, 'clock' | 'redactor'>,
   entry: Entry,
-  { state, observed, imported, applied, made: more = [], fresh, by }: StackJobFacts,
+  { state, observed, values, imported, applied, made: more = [], fresh, by }: StackJobFacts,
 ): Entry {
   const {
     begun: _begun,
     before: _before,
     unverified: _unverified,
     takesOver: _takesOver,
+    values: _values,
     made: before = [],
     ...stack
   } = entry.stack as StackEntry;
@@ -170,6 +172,7 @@ export function finalizedEntry(
       ...stack,
       ...(state ? { state } : {}),
       ...(observed ? { observed } : unsure(stack)),
+      ...definedFields({ values }),
       ...(applied?.plan === undefined ? {} : { applied: applied.plan }),
       ...(applied?.baseline ? { baseline: applied.baseline } : {}),
       ...(fresh ? { fresh: true as const } : {}),
@@ -180,7 +183,7 @@ export function finalizedEntry(
 
 /** The entry after an apply with an unknown outcome, which may have created unrecorded resources. */
 export function unknownEntry(entry: Entry, by: string): Entry {
-  const { before: _before, ...stack } = entry.stack as StackEntry;
+  const { before: _before, values: _values, ...stack } = entry.stack as StackEntry;
   const next = { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsureAfterJob(stack) } };
   if (stack.unsaved?.some(({ run }) => run === by)) return next;
   return stack.begun ? withUnsaved(afterLaterJob(next, {}), by, stack.commit) : afterLaterJob(next, {});
@@ -225,13 +228,13 @@ export function withEarlierJob(
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
   const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
   const { sequence, scope } = entry.stack.observed ?? {};
-  const state =
-    left.observed && sequence && scope
-      ? { observed: { ...left.observed, sequence, scope } }
-      : unsureAfterJob(entry.stack);
+  const { values: earlier, ...kept } = entry.stack;
+  const { values, ...found } = left.observed ?? ({} as StateFacts);
+  const state = left.observed && sequence && scope ? { observed: { ...found, sequence, scope } } : unsureAfterJob(kept);
   const stack = {
-    ...entry.stack,
+    ...kept,
     ...state,
+    ...definedFields({ values: values ?? (found.serial === kept.observed?.serial ? earlier : undefined) }),
     ...(left.state ? { state: left.state } : {}),
     ...(made.length > 0 ? { made } : {}),
   };

@@ -103,6 +103,7 @@ async function recordSuccess(
   const after = {
     ...known,
     observed: outcome.observed && observedState(job, outcome.observed),
+    values: outcome.observed?.values,
     imported: hasImports(outcome.changes),
   };
   const drift = outcome.plan ? stackDrift(line.spec, key, await withPartsOfLedger(job, outcome.plan)) : [];
@@ -206,6 +207,7 @@ async function recordFailure(
   const imported = hasImports(planned.filter(({ address }) => !failure.notDone?.includes(address)));
   const known = {
     ...(failure.state ? { state: failure.state } : {}),
+    values: failure.observed?.values,
     made: createdAddresses(planned),
     imported,
     fresh: wasEmpty(job, failure),

@@ -1,5 +1,6 @@
 /** The inputs that a stack was released with, stored in the ledger so that a destroy can pass the same values. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orUndefined } from '../../errors/or-undefined.ts';
@@ -67,6 +68,16 @@ export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z
     code: 'SEAL_UNREADABLE',
     message: `Cannot read the variables of ${entry.label}: they were encrypted by another version of Lockkeeper.`,
   });
+}
+
+/** Whether the entry has this commit and these inputs. @throws as `readInputs` does. */
+export function hasInputs(ports: Pick<WorkerPorts, 'keys'>, entry: Entry, resolved: ResolvedStack): boolean {
+  const { tool, version, root, commit } = entry.stack as StackEntry;
+  if (commit !== resolved.commit) return false;
+  return isDeepStrictEqual(
+    { tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) },
+    resolved.stack,
+  );
 }
 
 /** The address of the secret that a release's kubeconfig came from. The line's job reports inputs that cannot be read. */

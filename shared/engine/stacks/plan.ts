@@ -40,6 +40,7 @@ import {
   stackSpecOf,
 } from './job.ts';
 import { rememberEdits } from './known-edits.ts';
+import { lastApplyOf } from './last-apply.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
 import { withPartsOfLedger } from './parts.ts';
 import { failureProblem, lostProblem } from './problem.ts';
@@ -113,6 +114,7 @@ export async function planStack(
     do: 'plan',
     lock,
     ...lastSeenOf(job.ledger, resolved.identity),
+    ...lastApplyOf(job, resolved),
     ...wantedOutputs(job.op, line.spec),
     ...driftOptions(isScan(run.kind) || isDashboardRun(run)),
   });
@@ -156,7 +158,8 @@ export async function planStack(
     stack: {
       key: resolved.identity.key,
       ...toolResult.stack,
-      ...(outcome.observed && !isScan(run.kind) && { observed: outcome.observed }),
+      ...(outcome.observed &&
+        !isScan(run.kind) && { observed: { ...outcome.observed, ...definedFields({ values: outcome.plan.values }) } }),
     },
   };
   const plan = await withPartsOfLedger(job, outcome.plan);

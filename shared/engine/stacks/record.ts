@@ -11,6 +11,7 @@ import type { ApplyContext } from '../inspect/context.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { untouchedEntry } from './entry.ts';
 import type { ResolvedStack } from './job.ts';
+import { withRoomForValues } from './last-apply.ts';
 
 export interface StackApplyContext extends ApplyContext {
   readonly line: RunLine;
@@ -32,7 +33,10 @@ export function saveEntry(
 
 function replaced(ledger: LedgerLine, resolved: ResolvedStack, entry: Entry | undefined): Entry[] {
   const wanted = identityHash(resolved.identity);
-  return [...ledger.entries.filter((one) => identityHash(one) !== wanted), ...(entry ? [entry] : [])];
+  return withRoomForValues([
+    ...ledger.entries.filter((one) => identityHash(one) !== wanted),
+    ...(entry ? [entry] : []),
+  ]);
 }
 
 /**

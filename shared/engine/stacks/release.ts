@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { isTargeted } from '../../model/run/selection.ts';
@@ -6,7 +5,7 @@ import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import { relistState } from './accept-state.ts';
 import { observedState } from './entry.ts';
 import { encryptFormerSecrets } from './former-secrets.ts';
-import { encryptInputs, readInputs } from './inputs.ts';
+import { encryptInputs, hasInputs } from './inputs.ts';
 import { type StackApplyContext, saveEntry } from './record.ts';
 
 /**
@@ -24,6 +23,7 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
     ...encryptInputs(ports, resolved),
     ...encryptFormerSecrets(job, resolved),
     ...(found && { observed: observedState(job, found) }),
+    ...(found?.values && { values: found.values }),
     ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
   };
   await relistState(job, found);
@@ -31,11 +31,5 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
   await saveEntry(job, { ...entry, stack: next });
 }
 
-function isReleased({ ports, resolved }: StackApplyContext, entry: Entry): boolean {
-  const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
-  if (commit !== resolved.commit || encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return false;
-  return isDeepStrictEqual(
-    { tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) },
-    resolved.stack,
-  );
-}
+const isReleased = ({ ports, resolved }: StackApplyContext, entry: Entry): boolean =>
+  encryptionKeyIdOf((entry.stack as StackEntry).sealed) === ports.keys.sealing.id && hasInputs(ports, entry, resolved);

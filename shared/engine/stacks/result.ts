@@ -1,6 +1,7 @@
 /** Converts a tool job's outcome to line result fields. */
 
 import { hasDrifted } from '../../drift/format/record.ts';
+import { causeText } from '../../drift/format/causes.ts';
 import type { Problem } from '../../errors/error.ts';
 import {
   savedPlansPrefix,
@@ -141,8 +142,11 @@ export function stackDrift(
       parts.length > 0 && !change?.actions.includes('delete')
         ? '. Updating it does not remove its undeclared policy, rule or setting'
         : '';
+    const what = found.cause
+      ? causeText(found.cause, kind === 'missing')
+      : `${kind === 'changed' ? 'changed' : 'deleted'} outside Lockkeeper`;
     const message = hasDrifted(record)
-      ? `${foreignText(address)} was ${kind === 'changed' ? 'changed' : 'deleted'} outside Lockkeeper${kept}.`
+      ? `${foreignText(address)} was ${what}${kept}.`
       : `${foreignText(address)} has drift that \`drift.ignore\` lists, and the plan overwrites it.`;
     return [
       {

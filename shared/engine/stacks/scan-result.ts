@@ -84,6 +84,7 @@ export function summarizeDriftRecords(records: readonly DriftFields[], version?:
       address,
       resourceType,
       status,
+      cause,
       unobserved,
       attributes,
       attributesUnobserved,
@@ -95,6 +96,7 @@ export function summarizeDriftRecords(records: readonly DriftFields[], version?:
         address,
         resourceType,
         status,
+        cause,
         unobserved,
         attributes,
         attributesUnobserved,
@@ -155,7 +157,7 @@ function classify(input: ScanInput, isAnyDrifted: boolean): ClassifiedResource {
   const fields = (record?.attributes ?? []).map(fieldOf);
   const writes = effect !== undefined && isWrite(effect);
   // When resources have drifted, an output change may only be a result of that drift, so it does not count as pending.
-  const follows = change?.type === 'output' && isAnyDrifted;
+  const follows = (change?.type === 'output' || change?.putsBack === true) && isAnyDrifted;
   const pending = writes && (record ? change?.putsBack !== true : !follows);
   return { ...input, drifted, isReported: record !== undefined && hasDrifted(record), pending, fields };
 }
@@ -173,7 +175,7 @@ function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResou
     address: effectAddress,
     ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one), edited: edited.map(editedPathOf) } : {}),
     ...(isReported && edited.some(({ part }) => part !== undefined) && { hasParts: true }),
-    ...(isReported && definedFields({ stays: staysOf(one) })),
+    ...(isReported && definedFields({ cause: one.record?.cause, stays: staysOf(one) })),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),

@@ -36,7 +36,14 @@ export function withUnsaved(entry: Entry, run: string, commit: string, line?: st
     ...((!observed || observed.unsure) && { mayBeLater: true as const }),
   };
   const isKnown = unsaved.some((one) => one.run === run);
-  return withList(entry, isKnown ? unsaved : [...unsaved, { run, commit, ...copy }]);
+  // The push of the missing state would look like an apply outside Lockkeeper.
+  return withList(withoutValues(entry), isKnown ? unsaved : [...unsaved, { run, commit, ...copy }]);
+}
+
+export function withoutValues(entry: Entry): Entry {
+  if (!entry.stack) return entry;
+  const { values: _values, ...stack } = entry.stack;
+  return { ...entry, stack };
 }
 
 /** What is known of a later job. */

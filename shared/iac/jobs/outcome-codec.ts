@@ -4,11 +4,11 @@
  */
 
 import { z } from 'zod';
-import { setApartReasons, statuses } from '../../drift/format/record.ts';
+import { driftCauses, setApartReasons, statuses } from '../../drift/format/record.ts';
 import { codec } from '../../json/codec.ts';
 import { tryParseJson } from '../../json/try-parse.ts';
 import { editKinds, editStatuses } from '../../model/iac/known-edit.ts';
-import { maxParts, maxSampled } from '../../model/iac/state-facts.ts';
+import { maxDigestsLength, maxParts, maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
 import { maxAttributeDigests } from '../diff/attribute-digests.ts';
 
@@ -18,6 +18,16 @@ const fingerprint = z.object({ key: text, mac: z.string().regex(/^[0-9a-f]{64}$/
 const state = z.object({ lineage: text, serial: z.number() });
 const digest = z.string().regex(/^~?[0-9a-f]{12}$/);
 const sample = z.array(digest).max(maxSampled);
+const values = z.object({
+  key: text,
+  lineage: text,
+  serial: z.number().optional(),
+  coarse: z.literal(true).optional(),
+  digests: z
+    .string()
+    .max(maxDigestsLength)
+    .regex(/^[\w.-]*$/),
+});
 export const stateFacts = z.object({
   location: digest.optional(),
   lineage: text.optional(),
@@ -28,6 +38,7 @@ export const stateFacts = z.object({
   content: z.string().max(200).optional(),
   fixed: z.literal(true).optional(),
   deleted: z.literal(true).optional(),
+  values: values.optional(),
 });
 const outputs = z.record(
   z.string(),
@@ -63,6 +74,7 @@ const change = z.object({
 const drift = z.looseObject({
   address: text,
   status: z.enum(statuses),
+  cause: z.enum(driftCauses).optional(),
   attributes: z.array(z.looseObject({ path: z.string(), part: digest.optional() })).optional(),
   setApart: z
     .array(z.object({ path: text, reason: z.enum(setApartReasons), by: z.literal('configuration').optional() }))
@@ -91,6 +103,7 @@ const plan = z.object({
   drift: z.array(drift),
   edits: z.array(edit).optional(),
   state: state.optional(),
+  values: values.optional(),
   saved: z.object({ bytes: z.base64(), sha256: z.string().regex(/^[0-9a-f]{64}$/) }).optional(),
   outputs,
   version: text,

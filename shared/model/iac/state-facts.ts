@@ -19,7 +19,24 @@ export interface StateFacts {
   readonly fixed?: true;
   /** Destroys only, and never recorded: the tool has read the backend, and that has no such workspace. */
   readonly deleted?: true;
+  /** Set if the job has applied the state, or found that it matches the configuration. The entry keeps it apart from the other facts. */
+  readonly values?: AppliedValues;
 }
+
+/** Keyed digests of the values that Lockkeeper has applied. `shared/iac/terraform/value-digests.ts` has the format. */
+export interface AppliedValues {
+  /** Identifies the key. */
+  readonly key: string;
+  readonly lineage: string;
+  /** The serial of the state that has exactly these values, if there is one. */
+  readonly serial?: number;
+  /** There is one digest per resource, instead of one per attribute. */
+  readonly coarse?: true;
+  readonly digests: string;
+}
+
+/** Enough for 5,000 resources, if each has one digest. */
+export const maxDigestsLength = 80 * 1024;
 
 export const maxSampled = 100;
 export const maxParts = 1000;

@@ -4,7 +4,7 @@ import type { CloudIdentities } from '../config/cloud-access.ts';
 import type { Scalar } from '../config/plan.ts';
 import type { ClusterWork, Hook, HookChange, KeptObject, TakenObject } from './cluster-work.ts';
 import type { KnownEdit } from './known-edit.ts';
-import type { StateFacts } from './state-facts.ts';
+import type { AppliedValues, StateFacts } from './state-facts.ts';
 
 export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi' | 'helm' | 'kubectl';
 
@@ -153,6 +153,18 @@ export interface ToolWork extends JobWork {
   readonly lastSeen?: string;
   /** Edits that earlier jobs found. If this is set, a new plan reports them while they are live, and returns `edits`. */
   readonly knownEdits?: readonly KnownEdit[];
+  /** Makes the job report what an apply outside Lockkeeper has changed since. */
+  readonly lastApply?: LastApply;
+}
+
+interface LastApply {
+  readonly state: StateVersion;
+  /** Absent if an earlier version made the apply, or the state is too large. */
+  readonly values?: AppliedValues;
+  /** This stack's fingerprint keys from before a rotation, in base64. */
+  readonly previousKeys?: readonly string[];
+  /** The job has the commit and the inputs of the last release. */
+  readonly isReleased?: true;
 }
 
 export type StateLimits = Pick<ToolWork, 'expects' | 'deletable' | 'takesOver'>;
@@ -306,6 +318,8 @@ export interface StackPlan {
   /** The edits behind `drift`, and the job's `knownEdits`. Unmasked. */
   readonly edits?: readonly KnownEdit[];
   readonly state?: StateVersion;
+  /** For a whole plan without changes, if the state has been written since the last apply: its values now count as applied. */
+  readonly values?: AppliedValues;
   /** The saved plan, base64, and its SHA-256, hex. Absent where the tool saves none. */
   readonly saved?: { readonly bytes: string; readonly sha256: string };
   /** Outputs that are known before anything is applied. */

@@ -1,5 +1,5 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
-import type { StateFacts } from '../iac/state-facts.ts';
+import type { AppliedValues, StateFacts } from '../iac/state-facts.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
 
 /** A state that the engine accepted for a stack. */
@@ -54,6 +54,8 @@ export interface UnsavedApply {
 export interface StackEntry extends StackInputs {
   /** The state's lineage and serial, as last reported by an apply. */
   readonly state?: StateVersion;
+  /** Absent after a job that may have written to the state without reporting the result. */
+  readonly values?: AppliedValues;
   /** SHA-256 of the last applied saved plan, so that a resumed run does not apply it twice. */
   readonly applied?: string;
   /** Set by a successful apply, and removed before the next one starts. */

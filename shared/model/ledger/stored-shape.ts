@@ -123,6 +123,7 @@ const stackMayHave = {
 const stack = record(stackHas, {
   ...stackMayHave,
   state: stateVersion,
+  values: record({ key: text, lineage: text, digests: text }, { serial: number, coarse: flag }),
   applied: text,
   baseline: record({ inputs: fingerprint, sealed }, { withoutSecrets: fingerprint, commit: text }),
   begun: flag,

@@ -1,4 +1,4 @@
-import type { DriftFields, Engine, Read } from '../../drift/format/record.ts';
+import type { DriftCause, DriftFields, Engine, Read } from '../../drift/format/record.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../approval/effect.ts';
 import type { DriftItem } from '../ledger/drift.ts';
@@ -23,6 +23,7 @@ export interface ScannedResource {
   /** Adapter, account and key as JSON: as in {@link Effect.address}. */
   readonly address: string;
   readonly drifted?: 'changed' | 'missing' | 'replaced';
+  readonly cause?: DriftCause;
   /** The drift includes an undeclared part, which an update does not revert. */
   readonly hasParts?: true;
   /** For a stack: the drifted paths that its plan leaves as they are. `all`: the plan reverts nothing of this resource. */
@@ -79,7 +80,14 @@ type StackRecord = Pick<DriftFields, 'address' | 'status'> &
   Partial<
     Pick<
       DriftFields,
-      'resourceType' | 'unobserved' | 'attributes' | 'attributesUnobserved' | 'setApart' | 'ownership' | 'fellBackFrom'
+      | 'resourceType'
+      | 'cause'
+      | 'unobserved'
+      | 'attributes'
+      | 'attributesUnobserved'
+      | 'setApart'
+      | 'ownership'
+      | 'fellBackFrom'
     >
   >;
 

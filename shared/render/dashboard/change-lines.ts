@@ -4,15 +4,15 @@ import { code, message, prose } from '../text/escape.ts';
 import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
 import { overwritesTitle } from '../text/overwrite-text.ts';
 import { sideMarkup } from '../text/side.ts';
-import { driftedLabels, runName } from './row-text.ts';
+import { driftedText, runName } from './row-text.ts';
 
 /** Renders a deletion or replacement. A row shows either all of these or none. */
 const destructiveLine = (one: PendingChange): string =>
-  `* ⚠️ **${one.change.replaces ? 'REPLACE' : 'DELETE'}** ${code(one.change.label)}, line ${code(one.line)}${one.change.replaces ? ` (${replaceSymbol(one.change)}): ${fields(one).join(', ')}` : ''}\n`;
+  `* ⚠️ **${one.change.replaces ? 'REPLACE' : 'DELETE'}** ${code(one.change.label)}, line ${code(one.line)}${one.drifted && one.cause ? `, also ${driftedText(one.drifted, one.cause)}` : ''}${one.change.replaces ? ` (${replaceSymbol(one.change)}): ${fields(one).join(', ')}` : ''}\n`;
 
 const changeLine = (one: PendingChange): string => {
   const since = one.firstSeen === undefined ? '' : ` (first detected ${formatUtc(one.firstSeen)})`;
-  const also = one.drifted === undefined ? '' : `, also ${driftedLabels[one.drifted]}${since}`;
+  const also = one.drifted === undefined ? '' : `, also ${driftedText(one.drifted, one.cause)}${since}`;
   const listed = fields(one);
   return `- ${changeLabel(one.change)} ${code(one.change.label)}, line ${code(one.line)}${also}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}\n`;
 };
@@ -56,7 +56,7 @@ export function driftLine(resource: DriftedResource): string {
     lastClean === undefined ? '' : `last in sync ${formatUtc(lastClean)}`,
     lastRun === undefined ? '' : `last applied by run ${runName(lastRun)}`,
   ].filter((text) => text !== '');
-  return `- ${driftedLabels[kind]}: ${code(label)}, line ${code(line)}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}${history.length === 0 ? '' : ` (${history.join('; ')})`}${staysText(stays)}\n`;
+  return `- ${driftedText(kind, resource.cause)}: ${code(label)}, line ${code(line)}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}${history.length === 0 ? '' : ` (${history.join('; ')})`}${staysText(stays)}\n`;
 }
 
 function staysText(stays: DriftedResource['stays']): string {

@@ -16,7 +16,7 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
     if (changes) boxes.push(renderCheckbox({ box, plan, environment, ...changes }, text, facts));
   };
   if (pending) add('apply', `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
-  if (drift) add('repair', repairText(repairCounts(drift), isStack));
+  if (drift) add('repair', repairText(repairCounts(drift), isStack) + destroysWarning([drift]));
   return boxes;
 }
 
@@ -52,6 +52,15 @@ function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolea
   const recreated =
     counts.gone === undefined || counts.gone === 0 ? '' : `: recreates ${count(counts.gone, 'missing resource')}`;
   return `**Repair** ${count(sum(counts), 'drifted resource')}${isStack ? ' in the stack' : ' only'}${recreated}`;
+}
+
+/** Warns of what repairing these rows deletes or replaces. */
+export function destroysWarning(rows: readonly NonNullable<Row['drift']>[]): string {
+  const warnings = (['delete', 'replace'] as const).flatMap((action) => {
+    const total = rows.reduce((all, { destroys }) => all + (destroys?.[action] ?? 0), 0);
+    return total === 0 ? [] : `${action}s ${count(total, 'resource')}`;
+  });
+  return warnings.length === 0 ? '' : ` · ⚠️ **${warnings.join(', ')}**`;
 }
 
 /** A tool applies its whole plan, so applying a stack also repairs its drift. */

@@ -1,3 +1,5 @@
+import { causeText } from '../../drift/format/causes.ts';
+import type { DriftCause } from '../../drift/format/record.ts';
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
@@ -28,6 +30,9 @@ export const driftedLabels: Readonly<Record<DriftedResource['kind'], string>> = 
   gone: 'missing',
   replaced: 'replaced outside Lockkeeper',
 };
+
+export const driftedText = (kind: DriftedResource['kind'], cause: DriftCause | undefined): string =>
+  cause ? causeText(cause, kind === 'gone') : driftedLabels[kind];
 
 const pendingLabels = [
   ['create', (n: number) => `${n} to create`],

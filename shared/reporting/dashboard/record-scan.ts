@@ -179,9 +179,8 @@ function mergePendingDrift({ pending }: RowContent, lines: readonly LineFinding[
   );
   const scannedIds = new Set(lines.map(({ id }) => id));
   const listed = new Set((pending?.changes ?? []).map(({ line, change }) => nameOf(line, change.label)));
-  const changes = (pending?.changes ?? []).map(({ drifted, firstSeen, ...one }): PendingChange => {
-    if (!scannedIds.has(one.line))
-      return { ...one, ...(drifted ? { drifted } : {}), ...(firstSeen ? { firstSeen } : {}) };
+  const changes = (pending?.changes ?? []).map(({ drifted, cause, firstSeen, ...one }): PendingChange => {
+    if (!scannedIds.has(one.line)) return { ...one, ...definedFields({ drifted, cause, firstSeen }) };
     return { ...one, ...both.get(nameOf(one.line, one.change.label)) };
   });
   const unlisted = pending?.more !== true && [...both.keys()].some((name) => !listed.has(name));
@@ -215,9 +214,10 @@ const changeOf = (line: string, { change, ...one }: KnownResource): PendingChang
 
 const driftedToo = ({
   drifted,
+  cause,
   firstSeen,
-}: Pick<KnownResource, 'drifted' | 'firstSeen'>): Pick<PendingChange, 'drifted' | 'firstSeen'> =>
-  drifted ? { drifted: kindOf(drifted), ...definedFields({ firstSeen }) } : {};
+}: KnownResource): Pick<PendingChange, 'drifted' | 'cause' | 'firstSeen'> =>
+  drifted ? { drifted: kindOf(drifted), ...definedFields({ cause, firstSeen }) } : {};
 
 const isPendingAndDrifted = ({ drifted, pending }: KnownResource): boolean => drifted !== undefined && pending === true;
 
@@ -237,15 +237,22 @@ function driftOf(before: Drift | undefined, { lines, repair }: Findings, source:
     ...definedFields({ digest }),
     counts: countByKind(resources.map(({ kind }) => kind)),
     ...(reverted.length < resources.length && { repairs: countByKind(reverted.map(({ kind }) => kind)) }),
+    ...(repair && isOfStack(lines) && destroysOf(lines)),
     resources: listed,
     ...more,
   };
 }
 
+function destroysOf(lines: readonly LineFinding[]): Pick<Drift, 'destroys'> {
+  const actions = lines.flatMap(({ resources }) => resources.map(({ effect }) => effect?.action));
+  const destructive = actions.filter((action) => action === 'delete' || action === 'replace');
+  return destructive.length === 0 ? {} : { destroys: countByKind(destructive) };
+}
+
 /** Swaps `before` and `after`: a plan goes from live to desired, but drift is shown from desired to live. */
 function driftedOf(
   { id, cleanAt, lastRun }: LineFinding,
-  { label, drifted, change, firstSeen, hasParts, stays }: KnownResource,
+  { label, drifted, cause, change, firstSeen, hasParts, stays }: KnownResource,
 ): DriftedResource {
   const fields = (change?.fields ?? []).map(({ path, before, after }) => ({
     path,
@@ -257,7 +264,7 @@ function driftedOf(
     label,
     kind: kindOf(drifted as NonNullable<KnownResource['drifted']>),
     fields,
-    ...definedFields({ hasParts, stays, firstSeen, lastClean: cleanAt, lastRun }),
+    ...definedFields({ cause, hasParts, stays, firstSeen, lastClean: cleanAt, lastRun }),
   };
 }
 

@@ -32,7 +32,7 @@ export function countByKind<Kind extends string>(kinds: readonly Kind[]): Partia
 export const groupPending = (changes: readonly PendingChange[]): PendingChange[] =>
   groupEqual(changes, {
     labelOf: ({ change }) => change.label,
-    keyOf: ({ change, drifted }) => [equalChanges.keyOf(change), drifted],
+    keyOf: ({ change, drifted, cause }) => [equalChanges.keyOf(change), drifted, cause],
     isDestructive: ({ change }) => equalChanges.isDestructive(change),
     relabel: (one, label) => ({ ...one, change: { ...one.change, label } }),
   });
@@ -41,7 +41,7 @@ export const groupPending = (changes: readonly PendingChange[]): PendingChange[]
 export const groupDrifted = (resources: readonly DriftedResource[]): DriftedResource[] =>
   groupEqual(resources, {
     labelOf: ({ label }) => label,
-    keyOf: ({ kind, fields, stays }) => [kind, fields, stays],
+    keyOf: ({ kind, cause, fields, stays }) => [kind, cause, fields, stays],
     isDestructive: ({ kind }) => kind === 'gone',
     relabel: (one, label) => ({ ...one, label }),
   });

@@ -27,7 +27,11 @@ function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: Sc
 
 function maskStackScan({ redactor }: Masking, { records, head, ...rest }: StackScan): StackScan {
   const safe = records.filter(({ address }) => !redactor.contains(address));
-  const masked = safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) }));
+  const masked = safe.map(({ status, cause, ...record }) => ({
+    status,
+    ...(cause && { cause }),
+    ...redactor.maskJson(record),
+  }));
   return { ...rest, records: masked, ...(head ? { head } : {}) };
 }
 
@@ -38,7 +42,7 @@ const hasSafeName = ({ redactor }: Masking, { key, address, id }: ScannedResourc
 
 function maskResource(
   { redactor }: Masking,
-  { key, address, id, effect, drifted, fingerprint, ...shown }: ScannedResource,
+  { key, address, id, effect, drifted, cause, fingerprint, ...shown }: ScannedResource,
 ): ScannedResource {
   return {
     key,
@@ -46,6 +50,7 @@ function maskResource(
     ...redactor.maskJson(shown),
     ...(id === undefined ? {} : { id }),
     ...(drifted ? { drifted } : {}),
+    ...(cause && { cause }),
     ...(fingerprint === undefined ? {} : { fingerprint }),
     ...(effect ? { effect } : {}),
   };

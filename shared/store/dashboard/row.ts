@@ -1,3 +1,4 @@
+import type { DriftCause } from '../../drift/format/record.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
@@ -35,6 +36,7 @@ export interface PendingChange {
   readonly change: ShownChange;
   /** Set if the resource has also drifted. Applying the change repairs the drift. */
   readonly drifted?: DriftedResource['kind'];
+  readonly cause?: DriftCause;
   /** When the drift was first detected, ISO 8601. */
   readonly firstSeen?: string;
 }
@@ -50,6 +52,7 @@ export interface DriftedResource {
   readonly label: string;
   /** `gone`: deleted. `replaced`: a different resource now has its name. */
   readonly kind: 'changed' | 'gone' | 'replaced';
+  readonly cause?: DriftCause;
   /** Includes values only if the op allows showing them. */
   readonly fields: readonly { readonly path: string; readonly before?: string; readonly after?: string }[];
   /** Set if a field is an undeclared part, which no repair reverts. */
@@ -80,6 +83,8 @@ export interface Pending extends Difference {
 }
 
 export interface Drift extends Difference {
+  /** How many resources the repair of a stack destroys, if any. */
+  readonly destroys?: Partial<Readonly<Record<'delete' | 'replace', number>>>;
   readonly resources: readonly DriftedResource[];
   readonly counts: DriftCounts;
   /** The resources that the row's checkbox reverts, in whole or in part. Absent if those are all of `counts`. */

@@ -51,10 +51,10 @@ export async function consultNewerScans(
   const shown = scanned.length > 0 ? ((await readShownReport(ports, run))?.overwrites ?? []) : [];
   const verdicts = scanned.flatMap(({ line, scan }) => {
     const effects = new Map(line.effects.map((effect) => [effect.address, effect]));
-    const seen = new Map(shown.filter((one) => one.line === line.id).map((one) => [one.key, one]));
+    const warned = new Map(shown.filter((one) => one.line === line.id).map((one) => [one.key, one]));
     const isSameCommit = scan.commit === run.commit;
     return scan.edits.map((edit) => {
-      const found = { line, edit, effect: effects.get(edit.address), seen: seen.get(resourceOf(edit)), isSameCommit };
+      const found = { line, edit, effect: effects.get(edit.address), warned: warned.get(resourceOf(edit)), isSameCommit };
       return { label: edit.label, verdict: evaluateEdit(ports, run, found) };
     });
   });
@@ -75,7 +75,7 @@ interface FoundEdit {
   readonly edit: ScannedEdit;
   /** The approved effect on the edited resource, and what the request said about it. */
   readonly effect: Effect | undefined;
-  readonly seen: Overwrite | undefined;
+  readonly warned: Overwrite | undefined;
   readonly isSameCommit: boolean;
 }
 
@@ -96,18 +96,18 @@ function evaluateEdit(ports: Pick<Ports, 'registry'>, run: Run, found: FoundEdit
 }
 
 /** A line in a cluster applies all of its objects if it applies any. A saved plan writes only the attributes that it lists. */
-function overwritesInStack({ line, edit, effect, seen, isSameCommit }: FoundEdit, inCluster: boolean): boolean {
+function overwritesInStack({ line, edit, effect, warned, isSameCommit }: FoundEdit, inCluster: boolean): boolean {
   const inCurrentPlan = effect && overwrittenByPlan(edit, effect, isSameCommit);
   const written = inCluster && line.effects.some(isWrite) ? edit.paths : inCurrentPlan;
   if (!written) return false;
-  if (!seen || (seen.kind === 'missing') !== (edit.drifted === 'missing')) return true;
-  return written.some(({ fingerprint }) => !seen.fingerprints.includes(fingerprint));
+  if (!warned || (warned.kind === 'missing') !== (edit.drifted === 'missing')) return true;
+  return written.some(({ fingerprint }) => !warned.fingerprints.includes(fingerprint));
 }
 
 /** Fingerprints of different commits may cover different fields. The line still compares the values before it writes. */
-function overwritesResource(run: Run, { edit, effect, seen, isSameCommit }: FoundEdit): boolean {
+function overwritesResource(run: Run, { edit, effect, warned, isSameCommit }: FoundEdit): boolean {
   if (effect && !isWrite(effect)) return !isDashboardRun(run);
-  return isSameCommit || !seen || edit.drifted === 'missing';
+  return isSameCommit || !warned || edit.drifted === 'missing';
 }
 
 const isSame = (one: Fingerprint | undefined, other: Fingerprint | undefined): boolean =>

@@ -1,5 +1,4 @@
 /** One outside edit from its scan to its repair, on the emulated installation with the real AWS provider. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { press } from '../../../functions/demo/harness/slack.ts';
 import { skipTo } from '../../../infra/local/idle.ts';
@@ -29,12 +28,13 @@ async function startInstallation() {
   const issue = () => harness.sim.state().github.repositories[0]?.issues?.at(-1) ?? expect.fail('no dashboard');
   /** Skips the waits of the next two minutes. */
   async function settle(): Promise<void> {
-    for (;;) {
+    async function isIdle(): Promise<boolean> {
       const due = await harness.emulator.nextDue();
-      if (due !== undefined && due - Date.now() > 120_000) return;
-      if (due !== undefined) skipTo(due);
-      await sleep(50);
+      if (due === undefined || due - Date.now() > 120_000) return due !== undefined;
+      skipTo(due);
+      return false;
     }
+    await expect.poll(isIdle, { timeout: 600_000 }).toBe(true);
   }
   let merges = 0;
   return {

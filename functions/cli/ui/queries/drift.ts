@@ -1,3 +1,4 @@
+import { causeTexts } from '../../../../shared/drift/format/causes.ts';
 import { hasDrift } from '../../../../shared/drift/format/read-document.ts';
 import type { Attribute, DriftRecord, Status, Unobserved } from '../../../../shared/drift/format/record.ts';
 import { rollUpByBlock, rollUpOrder } from '../../../../shared/drift/format/roll-up.ts';
@@ -101,6 +102,7 @@ function recordView(record: DriftRecord): DriftRecordView {
   const { address, status, read, attributes = [], unobserved, attributesUnobserved, fellBackFrom, ownership } = record;
   const why = ({ reason, detail }: Unobserved): string => detail ?? reason.replace('-', ' ');
   const notes = [
+    ...causeTexts(record).map((text) => text.charAt(0).toUpperCase() + text.slice(1)),
     unobserved && `Not observed: ${why(unobserved)}`,
     attributesUnobserved && `Attributes not observed: ${why(attributesUnobserved)}`,
     ...setApartTexts(record).map((text) => `Not drift, ${text}`),

@@ -29,7 +29,7 @@ export function isSameDocument(a: Value, b: Value): boolean {
 /** Whether two values are equal if every list is a set, and null stands for any empty or zero value. */
 export const isSameSet = (a: Json, b: Json): boolean => setForm(a) === setForm(b);
 
-const documentForm = (document: Json): string =>
+export const documentForm = (document: Json): string =>
   isMap(document) && 'Statement' in document ? policyForm(document) : exactForm(document);
 
 const exactForm = (value: Json): string => (isList(value) ? `[${value.map(exactForm)}]` : formOf(value, exactForm));
