@@ -48,16 +48,16 @@ export const stack: Chapter = {
     await applyByHand(context, tool, root, 3);
     const { number } = await dashboardOf(context, '0 pending');
     page.run(await rescan(context, number, 'robin'));
-    await dashboardOf(context, '1 pending');
+    await dashboardOf(context, '1 drifted');
     page.step(
       'lou applies the module manually with a different size, and robin selects “Rescan all”',
-      `#${number} shows the stack with pending changes`,
+      `#${number} shows the stack as changed by an apply outside Lockkeeper`,
     );
-    const applied = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
+    const applied = await selectCheckbox(context, number, 'repair', 'robin', 'shop');
     page.run(applied, 'ticked');
     const lines = statuses(await reportOf(context, applied));
     check(applied.outcome === 'complete', 'the run requested from the dashboard is complete', lines);
-    await dashboardOf(context, '0 pending');
+    await dashboardOf(context, '2 in sync');
     page.step(
       'robin selects the stack’s checkbox',
       'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them',
