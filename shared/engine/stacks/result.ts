@@ -1,7 +1,7 @@
 /** Converts a tool job's outcome to line result fields. */
 
-import { hasDrifted } from '../../drift/format/record.ts';
 import { causeText } from '../../drift/format/causes.ts';
+import { hasDrifted } from '../../drift/format/record.ts';
 import type { Problem } from '../../errors/error.ts';
 import {
   savedPlansPrefix,

@@ -208,8 +208,8 @@ test('a scan finds drift in a skipped stack, a release leaves the finding, and a
   self.state().live.set('thing.a', 'by hand');
   await scan(self);
   await pushed(harness, commit(self, net), net);
-  // The push also rescans the drifted stack.
-  expect(self.jobs()).toEqual(['plan-and-apply', 'plan', 'plan']);
+  // The drifted stack is also scanned at the push, and after the release.
+  expect(self.jobs()).toEqual(['plan-and-apply', 'plan', 'plan', 'plan']);
   expect(rowsNow(harness).find(({ line }) => line === 'net')?.drift).toMatchObject({ counts: { changed: 1 } });
   expect(harness.memory.items().filter((item) => 'drifted' in item)).toHaveLength(1);
   await scan(self);

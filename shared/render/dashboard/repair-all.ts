@@ -2,7 +2,7 @@ import { repairAllOf } from '../../store/dashboard/offered-checkboxes.ts';
 import { type DriftedResource, type Row, repairCounts } from '../../store/dashboard/row.ts';
 import { count } from '../text/labels.ts';
 import type { DashboardData } from './dashboard-data.ts';
-import { renderCheckbox } from './row-checkboxes.ts';
+import { destroysWarning, renderCheckbox } from './row-checkboxes.ts';
 import { rowName } from './row-text.ts';
 
 /** One checkbox for each plan and environment in which several rows have a Repair checkbox. */
@@ -12,7 +12,7 @@ export function renderRepairAll(rows: readonly Row[], facts: DashboardData): str
     const all = repairAllOf(ofPlace);
     if (!all) return [];
     const { plan, environment } = ofPlace[0] as Row;
-    const text = `**Repair all** of ${rowName({ plan, environment })}: ${summaryOf(all.rows)}`;
+    const text = `**Repair all** of ${rowName({ plan, environment })}: ${summaryOf(all.rows)}${destroysWarning(all.rows.flatMap(({ drift }) => drift ?? []))}`;
     return renderCheckbox({ box: 'repair-all', plan, environment, run: all.run, digest: all.digest }, text, facts);
   });
 }

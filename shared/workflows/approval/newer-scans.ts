@@ -54,7 +54,13 @@ export async function consultNewerScans(
     const warned = new Map(shown.filter((one) => one.line === line.id).map((one) => [one.key, one]));
     const isSameCommit = scan.commit === run.commit;
     return scan.edits.map((edit) => {
-      const found = { line, edit, effect: effects.get(edit.address), warned: warned.get(resourceOf(edit)), isSameCommit };
+      const found = {
+        line,
+        edit,
+        effect: effects.get(edit.address),
+        warned: warned.get(resourceOf(edit)),
+        isSameCommit,
+      };
       return { label: edit.label, verdict: evaluateEdit(ports, run, found) };
     });
   });

@@ -5,7 +5,12 @@ policy:
   events: { push: [production] }
   environments:
     production:
-      drift: { enabled: true, schedule: 1h, ignore: [{ line: net, reason: tuned by hand }, { line: env, reason: tuned by hand }] }
+      drift:
+        {
+          enabled: true,
+          schedule: 1h,
+          ignore: [{ line: net, reason: tuned by hand }, { line: env, reason: tuned by hand }],
+        }
       stacks: {}
       slack: { channel: C0RELEASES }
       approvers: [{ github: robin, slack: U0000ROBIN, aws: "arn:aws:iam::111122223333:user/robin" }]

@@ -13,6 +13,12 @@ steps:
   - schedule: 15
     expect: { found: { env: { drifted: ["env:preview:feat:MODE"], notified: 1 } } }
   - command: reconcile env --branch main
-    expect: { status: complete, findings: { partial: true }, found: { env: { drifted: [], notified: 0, clean: true } }, notices: [] }
+    expect:
+      {
+        status: complete,
+        findings: { partial: true },
+        found: { env: { drifted: [], notified: 0, clean: true } },
+        notices: [],
+      }
   - schedule: 60
     expect: { findings: { env: { drifted: {}, news: 0 } }, notices: [] }
