@@ -49,7 +49,7 @@ export interface Observed {
 const isRead = ({ method }: LoggedRequest): boolean => method === 'GET' || method === 'HEAD';
 
 /** The scan of the lines with findings that follows a run. Expectations are about that run. */
-function isFollowUpScan(run: Run, others: readonly Run[]): boolean {
+export function isFollowUpScan(run: Run, others: readonly Run[]): boolean {
   const scan = scanOf(run);
   return scan?.lines !== undefined && others.some(({ id }) => id === scan.slot);
 }

@@ -1,6 +1,7 @@
 /** An installation at one moment of a scenario, with everything around it, and what the release did from there on. */
 import { z } from 'zod';
 import { createFixture, type Outcome, type ScenarioFixture } from '../../scenarios/fixture.ts';
+import { isFollowUpScan } from '../../scenarios/observed.ts';
 import { playStep } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
 import type { ClockedCloud } from '../../support/harness/cloud.ts';
@@ -100,7 +101,9 @@ async function loadStores({ house }: ScenarioFixture, from: Moment): Promise<voi
 /** Everything so far. `writes` and `commands` only grow. */
 export function resultOf({ house }: ScenarioFixture, { exit, problem, answer }: Outcome = {}): StepResult {
   const code = (problem ?? answer?.problem)?.code;
-  const runs = house.runs().map(({ id, environment, scope }) => {
+  // The releases started no such scans, and a scan writes nothing.
+  const released = house.runs().filter((run, _at, all) => !isFollowUpScan(run, all));
+  const runs = released.map(({ id, environment, scope }) => {
     const { status = 'unreported', lines = [] } = house.report(id) ?? {};
     return [environment, scope, status, ...lines.map((line) => `${line.id}:${line.status}`)].join(' ');
   });
