@@ -1,7 +1,8 @@
 /** A finished apply proves nothing about drift. The row keeps its findings until the scan that follows has read them. */
 
+import { definedFields } from '../../json/defined-fields.ts';
 import { countOf } from '../../render/text/group-changes.ts';
-import type { DriftedResource, Source } from '../../store/dashboard/row.ts';
+import type { DriftedResource, Pending, PendingChange, Source } from '../../store/dashboard/row.ts';
 import type { RowContent, RowPatch } from '../../store/dashboard/row-store.ts';
 
 /** Ends the row's pending changes. Those that had also drifted stay, as drift. */
@@ -30,6 +31,21 @@ export function afterPendingApplied({ pending, drift }: RowContent, source: Sour
     pending: undefined,
     drift: { ...source, ...drift, resources, counts, repairs: drift?.repairs ?? drift?.counts ?? {} },
   };
+}
+
+/** Replaces the row's pending changes with a run's plan. Those that had also drifted keep that mark, or stay as drift. */
+export function afterNewPlan(before: RowContent, planned: Pending | undefined, source: Source): RowPatch {
+  const { pending } = before;
+  if (!pending) return { pending: planned };
+  const nameOf = ({ line, change }: PendingChange): string => JSON.stringify([line, change.label]);
+  const earlier = new Map(pending.changes.map((one) => [nameOf(one), one]));
+  const changes = (planned?.changes ?? []).map((one): PendingChange => {
+    const { drifted, firstSeen } = earlier.get(nameOf(one)) ?? {};
+    return { ...one, ...definedFields({ drifted, firstSeen }) };
+  });
+  const names = new Set(changes.map(nameOf));
+  const ended = { ...pending, changes: pending.changes.filter((one) => !names.has(nameOf(one))) };
+  return { ...afterPendingApplied({ ...before, pending: ended }, source), pending: planned && { ...planned, changes } };
 }
 
 /** What a read of the whole row says about its last repair. @param now the drift that the read found. */

@@ -17,6 +17,7 @@ import {
 } from '../../store/dashboard/row.ts';
 import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { readHead } from '../../store/ledger/head.ts';
+import { afterNewPlan } from './drift-after-run.ts';
 import { migrationWarning } from './migration-warning.ts';
 import { isNewerOpen, isShownOnDashboard, recordOpenRun, rowAddressOf, toOpenRun } from './record-run.ts';
 import { countByKind, countedAs, groupPending, stableSource, truncateChanges } from './row-changes.ts';
@@ -55,14 +56,14 @@ async function putPlanned(
       return withoutUndefined({ ...before, open, migrations, overwrites });
     const pending =
       digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
-    const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
+    const row = { ...before, ...afterNewPlan(before, pending, source) };
+    const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(row.drift) };
     return withoutUndefined({
-      ...before,
+      ...row,
       open,
       migrations,
       overwrites,
       failed: failureIn(lines, source),
-      pending,
       ...drift,
       lastRead: source,
     });
