@@ -38,7 +38,8 @@ export type Rule =
   | 'internal-error'
   | ('not-soaked' | 'went-back' | 'denied-write' | 'not-approved' | 'outside-window' | 'not-converged')
   | ('frozen-write' | 'unattended' | 'released-alone' | 'status-false' | 'unchecked')
-  | ('rollback-unreleased' | 'rollback-destructive' | 'rollback-delayed' | 'fault-returned');
+  | ('rollback-unreleased' | 'rollback-destructive' | 'rollback-delayed' | 'fault-returned')
+  | ('false-in-sync' | 'finding-lost' | 'checkbox-lost' | 'finding-stays' | 'repair-false');
 
 export class Violation extends Error {
   readonly rule: Rule;
@@ -148,7 +149,12 @@ function finishedLines({ lines }: Result['report'], declared: readonly Line[], r
   return finished;
 }
 
-export function createOracle(repositories: readonly Repository[], initial: Resources): Oracle {
+/** @param isExcused whether a green apply may leave a resource as it is, because of an outside edit. */
+export function createOracle(
+  repositories: readonly Repository[],
+  initial: Resources,
+  isExcused: (key: string) => boolean,
+): Oracle {
   const scopes: Scope[] = [];
   let live = initial;
   const changes: Change[] = [];
@@ -338,6 +344,7 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       const key = keyOf(declared, scope);
       const resource = live.get(key);
       if (!resource || !isSatisfied(declared, scope)) {
+        if (isExcused(key)) continue;
         const keys = [declared, declared.from].flatMap((one) => (one ? [one.key, one.branchKey] : []));
         if (meanwhile.some((change) => keys.includes(change.key) && isAllowed(change, scope, declared, false)))
           continue;
@@ -445,6 +452,7 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     leftovers,
     edited(resources) {
       live = resources;
+      for (const { holds } of scopes) for (const key of holds.keys()) if (!resources.has(key)) holds.delete(key);
     },
     repositoriesChanged() {
       for (const repository of repositories)

@@ -2,6 +2,8 @@
 
 import type { PurposeName } from '../../../shared/model/run/purpose.ts';
 import { type Random, randomOf } from '../interleaving/random.ts';
+import { rowsOf, rowText } from './drift/dashboard.ts';
+import { createDriftOracle, type DriftOracle } from './drift/oracle.ts';
 import { createChecksOracle } from './gates/checks.ts';
 import { createGateOracle } from './gates/oracle.ts';
 import type { Host, OpenHost, Watcher } from './hosts/host.ts';
@@ -31,7 +33,12 @@ const maxApprovalRounds = 6;
 /** Enough for two soaks in each environment, a release's turn and both times that the window closes. */
 const maxQuietRounds = 12;
 
-const troubleTexts = { fails: 'an apply fails', slow: 'an apply is slow', unhealthy: 'a check fails' };
+const troubleTexts = {
+  fails: 'an apply fails',
+  slow: 'an apply is slow',
+  unhealthy: 'a check fails',
+  unreadable: 'a read fails',
+};
 
 /** @param ending `stop` leaves the scopes as they are after the last step. */
 export async function playHistory(
@@ -72,6 +79,7 @@ export async function playHistory(
       judged(() => rollbacks.worked(actor, live, resources));
       live = resources;
       judged(() => checks?.worked(actor, trace.length > traced));
+      judged(() => drift?.worked(actor, resources));
       judged(() => oracle.worked(actor, resources));
       judged(() => gates?.worked(actor, resources));
     },
@@ -88,6 +96,21 @@ export async function playHistory(
       judged(() => oracle.reported(result));
       judged(() => rollbacks.reported(result));
       judged(() => gates?.reported(result));
+      judged(() => drift?.reported(result));
+    },
+    scanned(scan) {
+      if (!drift || violation) return;
+      const findings = scan.records.filter(({ status }) => status !== 'in-sync' && status !== 'undeclared');
+      trace.push(
+        `  scan of ${scan.environment}: ${findings.map(({ member, address, status }) => `${member} ${address} ${status}`).join(', ') || 'clean'}`,
+      );
+      judged(() => drift.scanned(scan));
+    },
+    shown(body) {
+      if (!drift || violation) return;
+      const rows = rowsOf(body);
+      trace.push(`    dashboard: ${rows.map(rowText).join('; ')}`);
+      judged(() => drift.shown(rows));
     },
     struck(trouble, actor) {
       trace.push(`    ${troubleTexts[trouble]}`);
@@ -107,7 +130,9 @@ export async function playHistory(
   };
   const host: Host = await open(repositories, watcher);
   let live = host.resources();
-  const oracle = createOracle(repositories, live);
+  const oracle = createOracle(repositories, live, (key) => drift?.excuses(key) === true);
+  const drift: DriftOracle | undefined =
+    repositories[0]?.scans && createDriftOracle(repositories[0], live, oracle.seen);
   const gates =
     gated && host.now && repositories[0] ? createGateOracle(repositories[0], live, host.now, oracle.seen) : undefined;
   const checks = repositories[0]?.gates.checks ? createChecksOracle(repositories[0], oracle.seen) : undefined;
@@ -126,7 +151,9 @@ export async function playHistory(
       live = host.resources();
       oracle.edited(live);
       gates?.edited(live);
+      drift?.edited(live);
     },
+    accepted: (environment, line) => drift?.accepted(environment, line),
   });
   const { perform } = users;
 
@@ -149,6 +176,7 @@ export async function playHistory(
     await host.work(Number.POSITIVE_INFINITY, random);
     const statuses = repositories[0]?.gated && (await host.channels?.status());
     judged(() => rollbacks.settled(statuses || []));
+    judged(() => drift?.settled());
     if (!statuses) return;
     inbox.read(statuses);
     judged(() => gates?.settled(statuses));

@@ -1,11 +1,14 @@
 /** Plays the history of a seed, and explains a failure. */
+import { generateDriftHistory } from './model/drift-history.ts';
 import { generateHistory, type History, type Profile } from './model/generate.ts';
 import { type Outcome, playHistory } from './play.ts';
 import { shrink } from './shrink.ts';
 import { type VariantName, variants } from './variants.ts';
 
-export const historyOf = (variant: VariantName, seed: number, changes: Partial<Profile> = {}): History =>
-  generateHistory(seed, { ...variants[variant].profile, ...changes });
+export function historyOf(variant: VariantName, seed: number, changes: Partial<Profile> = {}): History {
+  const profile = { ...variants[variant].profile, ...changes };
+  return (profile.drift ? generateDriftHistory : generateHistory)(seed, profile);
+}
 
 export const play = (variant: VariantName, history: History): Promise<Outcome> =>
   playHistory(history, variants[variant].open);

@@ -16,6 +16,9 @@ export type VariantName =
   | 'gates'
   | 'checks'
   | 'rollbacks'
+  | 'drift'
+  | 'driftCli'
+  | 'driftPostgres'
   | 'releases'
   | 'services'
   | 'migrations'
@@ -76,6 +79,14 @@ const migrationProfile = (more: Pick<Line, 'skipped' | 'lagging'>): Variant['pro
     'advice',
   ],
 });
+
+/** The CLI has no dashboard and no schedule, and its host neither a fake tool nor trouble. */
+const localDrift: Profile = {
+  kinds: [['variables'], ['variables', 'variables']],
+  length: 8,
+  drift: true,
+  without: ['tick', 'wait', 'trouble'],
+};
 
 export const variants: Readonly<Record<VariantName, Variant>> = {
   installation: {
@@ -139,6 +150,17 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
     },
     open: (...given) => variants.installation.open(...given),
   },
+  /** An installation with a dashboard, whose variables and stacks are edited by hand. */
+  drift: {
+    profile: {
+      kinds: [['root'], ['variables'], ['root', 'root'], ['variables', 'variables'], ['root', 'variables']],
+      length: 10,
+      drift: true,
+    },
+    open: (...given) => variants.installation.open(...given),
+  },
+  driftCli: { profile: localDrift, open: openCli },
+  driftPostgres: { profile: localDrift, open: openOnPostgres },
   /** An installation that releases to a cluster. */
   releases: {
     profile: { kinds: [['release'], ['release', 'database']], length: 9 },

@@ -14,6 +14,7 @@ import type { Context } from '../../../../functions/cli/model/context.ts';
 import type { Invocation } from '../../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../../functions/cli/model/result.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
+import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
@@ -22,7 +23,8 @@ import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { suggestionsIn } from '../../../scenarios/advice/suggestions.ts';
 import { type Branch, branchOf, environmentsOf, isLive, plansOf, type Repository } from '../model/repository.ts';
 import { type Checkout, createCheckout } from './checkout.ts';
-import type { Actor, Host, Resource, Resources, Watcher } from './host.ts';
+import { handEdits, setVariable } from './hand-edits.ts';
+import type { Actor, Host, Resource, Resources, Scan, Watcher } from './host.ts';
 import { prepareProviders, providerResources } from './resources.ts';
 
 interface Job {
@@ -115,6 +117,17 @@ export async function openCli(
     for (const { id, request } of runs) if (id === run) watcher.started(request.purpose.name);
   }
 
+  function reportScan({ document }: CommandResult): void {
+    const {
+      error,
+      run,
+      member: plan,
+      environment,
+      records,
+    } = document as unknown as ReadDocument & Scan & { member: string };
+    if (!error) watcher.scanned({ run, plan, environment, records });
+  }
+
   async function command(repository: Repository, branch: Branch, words: readonly string[]): Promise<void> {
     const checkout = checkouts.get(repository) as Checkout;
     const folder = stateUrl ? checkout.clone(branch) : checkout.switchTo(branch);
@@ -134,6 +147,7 @@ export async function openCli(
     const report = result.report ?? result.removals?.[0];
     const actor = report && actorOf(repository, branch, typed, report);
     await worked(actor);
+    if (typed.command === 'drift') reportScan(result);
     if (!actor) return;
     actors.set(actor.run, actor);
     if (typed.command === 'plan' || typed.command === 'clean-up') await notePurpose(folder, typed, report);
@@ -163,6 +177,7 @@ export async function openCli(
 
   return {
     resources,
+    editByHand: handEdits(resources, setVariable(sim.control, resources)),
     command,
     publish(repository, { event, branch }) {
       if (event === 'moved') checkouts.get(repository)?.push(branch);

@@ -11,16 +11,24 @@ import { type FakeState, fakeStacks, toolFailed } from '../../../support/ports/f
 import { checkLine } from '../model/gates.ts';
 import { laggingMigration, outsideSql, skippedMigration } from '../model/lines.ts';
 import { repositoryNames } from '../model/repository.ts';
+import type { SetByHand } from './hand-edits.ts';
 import type { Resource } from './host.ts';
+import { newTags, type Tags, withTags } from './unset-tags.ts';
 
 export const stateFolder = '/states';
 
-/** Returns a function that lists the resources of all states. */
-export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'runner'>): () => [string, Resource][] {
+interface FakeTool {
+  /** Lists the resources of all states. */
+  resources(): [string, Resource][];
+  readonly setByHand: SetByHand;
+}
+
+export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'runner'>): FakeTool {
   const stacks = fakeStacks(bucket, runner);
   stacks.checksNewStates = true;
   const states = new Map<string, FakeState>();
   const ids = new Map<string, string>();
+  const tags = new Map<FakeState, Tags>();
   let created = 0;
 
   function stateNamed(name: string): FakeState {
@@ -98,7 +106,24 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     const guarded = /"terraform_data" "(\w+)"[^}]*prevent_destroy = true/.exec(code)?.[1];
     if (work.destroys && state.recorded.has(`thing.${guarded}`)) return failed('plan-failed');
     stacks.states.set(stackKey(work.root), state);
+    // An edit that the configuration has taken over is no drift.
+    for (const [name, value] of Object.entries(work.variables))
+      if (state.recorded.has(`thing.${name}`) && state.live.get(`thing.${name}`) === value)
+        state.recorded.set(`thing.${name}`, String(value));
+    if (code.includes('"terraform_data" "tags"')) tagged.add(work);
     return undefined;
+  };
+
+  const tagged = new WeakSet<ToolWork>();
+  const { tool } = runner;
+  runner.tool = async (work, at) => {
+    const outcome = await tool(work, at);
+    if (typeof outcome === 'string' || !tagged.has(work)) return outcome;
+    const state = stacks.state(stackKey(work.root));
+    const known = tags.get(state);
+    if (outcome.did === 'applied' && work.destroys) tags.delete(state);
+    else if (outcome.did === 'applied') tags.set(state, known ?? newTags());
+    return known && !work.destroys ? withTags(known, work, outcome) : outcome;
   };
 
   // As with manifests, a revert has the same saved plan as the release that it returns to.
@@ -106,10 +131,21 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
   const installed = (): [string, Resource][] =>
     [...releases].map(([key, { lineage, live }]) => [`release ${key}`, { id: lineage, value: live['mode'] ?? '' }]);
 
-  return () => {
-    const live = [...states].flatMap(([name, state]) =>
-      [...state.live].map(([address, value]) => ({ key: `root ${name} ${address.slice(6)}`, value })),
-    );
+  const setByHand: SetByHand = (key, value) => {
+    const [kind, name = '', thing] = key.split(' ');
+    const state = kind === 'root' ? states.get(name) : undefined;
+    if (!state || (thing === 'tags' && value === undefined)) return false;
+    if (thing === 'tags') Object.assign(tags.get(state) ?? {}, { live: value });
+    else if (value === undefined) state.live.delete(`thing.${thing}`);
+    else state.live.set(`thing.${thing}`, value);
+    return true;
+  };
+
+  function resources(): [string, Resource][] {
+    const live = [...states].flatMap(([name, state]) => [
+      ...[...state.live].map(([address, value]) => ({ key: `root ${name} ${address.slice(6)}`, value })),
+      ...[tags.get(state) ?? []].flat().map(({ live: value }) => ({ key: `root ${name} tags`, value })),
+    ]);
     for (const key of ids.keys()) if (!live.some((one) => one.key === key)) ids.delete(key);
     for (const { key } of live) if (!ids.has(key)) ids.set(key, `thing-${++created}`);
     return [
@@ -117,5 +153,7 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
       ...apps,
       ...installed(),
     ];
-  };
+  }
+
+  return { resources, setByHand };
 }

@@ -1,11 +1,12 @@
 /** What the player needs from a place where Lockkeeper runs, and what it learns from there. */
 import type { ConsoleAction } from '../../../../events/console-request.ts';
+import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
 import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Random } from '../../interleaving/random.ts';
-import type { CiReport, RepositoryEvent, Trouble } from '../model/move.ts';
+import type { CiReport, HandEdit, RepositoryEvent, Trouble } from '../model/move.ts';
 import type { Person } from '../model/people.ts';
 import type { Branch, Commit, Repository } from '../model/repository.ts';
 
@@ -64,12 +65,25 @@ export interface Result {
   text(): string;
 }
 
+/** The drift report of a scan. */
+export interface Scan {
+  readonly run: string;
+  readonly plan: string;
+  readonly environment: string;
+  /** The lines that it tried to read. Default: all. */
+  readonly lines?: readonly string[];
+  readonly records: readonly DriftRecord[];
+}
+
 export interface Watcher {
   /** Called after each piece of work, with the resources as they are then. */
   worked(actor: Actor | undefined, resources: Resources): void;
   /** A run has ended or paused. */
   reported(result: Result): void;
-  /** A step's trouble has met an apply. */
+  scanned(scan: Scan): void;
+  /** Lockkeeper has written the dashboard's body. */
+  shown(body: string): void;
+  /** A step's trouble has met an apply or a scan. */
   struck(trouble: Trouble, actor: Actor | undefined): void;
   /** A run with this purpose has begun. The CLI tells only of plans and clean-ups, which have purposes of their own there. */
   started(purpose: PurposeName): void;
@@ -99,6 +113,8 @@ export interface Channels {
 export interface Host {
   readonly channels?: Channels;
   resources(): Resources;
+  /** @returns whether the target has changed. */
+  editByHand(edit: HandEdit): boolean;
   /** Makes the change at the code host. Its webhook or CI job waits for `work`. */
   publish(repository: Repository, event: RepositoryEvent, user?: Person): void;
   /** Runs a command line, without the program's name, in a checkout of the branch. An installation calls `accepted` unless it refuses. */

@@ -15,7 +15,9 @@ import { reportOfJson } from '../../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../../shared/model/run/run-codec.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { scanDocument } from '../../../../shared/reporting/drift/scan-document.ts';
 import type { Ports, Timing } from '../../../../shared/runtime/ports.ts';
+import { findingsCodec, findingsKey } from '../../../../shared/store/scans/store-findings.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
 import { awsAccess } from '../../../contract/aws-access.ts';
 import { stackAs } from '../../../support/harness/cli-api.ts';
@@ -39,6 +41,7 @@ import { untrueDeployments, withDeployments } from './deployments.ts';
 import { directCloud } from './direct-cloud.ts';
 import { installFakeTool, stateFolder } from './fake-tool.ts';
 import { cachedGitHub } from './github.ts';
+import { handEdits, setVariable } from './hand-edits.ts';
 import type { Actor, Host, Resources, Watcher } from './host.ts';
 import { watchNotifications, withNotify } from './notifications.ts';
 import { overLimit, untended, withPreviewRules } from './previews.ts';
@@ -74,13 +77,18 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const { memory, queues, bucket } = harness;
   const handlers = handlersOf(harness, { allows: () => true });
   const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
-  const stackResources = installFakeTool(harness);
-  const troubles = installTroubles(harness, clock.now, (trouble) => {
-    const run = runOfMail(poller.current());
-    watcher.struck(trouble, run && actorIn(run));
-  });
+  const tool = installFakeTool(harness);
+  const troubles = installTroubles(
+    harness,
+    clock.now,
+    (trouble) => {
+      const run = runOfMail(poller.current());
+      watcher.struck(trouble, run && actorIn(run));
+    },
+    () => runOfMail(poller.current())?.kind === 'drift',
+  );
   const falseNotifications = watchNotifications(harness);
-  const resources = (): Resources => new Map([...providerResources(cloud.state), ...stackResources()]);
+  const resources = (): Resources => new Map([...providerResources(cloud.state), ...tool.resources()]);
   const shas = new Map<Commit, string>();
   const commits = new Map<string, Commit>();
   const [waiting, delivered]: [Delivery[], Delivery[]] = [[], []];
@@ -92,6 +100,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   let shuffle: Random | undefined;
   let interrupted = false;
   let lost = 0;
+  let shownWrites = 0;
   let sweptAt = clock.now();
 
   function overridePorts({ redactor }: Ports): Partial<Ports> {
@@ -135,6 +144,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
     const run = init.method === 'GET' ? undefined : runOfMail(poller.current());
     if (run?.phase === 'applying' && ['apply', 'rollback'].includes(deedOf(run)) && troubles.refusesWrite())
       return Response.json({ message: 'Refused.' }, { status: 400 });
+    if (troubles.refusesRead()) return Response.json({ message: 'Refused.' }, { status: 403 });
     return fetch(url, init);
   }
 
@@ -144,7 +154,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const hosted = new Map<Repository, HostedRepository>();
   for (const [index, repository] of repositories.entries()) {
     const place = { ...structuredClone(template), id: template.id + index, name: repository.name };
-    if (repository.gated) place.people = roles;
+    if (repository.gated || repository.scans) place.people = roles;
     cloud.state.github.repositories.push(place);
     hosted.set(repository, place);
     place.branches['main'] = shaOf(repository, repository.main.tip);
@@ -248,6 +258,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
     );
     seenWrites = memory.writes.length;
     for (const id of touched) report(runOf(id));
+    for (const id of touched) reportScan(runOf(id));
+    showDashboard();
     for (const [id, accepted] of commands) {
       const { pk, sk } = commandKey(id);
       const record = memory.peek(pk, sk);
@@ -286,6 +298,24 @@ export async function openInstallation(repositories: readonly Repository[], watc
     const text = (): string =>
       (printed ??= runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 }));
     watcher.reported({ actor: actorIn(run), commit: commits.get(run.commit), report, text });
+  }
+
+  function reportScan(run: Run | undefined): void {
+    const key = findingsKey(run?.id ?? '');
+    const body = run?.kind === 'drift' && run.phase === 'done' ? bucket.bodies(key).at(-1) : undefined;
+    if (body === undefined || reported.has(key)) return;
+    reported.set(key, body);
+    const findings = findingsCodec.decode(JSON.parse(body));
+    const { records } = scanDocument(findings);
+    const { plan, environment, lines } = findings;
+    watcher.scanned({ run: findings.run, plan, environment, lines: lines.map(({ id }) => id), records });
+  }
+
+  function showDashboard(): void {
+    const { writes, kept, body } = github.written.issues;
+    const issue = kept.at(-1);
+    if (issue && writes > shownWrites) watcher.shown(body(issue.number));
+    shownWrites = writes;
   }
 
   /** Delivers a webhook or a message that is due. Returns false if there is none. */
@@ -330,6 +360,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       announce,
     }),
     resources,
+    editByHand: handEdits(resources, setVariable(control, resources), tool.setByHand),
     publish,
     async command(repository, branch, words, user, accepted) {
       const { id, owner, name } = hostedOf(repository);

@@ -1,4 +1,4 @@
-/** Makes the applies of one step fail halfway or in their check, or take longer than a lease and a sweep. */
+/** Makes the applies of one step fail halfway or in their check, or take longer than a lease and a sweep. It also makes scans fail. */
 
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { Harness } from '../../../support/harness/harness.ts';
@@ -17,6 +17,8 @@ export interface Troubles {
   isSlow(): boolean;
   /** Whether the provider refuses this write of an apply. */
   refusesWrite(): boolean;
+  /** Whether the provider refuses this read. */
+  refusesRead(): boolean;
 }
 
 /** Wraps the runner's tool, so call it after the fakes are installed. */
@@ -24,6 +26,7 @@ export function installTroubles(
   { runner }: Pick<Harness, 'runner'>,
   now: () => number,
   struck: (trouble: Trouble) => void,
+  isScanning: () => boolean,
 ): Troubles {
   let trouble: Trouble | undefined;
   let writes = 0;
@@ -39,8 +42,15 @@ export function installTroubles(
 
   const fails = (): boolean => strikes('fails');
 
+  function refusesRead(): boolean {
+    const isRefused = trouble === 'unreadable' && isScanning();
+    if (isRefused) struck('unreadable');
+    return isRefused;
+  }
+
   const { tool } = runner;
   runner.tool = async (work, at) => {
+    if (refusesRead()) return { format: 1, toolOutput: '', ...toolFailed('plan-failed') };
     if (work.do === 'plan' || work.destroys) return tool(work, at);
     if (verbOf(work) === checkLine && strikes('unhealthy'))
       return { format: 1, toolOutput: '', ...toolFailed('apply-failed') };
@@ -71,6 +81,7 @@ export function installTroubles(
       [trouble, writes] = [next, 0];
     },
     isSlow: () => [...ends.values()].some((end) => end > now()),
+    refusesRead,
     // The second one, so that there is something to roll back.
     refusesWrite: () => trouble === 'fails' && ++writes === 2 && fails(),
   };

@@ -9,7 +9,7 @@ import { isProducer, type Line, type LineKindName } from './lines.ts';
 import type { Move, Trouble } from './move.ts';
 import { type MoveName, moves, performStep, type Step, weighted } from './moves.ts';
 import { createRepository, type PreviewRules, type Repository, repositoryNames } from './repository.ts';
-import type { Tree } from './tree.ts';
+import type { Scans, Tree } from './tree.ts';
 
 export interface History {
   /** The environments that a push to the default branch applies to. */
@@ -21,6 +21,8 @@ export interface History {
   readonly gated?: true;
   /** Where they differ from the default. */
   readonly gates?: Partial<Gates>;
+  /** People edit the targets, and the policy has a dashboard. */
+  readonly scans?: Scans;
   /** The history ends once production has caught up, without removing its scopes. That saves a third of its time. */
   readonly keepsScopes?: true;
   readonly steps: readonly Step[];
@@ -39,6 +41,8 @@ export interface Profile {
   readonly gated?: true;
   /** With `gated`: the gates that are not left to chance. */
   readonly gates?: Partial<Gates>;
+  /** The history is about outside edits. Its first release has a line for each entry of the chosen `kinds`. */
+  readonly drift?: true;
   /** The share of histories that have rollbacks. */
   readonly rollbacks?: number;
   /** The weight of the move `replace`, in a single repository. */

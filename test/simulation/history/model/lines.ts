@@ -10,7 +10,7 @@ export interface Line {
   readonly value?: string;
   /** Every scope declares the same resource, where it would otherwise get its own. */
   readonly shared?: boolean;
-  /** Variables: ids of the lines whose connection strings they hold, and whether there is one more literal. */
+  /** Variables: ids of the lines whose connection strings they hold, and whether there is one more literal. A root can have one too. */
   readonly from?: readonly string[];
   readonly extra?: boolean;
   /** Variables: the line overrides its provider block with a second project. */
@@ -22,6 +22,10 @@ export interface Line {
   readonly state?: string;
   readonly guarded?: boolean;
   readonly broken?: boolean;
+  /** Roots: `when_changed`. */
+  readonly whenChanged?: boolean;
+  /** Roots: one more resource, whose only argument is left unset. */
+  readonly tags?: boolean;
   /** Objects: what deploys it. */
   readonly tool?: keyof typeof clusterOps;
   /** Roots that exist already: a Terragrunt unit that its `exclude` block switches off. Never generated. */
@@ -224,35 +228,39 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
         shared: name === 'legacy' || random.chance(0.3),
       };
     },
-    render: ({ name = '', path, value, shared, excluded }) => ({
+    render: ({ name = '', path, value, shared, excluded, extra, whenChanged }) => ({
       adapter: 'terraform',
       op: 'root',
       tool: excluded ? 'terragrunt' : 'tofu',
       path,
       ...(!shared && { workspace: '${ctx.env}-${ctx.scope}' }),
       ...(hasSetup(value) && { setup: ['cp', 'main.tf.in', 'main.tf'] }),
-      variables: { [name]: value },
+      ...(whenChanged && { when_changed: true }),
+      variables: { [name]: value, ...(extra && { extra: 'on' }) },
     }),
-    files: ({ name, path, state, value, guarded, broken, excluded }, { folder }) => ({
+    files: ({ name, path, state, value, guarded, broken, excluded, extra, tags }, { folder }) => ({
       ...(excluded && { [`${path}/terragrunt.hcl`]: 'exclude {\n  if = true\n  actions = ["all"]\n}\n' }),
       [`${path}/main.tf${hasSetup(value) ? '.in' : ''}`]: [
         `terraform {\n  backend "local" {\n    path = "${folder}/${state}/default/terraform.tfstate"\n    workspace_dir = "${folder}/${state}"\n  }\n}`,
         `variable "${name}" {}`,
         `resource "terraform_data" "${name}" {\n  input = var.${name}\n  lifecycle {\n    prevent_destroy = ${guarded === true}\n  }\n}`,
+        ...(extra ? ['variable "extra" {}', 'resource "terraform_data" "extra" {\n  input = var.extra\n}'] : []),
+        ...(tags ? ['resource "terraform_data" "tags" {}'] : []),
         ...(broken ? ['module "parts" {\n  source = "../missing"\n}'] : []),
         '',
       ].join('\n'),
     }),
-    declares: (
-      { id, name, state, value = '', shared, guarded = false, excluded },
+    declares(
+      { id, name, state, value = '', shared, guarded = false, excluded, extra, tags },
       { repository, environment, scope },
-    ) => [
-      {
-        key: `root ${repository}/${state}/${shared ? 'default' : `${environment}-${scope}`} ${name}`,
-        line: id,
-        ...(excluded ? { guarded: true } : { value, guarded }),
-      },
-    ],
+    ) {
+      const root = `root ${repository}/${state}/${shared ? 'default' : `${environment}-${scope}`}`;
+      return [
+        { key: `${root} ${name}`, line: id, ...(excluded ? { guarded: true } : { value, guarded }) },
+        ...(extra ? [{ key: `${root} extra`, line: id, value: 'on' }] : []),
+        ...(tags ? [{ key: `${root} tags`, line: id }] : []),
+      ];
+    },
   },
   /** A Helm release with one object. Both repositories use one cluster. */
   release: {

@@ -34,9 +34,9 @@ export interface Choices {
 
 /**
  * `fails`: one apply of the step fails after it has written. `slow`: its tool jobs outlast a lease and a sweep.
- * `unhealthy`: one `verify` check fails, in an apply or at the end of a soak.
+ * `unhealthy`: one `verify` check fails, in an apply or at the end of a soak. `unreadable`: every scan of the step fails.
  */
-export type Trouble = 'fails' | 'slow' | 'unhealthy';
+export type Trouble = 'fails' | 'slow' | 'unhealthy' | 'unreadable';
 
 /** A change that the code host reports. `moved` means that the branch points to another commit. */
 export interface RepositoryEvent {
@@ -68,12 +68,20 @@ export interface CiReport {
   readonly commit: Commit;
 }
 
+/** A change at the target, outside Lockkeeper. Only `edit` uses the value. */
+export interface HandEdit {
+  readonly byHand: 'edit' | 'delete' | 'undo';
+  readonly key: string;
+  readonly value: string;
+}
+
 /** What a move leaves for the player to do. */
 export type Action =
   | RepositoryEvent
   | PlanCommand
   | { readonly minutes: number }
   | CiReport
+  | HandEdit
   | { readonly player: PlayerMove; readonly branch: Branch };
 
 export interface Move {

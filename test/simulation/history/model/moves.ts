@@ -1,6 +1,7 @@
 /** What users do. A move that does not fit the repository does nothing, so any step can be left out. To add one, add a row to a table of moves. */
 import type { Random } from '../../interleaving/random.ts';
 import { chores } from './chores.ts';
+import { driftMoves } from './drift-moves.ts';
 import { gateMoves } from './gate-moves.ts';
 import {
   type Action,
@@ -124,9 +125,16 @@ export type MoveName =
   | keyof typeof ordinaryMoves
   | keyof typeof gateMoves
   | keyof typeof chores
-  | keyof typeof rollbackMoves;
+  | keyof typeof rollbackMoves
+  | keyof typeof driftMoves;
 
-export const moves: Readonly<Record<MoveName, Move>> = { ...ordinaryMoves, ...gateMoves, ...chores, ...rollbackMoves };
+export const moves: Readonly<Record<MoveName, Move>> = {
+  ...ordinaryMoves,
+  ...gateMoves,
+  ...chores,
+  ...rollbackMoves,
+  ...driftMoves,
+};
 
 /** Changes the repository, and returns what the step leaves to do. */
 export function performStep(repository: Repository, step: Step): Action[] {

@@ -3,7 +3,7 @@ import { applyEdits, type Edit } from './edits.ts';
 import { defaultGates, type Gates } from './gate-settings.ts';
 import type { Place } from './lines.ts';
 import type { Person } from './people.ts';
-import { firstTree, type Tree } from './tree.ts';
+import { firstTree, type Scans, type Tree } from './tree.ts';
 
 export const repositoryNames = ['storefront', 'backoffice'] as const;
 export type RepositoryName = (typeof repositoryNames)[number];
@@ -53,6 +53,7 @@ export interface Repository {
   readonly previews?: PreviewRules | undefined;
   /** Every plan has `on_failure: continue`. */
   readonly continues?: boolean | undefined;
+  readonly scans?: Scans | undefined;
   /** The policy of new commits gives production its `gates`. False once they are lifted. */
   gated?: boolean | undefined;
   readonly gates: Gates;
@@ -63,14 +64,16 @@ export interface Repository {
   readonly branches: Branch[];
 }
 
-type Settings = Pick<Repository, 'released' | 'previews' | 'continues' | 'gated'> & { readonly gates?: Partial<Gates> };
+type Settings = Pick<Repository, 'released' | 'previews' | 'continues' | 'scans' | 'gated'> & {
+  readonly gates?: Partial<Gates>;
+};
 
 export function createRepository(
   name: RepositoryName,
-  { released, previews, continues, gated, gates }: Settings,
+  { released, previews, continues, scans, gated, gates }: Settings,
 ): Repository {
   const main: Branch = { name: 'main', tip: { parent: undefined, tree: firstTree, edits: [] }, state: 'default' };
-  const settings = { released, previews, continues, gated, gates: { ...defaultGates, ...gates } };
+  const settings = { released, previews, continues, scans, gated, gates: { ...defaultGates, ...gates } };
   return { name, ...settings, tips: [main.tip], main, branches: [main] };
 }
 

@@ -22,13 +22,21 @@ const providers = {
   http: { gateway: { base_url: `https://${httpHost}`, auth: { bearer_env: 'GATEWAY_TOKEN' } } },
 };
 
+/** Without a schedule, the dashboard's rows are the only record of drift. */
+export type Scans = 'scheduled' | 'on request';
+
 interface Settings {
   /** The environments that a push to the default branch applies to. Only `production` is protected. */
   readonly released: readonly string[];
   readonly continues?: boolean | undefined;
+  readonly scans?: Scans | undefined;
 }
 
-export function filesOf(tree: Tree, { released, continues }: Settings, backend: Backend): Record<string, string> {
+export function filesOf(
+  tree: Tree,
+  { released, continues, scans }: Settings,
+  backend: Backend,
+): Record<string, string> {
   const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));
   const role = `arn:aws:iam::${demoAws.account}:role/lockkeeper-stack`;
   const tools = {
@@ -37,12 +45,13 @@ export function filesOf(tree: Tree, { released, continues }: Settings, backend: 
     aws: { plan_role: `${role}-read`, apply_role: `${role}-write` },
     http_hosts: [httpHost],
   };
+  const watched = { ...tools, ...(scans === 'scheduled' && { drift: { enabled: true, schedule: '1h' } }) };
   const policy = {
     version: 1,
     plans: tree.map(({ name, path }) => ({ name, path })),
     events: { push: released },
-    dashboard: { enabled: false },
-    environments: { preview: tools, staging: tools, production: { ...tools, approvers } },
+    dashboard: { enabled: scans !== undefined },
+    environments: { preview: tools, staging: watched, production: { ...watched, approvers } },
   };
   const files: Record<string, string> = { 'lockkeeper.yaml': JSON.stringify(policy), '.gitignore': '.lockkeeper\n' };
   for (const { path, lines } of tree) {

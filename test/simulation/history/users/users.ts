@@ -4,7 +4,15 @@ import type { Act, Decision } from '../gates/acts.ts';
 import { declaredIn, pullRequestOf } from '../gates/changes.ts';
 import type { Host, Result } from '../hosts/host.ts';
 import { freezeMinutes } from '../model/gates.ts';
-import { type Action, type Choices, type CiReport, ofLine, type PlanCommand, type PlayerMove } from '../model/move.ts';
+import {
+  type Action,
+  type Choices,
+  type CiReport,
+  type HandEdit,
+  ofLine,
+  type PlanCommand,
+  type PlayerMove,
+} from '../model/move.ts';
 import type { Channel, Person } from '../model/people.ts';
 import { type Branch, plansOf, type Repository } from '../model/repository.ts';
 import type { Plan } from '../model/tree.ts';
@@ -19,6 +27,8 @@ export interface Journal {
   did(act: Act): (() => void) | undefined;
   /** A resource was edited at its provider. */
   edited(): void;
+  /** Somebody asks to accept the drift of a line. */
+  accepted(environment: string, line: string): void;
 }
 
 export interface Users {
@@ -109,7 +119,8 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
     const where = branch.pullRequest === undefined ? ['--branch', branch.name] : ['--pr', String(branch.pullRequest)];
     const sha = commit && channels ? ['--sha', channels.shaOf(commit)] : [];
     const flags = ['--env', environment, '--plan', plan];
-    const [verb = ''] = words;
+    const [verb = '', line = ''] = words;
+    if (verb === 'accept') journal.accepted(environment, line);
     const hasComment = !commit && (commentVerbs.has(verb) || words.includes('--only'));
     return give(situation, {
       words: [
@@ -257,6 +268,12 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
     setVariable(key, editedValue);
   }
 
+  function editByHand(edit: HandEdit): void {
+    if (!host.editByHand(edit)) return;
+    journal.note(`${edit.byHand} of ${edit.key} by hand`);
+    journal.edited();
+  }
+
   async function follow({ repository, branch, words }: Advice): Promise<void> {
     count(`advice ${words[0]}`);
     advised = true;
@@ -337,6 +354,7 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
     isAdvised: () => advised,
     async perform(repository, action, { by, via, environment, pick } = {}) {
       if ('minutes' in action) return host.pass?.(action.minutes);
+      if ('byHand' in action) return editByHand(action);
       if ('event' in action) return host.publish(repository, action, by);
       const situation = { repository, branch: action.branch, by, via, environment, pick };
       await ('command' in action ? onPlan(situation, action) : playerMoves[action.player](situation));
