@@ -50,6 +50,16 @@ export const gateMutants: readonly GateMutant[] = [
   },
   { name: 'channel binding is optional', edits: [setCondition('store.channel-binding', 'false')], test: 'SEC-402' },
   {
+    name: 'an apply ends the findings of its row',
+    edits: [replace('finding.outlives-apply', '{ pending: $_ }', '{ ...$$, drift: undefined }')],
+    test: 'MUT-5100',
+  },
+  {
+    name: 'a plan forgets the edits that the state has copied',
+    edits: [setCondition('finding.known-edits', 'true')],
+    test: 'MUT-5100',
+  },
+  {
     name: 'the dashboard keeps showing a wait that has ended',
     edits: [setValue('dashboard.out-of-date', 'undefined')],
     test: 'MUT-369',

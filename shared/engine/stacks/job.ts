@@ -264,6 +264,7 @@ async function knownEditsFor(
   { stack, identity }: ResolvedStack,
   command: StackCommand,
 ): Promise<Pick<ToolWork, 'knownEdits'>> {
+  // mutation-point: finding.known-edits
   if (stack.cluster || command.destroys || command.do === 'apply') return {};
   return { knownEdits: await readKnownEdits(ports, { scope: runScope(run), stack: identity.key }) };
 }

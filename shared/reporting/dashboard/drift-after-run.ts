@@ -23,6 +23,7 @@ export function afterPendingApplied({ pending, drift }: RowContent, source: Sour
   const added = both.filter(
     ({ line, label }) => !drift?.resources.some((one) => one.line === line && one.label === label),
   );
+  // mutation-point: finding.outlives-apply
   if (added.length === 0) return { pending: undefined };
   const counts = { ...drift?.counts };
   for (const one of added) counts[one.kind] = (counts[one.kind] ?? 0) + countOf([one]);

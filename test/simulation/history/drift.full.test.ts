@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { isInstalled } from '../../support/installed-tools.ts';
 import { faulty } from './faulty.ts';
-import { foundOn } from './found.ts';
 import type { OpenHost, Resource, Scan } from './hosts/host.ts';
 import { openInstallation } from './hosts/installation.ts';
 import type { History } from './model/generate.ts';
@@ -9,7 +8,7 @@ import type { Line } from './model/lines.ts';
 import type { MoveName, Step } from './model/moves.ts';
 import type { Rule } from './oracle.ts';
 import { playHistory } from './play.ts';
-import { play, searchHistories, seedsFrom, traceText } from './search.ts';
+import { searchHistories, seedsFrom } from './search.ts';
 
 test('in generated histories on an installation, a finding lives until it is resolved', async () => {
   const situations = [
@@ -31,10 +30,6 @@ test('with the CLI, each scan reports a finding until it is resolved', async () 
 
 test.runIf(isInstalled('postgres'))('on PostgreSQL, each scan reports a finding until it is resolved', async () => {
   expect(await searchHistories('driftPostgres', seedsFrom(1, 1))).toHaveProperty(['finding scanned again']);
-});
-
-test.each(foundOn('drift'))('$file breaks no rule [MUT-5100]', async (history) => {
-  expect(traceText(await play('drift', history))).toMatch(/No rule was broken\.$/);
 });
 
 const line: Line = { kind: 'root', id: 'net', name: 'net', path: 'infra/net', state: 'net', value: 'one' };

@@ -86,6 +86,10 @@ test.each(foundOn('installation').filter(({ file }) => file.startsWith('close-')
   },
 );
 
+test.each(foundOn('drift'))('$file breaks no rule [MUT-5100]', async (history) => {
+  expect(traceText(await play('drift', history))).toMatch(/No rule was broken\.$/);
+});
+
 describe('the oracle', () => {
   const line: Line = { kind: 'variables', id: 'vars', name: 'mode', value: 'one', shared: true };
   const key = 'variable MODE preview *';
