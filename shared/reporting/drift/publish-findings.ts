@@ -5,6 +5,7 @@ import { type DriftState, deleteDriftState, readDriftStates, updateDriftState } 
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { recordScanEnd } from '../../store/scans/record-scan-end.ts';
 import { inBatches } from '../../table/in-batches.ts';
+import { rescanIfOvertaken } from '../dashboard/overtaken-scan.ts';
 import { recordScanOnDashboard } from '../dashboard/record-scan.ts';
 import { nextDriftState } from './line-finding.ts';
 import { notifyNewDrift } from './notify-drift.ts';
@@ -16,6 +17,7 @@ import { scanDocument, scanDocumentKey } from './scan-document.ts';
  */
 export async function publishFindings(ports: Ports, run: Run, findings: Findings): Promise<void> {
   await recordScanOnDashboard(ports, run, findings);
+  await rescanIfOvertaken(ports, run, findings);
   if (!findings.problem) await storeDriftStates(ports, run, findings);
   if (!run.scan.watched) return;
   if (!findings.problem)
