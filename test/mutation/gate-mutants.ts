@@ -51,7 +51,7 @@ export const gateMutants: readonly GateMutant[] = [
   { name: 'channel binding is optional', edits: [setCondition('store.channel-binding', 'false')], test: 'SEC-402' },
   {
     name: 'an apply ends the findings of its row',
-    edits: [replace('finding.outlives-apply', '{ pending: $_ }', '{ ...$$, drift: undefined }')],
+    edits: [setValue('finding.outlives-apply', '{ pending: undefined, drift: undefined }')],
     test: 'MUT-5100',
   },
   {

@@ -193,7 +193,8 @@ describe('recording a scan', () => {
     const again = await found(harness, findings('s3', 1, late, [clean], { partial: true }));
     expect(again.pending?.changes[0]).not.toHaveProperty('drifted');
     const nobodyLooked = await found(createHarness(), findings('s4', 1, late, [both], { partial: true }));
-    expect([nobodyLooked.unsure, nobodyLooked.drift]).toEqual([true, undefined]);
+    expect(nobodyLooked).toMatchObject({ unsure: true, drift: { resources: [{ label: 'x' }] } });
+    expect(nobodyLooked.drift).not.toHaveProperty('digest');
   });
 
   it('stores nothing without a dashboard', async () => {

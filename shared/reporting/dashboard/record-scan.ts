@@ -23,7 +23,7 @@ import {
 } from '../../store/dashboard/row-store.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { issueKey } from '../../table/keys.ts';
-import { repairAfterRead } from './drift-after-run.ts';
+import { repairAfterRead, withDriftOf } from './drift-after-run.ts';
 import { ignoredEditsOf } from './ignored-edits.ts';
 import {
   countByKind,
@@ -167,6 +167,7 @@ function driftAndCheckOf(before: RowContent, findings: Findings, source: Source,
     check,
     ...(known.every(({ line }) => !unscanned.has(line)) && { repaired: repairAfterRead(before, drift) }),
     ...(partial ? mergePendingDrift(before, lines) : {}),
+    ...(partial ? withUnlistedDrift(before.pending, drift, lines, source) : {}),
   };
 }
 
@@ -185,6 +186,20 @@ function mergePendingDrift({ pending }: RowContent, lines: readonly LineFinding[
   });
   const unlisted = pending?.more !== true && [...both.keys()].some((name) => !listed.has(name));
   return { ...(pending ? { pending: { ...pending, changes } } : {}), ...(unlisted ? { unsure: true as const } : {}) };
+}
+
+/** A partial scan adds no pending changes, so a drifted resource that has an unlisted one stays under drift. No checkbox promises it. */
+function withUnlistedDrift(
+  pending: Pending | undefined,
+  drift: Drift | undefined,
+  lines: readonly LineFinding[],
+  source: Source,
+): RowPatch {
+  const listed = new Set((pending?.changes ?? []).map(({ line, change }) => nameOf(line, change.label)));
+  const changes = lines
+    .flatMap(({ id, resources }) => resources.filter(isPendingAndDrifted).flatMap((one) => changeOf(id, one)))
+    .filter(({ line, change }) => !listed.has(nameOf(line, change.label)));
+  return pending?.more ? {} : withDriftOf(changes, drift, source);
 }
 
 const nameOf = (line: string, label: string): string => JSON.stringify([line, label]);
