@@ -64,7 +64,7 @@ function lineOf(random: Random, kind: LineKindName, index: number): Line {
 export function generateDriftHistory(seed: number, { kinds, length, without = [] }: Profile): History {
   const random = randomOf(seed);
   const released = random.one([['production'], ['production'], ['staging'], ['staging', 'production']]);
-  const disorder = random.one([0, 0, 0.3]);
+  const disorder = random.one([0, 0.3, 0.7]);
   const on = { repository: 'storefront', branch: 'main' } as const;
   const edits = random
     .one(kinds.filter((list) => !list.some((kind) => without.includes(kind))))
