@@ -26,9 +26,8 @@ interface Subject {
 
 interface Finding {
   hadBox?: true;
-  /** An apply has failed since it began. */
-  metFailure?: true;
-  /** The one exception: after a failed attempt to recreate a deleted resource, it counts as not yet created. */
+  /** Since it began, an apply has failed or a release was undone. A deleted resource may then count as not yet created. */
+  mayBePending?: true;
   isPending?: true;
 }
 
@@ -161,7 +160,7 @@ export function createDriftOracle(
     const wasBack = everFound.has(key) && (lastEdited.get(key) ?? moment) < start;
     const finding = wasEdited ? findings.get(key) : undefined;
     if (finding) count(verdict ? 'finding scanned again' : 'finding not read');
-    if (finding?.metFailure && verdict === 'pending') finding.isPending = true;
+    if (finding?.mayBePending && verdict === 'pending') finding.isPending = true;
     else if (finding && verdict && verdict !== 'drift')
       throw new Violation('finding-lost', `a scan no longer reports ${key}, which still holds its edit`);
     if (wasBack && verdict === 'drift') throw new Violation('finding-stays', `a scan reports ${key}, which is back`);
@@ -209,7 +208,7 @@ export function createDriftOracle(
       for (const subject of actor.does === 'read' ? [] : open()) {
         if (subject.environment !== actor.environment) continue;
         count(`finding outlives a run ${status}`);
-        if (status === 'failed') note(subject, { metFailure: true });
+        if (status === 'failed' || actor.does === 'undo') note(subject, { mayBePending: true });
       }
       const promised = dashboardRequest?.box === 'repair' ? promises.get(dashboardRequest.digest) : undefined;
       const left = promised?.find((key) => (lastRight.get(key) ?? 0) < (began.get(actor.run) ?? 0));
@@ -235,7 +234,8 @@ export function createDriftOracle(
         judgeListing(subject);
       }
       for (const subject of subjectsOf(repository).filter(({ key }) => cleared.has(key))) {
-        if (rowListing(subject))
+        // The row of a line's former id takes no scan until the release that renames it has ended.
+        if (rows.some((row) => row.state !== 'Deploying' && itemOf(subject, row)))
           throw new Violation('finding-stays', `the dashboard lists ${subject.key}, which a scan found to be back`);
         count('finding gone');
       }

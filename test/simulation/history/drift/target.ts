@@ -4,7 +4,7 @@ import type { Actor, Resource, Resources } from '../hosts/host.ts';
 import type { Commit, Repository } from '../model/repository.ts';
 
 /** `unclear`: a commit has said what an edit made true, so Lockkeeper may have recorded either value. */
-export type Standing = 'as applied' | 'edited' | 'unclear';
+type Standing = 'as applied' | 'edited' | 'unclear';
 
 /** What Lockkeeper last wrote, from which tip, and each value that people have set since. */
 interface Applied {
