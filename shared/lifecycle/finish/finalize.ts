@@ -45,6 +45,7 @@ import { lineCommitsAfter } from '../../store/receipts/releases.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { deleteDriftStates } from '../../store/scans/drift-state.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import {
   channelKey,
@@ -321,6 +322,7 @@ async function recordReceiptAndEnd(
   // Only an installation lists its scopes on a schedule.
   if (ports.codeHost.deliveries && ledger.every(({ entries }) => entries.length === 0))
     await archiveHead(ports, runAddress(run), saved);
+  if (report.kind === 'destroy' && report.status === 'complete') await deleteDriftStates(ports, scope);
   await endRun(ports, run, report, key, lines);
 }
 

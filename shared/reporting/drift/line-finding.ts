@@ -3,7 +3,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { scannedEditsOf } from '../../model/scan/scanned-edits.ts';
-import type { KnownResource, ScannedLine } from '../../model/scan/scanned-line.ts';
+import type { KnownResource, ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 import { lastWriterOf } from '../../store/ledger/written-by.ts';
 import type { DriftState } from '../../store/scans/drift-state.ts';
 import type { LineFinding } from '../../store/scans/findings.ts';
@@ -20,7 +20,8 @@ interface FindingInput {
  * Combines a line's scan result with its stored drift. Keeps the earlier findings if the scan failed, overlapped a run, or is older than they
  * are. Counts consecutive failures.
  */
-export function buildLineFinding({ run, line, known, ledger }: FindingInput): LineFinding {
+export function buildLineFinding({ run, line, known: stored, ledger }: FindingInput): LineFinding {
+  const known = historyOf(stored);
   const { id, adapter, op, commit } = line.spec;
   const lastRun = ledger ? lastWriterOf(ledger) : known?.lastRun;
   const base = { id, adapter, op, deeds: [], ...definedFields({ lastRun, commit }), ...stackOf(line) };
@@ -42,7 +43,20 @@ export function buildLineFinding({ run, line, known, ledger }: FindingInput): Li
     };
   if (!scanned || scanned.looked === 'busy')
     return { ...base, looked: 'busy', ...previous, ...(known?.failed ? { failed: known.failed } : {}) };
-  return { ...base, looked: 'yes', ...mergeResources(run, known, scanned) };
+  return { ...base, looked: 'yes', ...mergeResources(run, known, withStillMissing(scanned, stored)) };
+}
+
+/** A failed attempt to create a deleted resource again drops its ledger entry. It then looks new, but is still missing. */
+function withStillMissing(scanned: ScannedLine, stored: DriftState | undefined): ScannedLine {
+  const missing = new Map(
+    stored?.drifted?.filter(({ drifted }) => drifted === 'missing').map((one) => [one.address, one]),
+  );
+  const resources = scanned.resources.map((one): ScannedResource => {
+    const fingerprint = missing.get(one.address)?.fingerprint;
+    const looksNew = one.effect?.action === 'create' && !one.drifted && !one.ignored;
+    return fingerprint !== undefined && looksNew && !scanned.stack ? { ...one, drifted: 'missing', fingerprint } : one;
+  });
+  return { ...scanned, resources };
 }
 
 /** A run has written the line since the scan, so only the drift is still known. */
@@ -95,8 +109,7 @@ function mergeResources(
 }
 
 /** Drift has a history only where the policy enables scans. */
-export const historyOf = (state: DriftState | undefined): DriftState | undefined =>
-  state?.unwatched ? undefined : state;
+const historyOf = (state: DriftState | undefined): DriftState | undefined => (state?.unwatched ? undefined : state);
 
 /** Returns the line's new drift state, or undefined to leave it unchanged. */
 export function nextDriftState(

@@ -3,7 +3,7 @@ import { leadingItems } from '../../json/leading-items.ts';
 import type { DetailRef } from '../../model/run/run-line.ts';
 import type { ScannedEdits } from '../../model/scan/scanned-edits.ts';
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
-import { absent, equal } from '../../ports/condition.ts';
+import { absent, always, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isText, unlessDamaged } from '../../table/damaged.ts';
 import { driftFoundKey, driftFoundPrefix, scopePartition } from '../../table/keys.ts';
@@ -118,6 +118,12 @@ export async function updateDriftState(
   );
   if (!result.won)
     await updateDriftState(writer, scope, line, result.found && (await wholeState(writer, result.found)), next);
+}
+
+/** For a scope that was destroyed. Safe to repeat. */
+export async function deleteDriftStates(writer: Writer, scope: string): Promise<void> {
+  for (const { pk, sk } of await writer.table.query(scopePartition(scope), driftFoundPrefix))
+    await write(writer, { pk, sk }, { delete: true }, always);
 }
 
 export async function deleteDriftState(writer: Writer, scope: string, { line, version }: DriftState): Promise<void> {

@@ -9,7 +9,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { rulesWithResources, unmatchedResourceNames } from '../../model/scan/ignored.ts';
-import { buildLineFinding, historyOf } from '../../reporting/drift/line-finding.ts';
+import { buildLineFinding } from '../../reporting/drift/line-finding.ts';
 import { publishFindings } from '../../reporting/drift/publish-findings.ts';
 import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
 import { findOrphans } from '../../reporting/report/orphans.ts';
@@ -102,9 +102,7 @@ async function buildFindings(
   const drafts = await findDraftLines(ports, run, scannedLines);
   const found = scannedLines
     .filter(({ spec }) => selection === undefined || selection.includes(spec.id))
-    .map((line) =>
-      buildLineFinding({ run, line, known: historyOf(known.get(line.spec.id)), ledger: ledger.get(line.spec.id) }),
-    )
+    .map((line) => buildLineFinding({ run, line, known: known.get(line.spec.id), ledger: ledger.get(line.spec.id) }))
     .map((line) => (drafts.has(line.id) ? { ...line, draft: true as const } : line));
   const native = found.filter(({ stack }) => stack === undefined);
   const pending = await storeCheckboxEffects(ports, native, (one) => one.pending === true, true);

@@ -26,7 +26,7 @@ interface Subject {
 
 interface Finding {
   hadBox?: true;
-  /** Since it began, an apply has failed or a release was undone. A deleted resource may then count as not yet created. */
+  /** Since it began, a release was undone. A deleted resource may then count as not yet created. */
   mayBePending?: true;
   isPending?: true;
 }
@@ -208,7 +208,7 @@ export function createDriftOracle(
       for (const subject of actor.does === 'read' ? [] : open()) {
         if (subject.environment !== actor.environment) continue;
         count(`finding outlives a run ${status}`);
-        if (status === 'failed' || actor.does === 'undo') note(subject, { mayBePending: true });
+        if (actor.does === 'undo') note(subject, { mayBePending: true });
       }
       const promised = dashboardRequest?.box === 'repair' ? promises.get(dashboardRequest.digest) : undefined;
       const left = promised?.find((key) => (lastRight.get(key) ?? 0) < (began.get(actor.run) ?? 0));
