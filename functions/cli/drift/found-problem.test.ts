@@ -9,3 +9,12 @@ test('a missing resource gets advice to recreate it, because absorb and accept r
   };
   expect(driftFound(document as unknown as ReadDocument).hint).toContain('recreating what is missing');
 });
+
+test.each([
+  ['lockkeeper', 'resource adopt'],
+  ['terraform', 'pending import'],
+  ['tofu', 'pending import'],
+])('an unclaimed resource of %s gets advice that its line accepts', (engine, advice) => {
+  const document = { counts: { drifted: 0, missing: 0, unclaimed: 1 }, records: [{ engine, status: 'unclaimed' }] };
+  expect(driftFound(document as unknown as ReadDocument).hint).toContain(advice);
+});

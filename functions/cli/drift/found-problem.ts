@@ -38,13 +38,14 @@ function hintForScan(findings: readonly DriftRecord[]): string | undefined {
 const recreate =
   'Run `lockkeeper plan --reconcile` to preview recreating what is missing, or remove it from the plan file.';
 const adopt = 'To manage an unclaimed resource, run `lockkeeper resource adopt <line>`.';
+const applyImport = 'Release the stack to complete its pending import.';
 const revert =
   'Run `lockkeeper plan --reconcile` to preview reverting the drift. To keep it, set the same values in the repository.';
 const revertPulumi =
   'To revert the drift of a Pulumi stack, select Repair on the dashboard, or run `pulumi refresh` and apply again.';
 
 function stepsFor({ status, engine, attributes = [] }: DriftRecord): string[] {
-  if (status === 'unclaimed') return [adopt];
+  if (status === 'unclaimed') return [engine === 'lockkeeper' || engine === 'kubernetes' ? adopt : applyImport];
   if (engine === 'pulumi') return [revertPulumi];
   return attributes.length === 0 ? [revert] : attributes.map(({ part }) => (part === undefined ? revert : partsAdvice));
 }

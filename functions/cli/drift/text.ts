@@ -45,7 +45,7 @@ const reasonLabels: Readonly<Record<UnobservedReason, string>> = {
 };
 
 const partsHint =
-  'No apply reverts a policy, rule or setting that no resource declares. Remove it, import it, or add its path to drift.ignore in lockkeeper.yaml.';
+  'No apply reverts a policy, rule or setting that no released resource declares. Remove it, import it and release that, or add its path to drift.ignore in lockkeeper.yaml.';
 
 /** `columns` is the terminal's width, and `width` that of the address column. */
 interface Layout {

@@ -58,9 +58,15 @@ export function readPlan(
       changes,
       doubts,
       unsaved: new Set(rowsIn(printed, 'resource_drift').map(recordedAddress)),
-      drift: maskDrift(records, job.log.maskValue),
+      drift: maskDrift(job.work.destroys ? records : withoutAdoptedDeletions(records, changes), job.log.maskValue),
     };
   });
+}
+
+/** If the plan does not create a deleted resource again, the code has dropped it too. */
+function withoutAdoptedDeletions(records: readonly DriftFields[], changes: readonly StackChange[]): DriftFields[] {
+  const changed = new Set(changes.map(({ address }) => address));
+  return records.filter(({ status, address }) => status !== 'missing' || changed.has(address));
 }
 
 /** `doubts` collects the edits that stay doubtful while `leftAlone` is used. */

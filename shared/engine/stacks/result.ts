@@ -140,7 +140,7 @@ export function stackDrift(
     const isOnlyParts = parts.length > 0 && edited.every(({ part }) => part !== undefined);
     const kept =
       parts.length > 0 && !change?.actions.includes('delete')
-        ? '. Updating it does not remove its undeclared policy, rule or setting'
+        ? '. Updating it does not remove the policy, rule or setting that was added to it'
         : '';
     const what = found.cause
       ? causeText(found.cause, kind === 'missing')

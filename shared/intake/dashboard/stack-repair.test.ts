@@ -83,6 +83,11 @@ test('a scan finds drift and a repair brings the stack back in sync', async () =
   expect(rows(self)['net']?.repaired).toMatchObject({ by: 'mona' });
   expect(requestsNow(self.harness)).toMatchObject([{ box: 'repair', line: 'net', state: 'done' }]);
   expect(boxesNow(self.harness).filter(({ checked }) => checked)).toEqual([]);
+  expect(bodyNow(self.harness)).toContain('Drift repaired by');
+
+  self.state().live.set('thing.b', 'by hand');
+  await scanned(self);
+  expect(bodyNow(self.harness)).not.toContain('Drift repaired by');
 });
 
 /** Advances the default branch without sending a webhook. */

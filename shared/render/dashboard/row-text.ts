@@ -10,7 +10,7 @@ import { count, formatUtc } from '../text/labels.ts';
 import type { CommandTarget } from './dashboard-data.ts';
 
 export const partsAdvice =
-  'No repair reverts a policy, rule or setting that no resource declares. Remove it, import it, or add its path to `drift.ignore` in `lockkeeper.yaml`.';
+  'No repair reverts a policy, rule or setting that no released resource declares. Remove it, import it and release that, or add its path to `drift.ignore` in `lockkeeper.yaml`.';
 
 export const staysAdvice =
   'No apply reverts an edit of an attribute that the configuration does not set. Undo it by hand, set the attribute in the configuration, or add its path to `drift.ignore` in `lockkeeper.yaml`.';
@@ -96,7 +96,8 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   }
   if (drift?.resources.some(({ hasParts }) => hasParts)) notes.push(`✋ ${partsAdvice}`);
   if (drift?.resources.some(({ stays, hasParts }) => stays && !hasParts)) notes.push(`✋ ${staysAdvice}`);
-  if (repaired && !(applied && applied.at > repaired.at)) notes.push(repairNote(repaired, at));
+  const hasNewDrift = drift !== undefined && !repaired?.unread && !repaired?.left;
+  if (repaired && !hasNewDrift && !(applied && applied.at > repaired.at)) notes.push(repairNote(repaired, at));
   if (lastFailed) {
     const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(

@@ -90,6 +90,10 @@ resource "aws_cloudwatch_log_group" "api" {
   name              = "api"
   retention_in_days = local.days
 }
+resource "aws_cloudwatch_log_group" "old" {
+  count = ${release === 1 ? 1 : 0}
+  name  = "old"
+}
 resource "aws_ssm_parameter" "mode" {
   name        = "/mode"
   type        = "String"
@@ -99,13 +103,14 @@ resource "aws_ssm_parameter" "mode" {
 `;
 
 it.skipIf(missingForRoots().length > 0)(
-  'an edit that a local adopts is in sync, and one behind a null local stays drift',
+  'an edit and a deletion that the code adopts are in sync, and an edit behind a null local stays drift',
   { timeout: 900_000 },
   async () => {
     const { url, user, run, scan } = await startRepository('tofu', { 'app/main.tf': withLocals(7, 1) });
     const call = jsonApi(url);
     await run(0, 'apply');
     await call('logs', 'Logs_20140328.PutRetentionPolicy', { logGroupName: 'api', retentionInDays: 1 });
+    await call('logs', 'Logs_20140328.DeleteLogGroup', { logGroupName: 'old' });
     const parameter = { Name: '/mode', Type: 'String', Value: 'express', Tier: 'Advanced', Overwrite: true };
     await call('ssm', 'AmazonSSM.PutParameter', parameter);
     commitFiles(user.folder, { 'app/main.tf': withLocals(1, 2) });
