@@ -45,9 +45,9 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
       edits: edits.get(changes.get(address)?.previousAddress ?? address) ?? [],
     };
   });
-  // An undeclared part can stay for good, and must not hide pending outputs for that long.
+  // An edit that no apply reverts can stay for good, and must not hide pending outputs for that long.
   const isAnyDrifted = plan.drift
-    .filter(hasDrifted)
+    .filter((record) => hasDrifted(record) && changes.has(record.address))
     .some(({ attributes = [] }) => attributes.length === 0 || attributes.some(({ part }) => !part));
   const classified = inputs.map((one) => classify(one, isAnyDrifted));
   const hasFindings = classified.some(({ isReported, pending }) => isReported || pending);

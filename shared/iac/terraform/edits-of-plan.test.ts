@@ -96,15 +96,13 @@ test('an apply that reverts one key of a map keeps the edit of another', () => {
   expect(left.map(({ path }) => path)).toEqual(['labels.b']);
 });
 
-test('a list may only echo another resource if one depends on its owner', () => {
-  const network = { address: 'thing_network.main', recorded: { subnets: [] }, live: { subnets: [{ name: 'a' }] } };
-  const subnet = { address: 'thing_subnet.a', mode: 'managed', type: 'thing_subnet', depends_on: [network.address] };
-  const withSubnet = (plan: JsonMap) => ({
-    ...plan,
-    prior_state: { values: { root_module: { resources: [subnet] } } },
-  });
-  expect([read(network), read(network, [], withSubnet)].map(({ edits }) => edits[0]?.kind)).toEqual([
-    'argument',
-    'echo',
-  ]);
+test.each([
+  ['a', 'echo'],
+  ['by-hand', 'argument'],
+])('a new item of a list only echoes a dependent resource that has its value: %s', (name, kind) => {
+  const network = { address: 'thing_network.main', recorded: { subnets: [] }, live: { subnets: [{ name }] } };
+  const block = { address: 'thing_subnet.a', mode: 'managed', type: 'thing_subnet' };
+  const resources = [{ ...block, values: { name: 'a' }, depends_on: [network.address] }];
+  const { edits } = read(network, [], (plan) => ({ ...plan, prior_state: { values: { root_module: { resources } } } }));
+  expect(edits).toMatchObject([{ kind }]);
 });

@@ -2,12 +2,12 @@
 
 import { type DriftFields, hasDrifted } from '../../drift/format/record.ts';
 import { isMarked, markAt } from '../../drift/readers/parsing/sensitive-marks.ts';
-import { blockOf } from '../../drift/readers/terraform-graph.ts';
 import { type AttributePath, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
 import { isList, type Json, type JsonMap } from '../../json/json-value.ts';
 import type { KnownEdit } from '../../model/iac/known-edit.ts';
 import { overlaps } from '../../model/scan/edited-paths.ts';
 import { exactJson, isBack, segmentsOf } from '../values/expected-value.ts';
+import { echoFinder } from './echoes.ts';
 import { recordedAddress, rowsIn } from './restore-expected.ts';
 
 /** Whether only the provider can set this attribute of a resource type. */
@@ -39,7 +39,7 @@ export function editsOfPlan(
 ): KnownEdit[] {
   const rowsOf = (list: Parameters<typeof rowsIn>[1]) =>
     new Map(rowsIn(plan, list).map((row) => [row['address'], row]));
-  const [drifted, planned, used] = [rowsOf('resource_drift'), rowsOf('resource_changes'), usedBlocks(plan)];
+  const [drifted, planned, isEcho] = [rowsOf('resource_drift'), rowsOf('resource_changes'), echoFinder(plan)];
   const isDoubtful = among(doubts);
   const knownOf = Map.groupBy(known, ({ address }) => address);
   const open = records.filter(hasDrifted).flatMap((record) => {
@@ -52,7 +52,7 @@ export function editsOfPlan(
       const earlier = knownOf.get(address)?.find((one) => one.path === formatAttributePath(path));
       const doubt = isDoubtful(record.address, path) && ({ isDoubtful: true } as const);
       const computed = hasArguments ? 'side-effect' : 'read-only';
-      const kind = mayBeEcho(row, path, used) ? 'echo' : isReadOnly(row, path) ? computed : 'argument';
+      const kind = isEcho(row, path) ? 'echo' : isReadOnly(row, path) ? computed : 'argument';
       return {
         address,
         path: formatAttributePath(path),
@@ -95,27 +95,4 @@ function expectedAt(row: JsonMap, path: AttributePath): Pick<KnownEdit, 'expecte
     ...(value !== undefined && { expected: exactJson(value) }),
     ...(isMarked(marks, path) && { marks: exactJson(markAt(marks, path) ?? true) }),
   };
-}
-
-/**
- * A network lists its subnets, even those that other resources declare. The drift reader knows such lists only for the AWS provider, so
- * elsewhere any list of a resource that others depend on may be one.
- */
-const mayBeEcho = (row: JsonMap, path: AttributePath, used: ReadonlySet<Json>): boolean =>
-  !String(row['provider_name']).endsWith('/aws') &&
-  isList(valueAt(row, ['change', 'after', ...path.slice(0, 1)])) &&
-  path.length === 1 &&
-  used.has(blockOf(String(row['address'])) ?? '');
-
-/** The blocks that a resource in the state depends on. */
-function usedBlocks(plan: Json): Set<Json> {
-  const itemsAt = (value: Json | undefined, name: string): readonly Json[] => {
-    const items = valueAt(value, [name]);
-    return isList(items) ? items : [];
-  };
-  const usedIn = (module: Json | undefined): Json[] => [
-    ...itemsAt(module, 'resources').flatMap((resource) => itemsAt(resource, 'depends_on')),
-    ...itemsAt(module, 'child_modules').flatMap(usedIn),
-  ];
-  return new Set(usedIn(valueAt(plan, ['prior_state', 'values', 'root_module'])));
 }
