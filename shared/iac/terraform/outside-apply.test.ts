@@ -89,12 +89,14 @@ describe('an outside apply', () => {
   });
 
   it('is found after a key rotation, and is only possible once the key is gone', () => {
-    const rotated = (previousKeys: string[]) => ({
-      ...workAfter(small, { previousKeys }),
+    const rotated = (previousKeys: string[], more = {}) => ({
+      ...workAfter(small, { previousKeys, ...more }),
       fingerprintKey: keyOf('next'),
     });
     expect(found(rotated([fingerprintKey.key]), huge, small)).toEqual(['db.a outside-apply size repair']);
-    expect(found(rotated([]), huge, small)).toEqual(['db.a possible-outside-apply size apply']);
+    expect(found(rotated([], { isReleased: true }), huge, small)).toEqual(['db.a possible-outside-apply size repair']);
+    // With other code, the change may only be pending.
+    expect(found(rotated([]), huge, small)).toEqual([]);
   });
 
   it('is possible in a ledger without digests, but only if the serial has moved', () => {
