@@ -3,11 +3,13 @@ import { resourceOf } from '../model/approval/differences.ts';
 import type { DriftItem } from '../model/ledger/drift.ts';
 import { stackOpOf } from '../model/op/line-kind.ts';
 import { isDashboardRun, type Run } from '../model/run/run.ts';
+import type { KnownScans } from '../model/run/run-approval.ts';
 import type { LineSpec, RunLine } from '../model/run/run-line.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { overwrittenByPlan, type ScannedEdits } from '../model/scan/scanned-edits.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readScannedEdits } from '../store/scans/drift-state.ts';
+import { isoNow } from '../time/timestamps.ts';
 
 /** A tool that plans from its state file reads the live resources only for a dashboard request. */
 export const plansFromState = (
@@ -44,4 +46,11 @@ function driftOf(run: Run, { spec: { id, adapter, op, commit }, result }: RunLin
     const message = `${edit.label} was ${kind === 'missing' ? 'deleted' : 'changed'} outside Lockkeeper.`;
     return [{ kind, adapter, op, line: id, resource, edited, scannedAt: scan.at, message }];
   });
+}
+
+/** Call it before a round plans. Whatever the clocks say, a scan that is known by then cannot stop that plan, so no scan stops a run twice. */
+export async function knownScansNow(ports: Pick<Ports, 'table' | 'objects' | 'clock'>, run: Run): Promise<KnownScans> {
+  const at = isoNow(ports.clock);
+  const known = [...(await readScannedEdits(ports, runScope(run))).values()];
+  return { at, runs: [...new Set(known.flatMap((scan) => (scan.at >= at ? scan.run : [])))] };
 }

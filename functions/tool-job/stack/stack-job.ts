@@ -93,6 +93,7 @@ async function planOrApply(
   if (work.do === 'plan') return { did: 'planned', plan };
   rejectUnapprovedChanges(work, plan, log);
   rejectSecretAddresses(work, plan);
+  rejectRepair(work, plan);
   rejectBlockedPlan(work, limits, plan);
   rejectExistingDeletions(work, limits, plan);
   showApply(log, plan);
@@ -116,6 +117,16 @@ function rejectUnapprovedChanges({ approved, only }: ToolWork, plan: StackPlan, 
     diagnostics,
     planned: plan,
   });
+}
+
+function rejectRepair({ keepsDrift }: ToolWork, plan: StackPlan): void {
+  const writes = plan.changes.filter(({ type, actions }) => type !== 'output' && actions.join() !== 'read');
+  if (keepsDrift && writes.length > 0 && writes.every(({ putsBack }) => putsBack))
+    throw new ToolFailed({
+      cause: 'drift-kept',
+      message: 'The plan only reverts drift. Nothing was applied.',
+      planned: plan,
+    });
 }
 
 /** Addresses are stored in plain text. When one job both plans and applies, no earlier step has checked them for secrets. */

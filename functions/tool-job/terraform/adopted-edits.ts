@@ -28,8 +28,10 @@ export async function adoptedEdits(job: StackContext, calls: Calls, plan: PlanDo
     new Map(rowsIn(json, 'resource_changes').map((row) => [row['address'], row['change']]));
   const [refreshed, fromState] = [changesIn(plan.json), changesIn(unrefreshed)];
   return doubts.filter(({ address, path }) => {
+    // A part's path has an id that only the drift reader knows, so its whole collection is compared.
+    const segments = segmentsOf(path).filter((step) => !String(step).startsWith('#'));
     const at = (changes: typeof refreshed, side: string): Json =>
-      valueAt(changes.get(address), [side, ...segmentsOf(path)]) ?? null;
+      valueAt(changes.get(address), [side, ...segments]) ?? null;
     const wanted = at(fromState, 'after');
     return isSameSet(wanted, at(refreshed, 'before')) && !isSameSet(wanted, at(fromState, 'before'));
   });

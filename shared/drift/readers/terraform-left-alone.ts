@@ -17,7 +17,7 @@ import { blockOf, configuredBlocks } from './terraform-graph.ts';
  */
 type LeftAlone = 'adopted' | 'ignored' | 'doubtful';
 
-/** Undefined if the plan changes the attribute, if the configuration does not set it, and for a part such as an inline policy. */
+/** Undefined if the plan changes the attribute, or if the configuration does not set it. A part, such as an inline policy, is at most `doubtful`. */
 export type WhyLeftAlone = (address: string, path: AttributePath) => LeftAlone | undefined;
 
 /**
@@ -30,8 +30,13 @@ export function whyLeftAlone(plan: Json, uses: AttributeUses): WhyLeftAlone {
   const blocks = configuredBlocks(plan);
   return (address, edited) => {
     const object = planned.get(address);
-    if (!object || isCollectionOfParts(object.type, edited[0])) return undefined;
+    if (!object) return undefined;
     const change = valueAt(object.at.value, ['change']);
+    // Blocks of the attribute would make the plan remove any other part, unless they are `dynamic` and come to none.
+    if (isCollectionOfParts(object.type, edited[0]))
+      return uses(address, String(edited[0])) === 'sets' && keptPath(change, edited.slice(0, 1))
+        ? 'doubtful'
+        : undefined;
     const path = keptPath(change, edited);
     if (!path) return undefined;
     const live = valueAt(change, ['before']);

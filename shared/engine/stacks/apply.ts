@@ -24,6 +24,7 @@ import { checkStackRunnable, lastSeenOf, stackLabel, stackOwnedByOther, stackReq
 import { isRecordedState, isSettled } from './judge-state.ts';
 import { withEditsLeft } from './known-edits.ts';
 import { lastApplyOf } from './last-apply.ts';
+import { keepsDriftOf } from './other-lines-drift.ts';
 import { wantedOutputs } from './outputs.ts';
 import { planStack, resolveStack } from './plan.ts';
 import { recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
@@ -169,6 +170,7 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
         ...buildApplyCommand(job),
         ...wantedOutputs(job.op, line.spec),
         ...limits,
+        ...keepsDriftOf(job),
         ...lastSeenOf(job.ledger, resolved.identity),
         ...lastApplyOf(job, resolved),
         ...asks,

@@ -31,6 +31,7 @@ import { excludedResult } from './excluded.ts';
 import { encryptInputs } from './inputs.ts';
 import { stackLabel } from './job.ts';
 import { rememberEdits, settleEdits } from './known-edits.ts';
+import { keptDriftResult } from './other-lines-drift.ts';
 import { missingOutputs, storeStackOutputs } from './outputs.ts';
 import { withPartsOfLedger } from './parts.ts';
 import { failureProblem, listAddresses, lostProblem, wroteNothing } from './problem.ts';
@@ -182,6 +183,11 @@ async function recordFailure(
     // A destroy uses the recorded commit, and has to see the exclusion.
     await recordNoWrites(job, record, encryptInputs(ports, job.resolved));
     return excludedResult(job, job.resolved, failure, toolResult);
+  }
+  if (failure.cause === 'drift-kept') {
+    if (failure.planned) await rememberEdits(job, job.resolved, failure.planned);
+    await recordNoWrites(job, record);
+    return keptDriftResult(job, failure, toolResult);
   }
   if (failure.cause === 'deletes-existing') {
     const addresses = unownedDeletions(

@@ -67,6 +67,7 @@ export type StackCommand = Pick<
   | 'deletable'
   | 'asks'
   | 'lastSeen'
+  | 'keepsDrift'
   | 'lastApply'
   | 'takesOver'
   | 'restores'

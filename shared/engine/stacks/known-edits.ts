@@ -1,13 +1,13 @@
 /** Keeps a stack's outside edits from one tool job to the next. `model/iac/known-edit.ts` says why. */
 
 import { hasDrifted } from '../../drift/format/record.ts';
+import { overlaps } from '../../model/iac/edited-paths.ts';
 import { afterApply, type KnownEdit, nameOfEdit } from '../../model/iac/known-edit.ts';
 import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import { notRevertedNote } from '../../model/run/report.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { isTargeted } from '../../model/run/selection.ts';
-import { overlaps } from '../../model/scan/edited-paths.ts';
 import { withoutIgnored } from '../../model/scan/ignored.ts';
 import { readKnownEdits, updateKnownEdits } from '../../store/scans/known-edits.ts';
 import type { InspectContext } from '../inspect/context.ts';

@@ -132,6 +132,7 @@ export const causesBeforeWrite: ReadonlySet<unknown> = new Set<ToolFailureCause>
   'state-unexpected',
   'deletes-existing',
   'excluded',
+  'drift-kept',
   'bad-credentials',
   'unreachable',
   'policy-denied',

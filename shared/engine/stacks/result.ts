@@ -9,13 +9,13 @@ import {
   storeUserReadableObject,
   toolOutputPrefix,
 } from '../../iac/jobs/stored-object.ts';
+import { editedPathOf, writtenPaths } from '../../model/iac/edited-paths.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';
 import type { LineResult, NamedResource, RunLine, StackResult, StackSpec } from '../../model/run/run-line.ts';
-import { editedPathOf, writtenPaths } from '../../model/scan/edited-paths.ts';
 import { withoutIgnored } from '../../model/scan/ignored.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { saveLine } from '../../store/runs/run-store.ts';

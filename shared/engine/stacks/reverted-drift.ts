@@ -1,5 +1,5 @@
+import { writesWhole, writtenPaths } from '../../model/iac/edited-paths.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import { writesWhole, writtenPaths } from '../../model/scan/edited-paths.ts';
 import { listAddresses } from './problem.ts';
 
 interface Edited {

@@ -141,7 +141,7 @@ const failure = z.object({
       'timed-out',
       'stopped',
     ] as const),
-    ...(['state-unexpected', 'deletes-existing', 'excluded', 'target-missing'] as const),
+    ...(['state-unexpected', 'deletes-existing', 'excluded', 'target-missing', 'drift-kept'] as const),
     ...(['bad-credentials', 'unreachable', 'policy-denied', 'owned-by-other'] as const),
     ...(['adopt-required', 'nothing-to-adopt', 'drift-changed', 'not-ready'] as const),
   ]),

@@ -18,8 +18,8 @@ import { formatAttributePath, valueAt } from '../../json/attribute-path.ts';
 import { inputLines } from '../../json/input-bytes.ts';
 import { childNode, hasValue, type JsonNode, optionalChild, rootNode } from '../../json/json-node.ts';
 import { parseJson } from '../../json/parse-json.ts';
+import { overlaps } from '../../model/iac/edited-paths.ts';
 import type { KnownEdit } from '../../model/iac/known-edit.ts';
-import { overlaps } from '../../model/scan/edited-paths.ts';
 import { exactJson, expectedOf, isBack, segmentsOf } from '../values/expected-value.ts';
 
 export interface ComparedRefresh {

@@ -3,7 +3,7 @@
  * keeps what the state had before, and compares later reads with that.
  */
 
-import { overlaps } from '../scan/edited-paths.ts';
+import { overlaps } from './edited-paths.ts';
 
 /**
  * `argument`: a configuration could set it. `read-only`: the provider computes it, and it is the only sign of the edit.

@@ -149,6 +149,8 @@ export interface ToolWork extends JobWork {
   readonly takesOver?: true;
   /** No state is accepted yet. The job asks the engine about the one that it finds, and goes on under the limits in the answer. */
   readonly asks?: true;
+  /** For `plan-and-apply`: a plan that only reverts drift ends the job with `drift-kept`. */
+  readonly keepsDrift?: true;
   /** The `content` of the state as the last apply left it. */
   readonly lastSeen?: string;
   /** Edits that earlier jobs found. If this is set, a new plan reports them while they are live, and returns `edits`. */
@@ -240,6 +242,7 @@ export type ToolFailureCause =
   | 'state-unexpected' // the engine has yet to accept this state; nothing was written
   | 'deletes-existing' // a first apply would delete resources that were there before; nothing was written
   | 'excluded' // the configuration switches the stack off; `planned` has the outputs of its state
+  | 'drift-kept' // the plan would only revert drift, which `keepsDrift` forbids; nothing was written
   | 'plan-altered' // the saved plan is not the approved one
   | 'busy' // another operation holds the state lock
   | 'tool-missing'

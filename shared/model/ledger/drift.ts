@@ -1,4 +1,4 @@
-import type { EditedPath } from '../scan/edited-paths.ts';
+import type { EditedPath } from '../iac/edited-paths.ts';
 
 /** How a live resource differs from the ledger. */
 export type DriftKind = 'unmanaged' | 'changed' | 'missing' | 'orphan';

@@ -1,7 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { actionsOf, type Effect } from '../approval/effect.ts';
-import { type EditedPath, type PathChange, writesWhole, writtenPaths } from './edited-paths.ts';
+import { type EditedPath, type PathChange, writesWhole, writtenPaths } from '../iac/edited-paths.ts';
 import type { ScannedResource } from './scanned-line.ts';
 
 /** What the newest scan that a release may rely on found in one line. That scan read the line, and ran code that is merged or being released. */

@@ -1,9 +1,9 @@
 import type { DriftCause, DriftFields, Engine, Read } from '../../drift/format/record.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../approval/effect.ts';
+import type { EditedPath } from '../iac/edited-paths.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
-import type { EditedPath } from './edited-paths.ts';
 
 /**
  * Whether a line was scanned. `busy`: a run held the lease or wrote the line during the read, so the result is discarded. `cannot`: there is

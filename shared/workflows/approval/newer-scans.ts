@@ -10,7 +10,6 @@ import { type PlanDocument, type PlannedLine, wouldWrite } from '../../model/app
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isDashboardRun, type Run, type RunWithRequest } from '../../model/run/run.ts';
-import type { KnownScans } from '../../model/run/run-approval.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { overwrittenByPlan, type ScannedEdit } from '../../model/scan/scanned-edits.ts';
@@ -18,14 +17,6 @@ import type { Ports } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
 import { readShownReport } from '../../store/approvals/previous-request.ts';
 import { readScannedEdits } from '../../store/scans/drift-state.ts';
-import { isoNow } from '../../time/timestamps.ts';
-
-/** Call it before a round plans. Whatever the clocks say, a scan that is known by then cannot stop that plan, so no scan stops a run twice. */
-export async function knownScansNow(ports: Pick<Ports, 'table' | 'objects' | 'clock'>, run: Run): Promise<KnownScans> {
-  const at = isoNow(ports.clock);
-  const known = [...(await readScannedEdits(ports, runScope(run))).values()];
-  return { at, runs: [...new Set(known.flatMap((scan) => (scan.at >= at ? scan.run : [])))] };
-}
 
 export interface NewerFindings {
   /** An edit would block its line with DRIFT_CHANGED. */

@@ -1,6 +1,7 @@
 import { findUnreleased } from '../../approvals/find-unreleased.ts';
 import type { Guard } from '../../approvals/gate/holds-of-run.ts';
 import { planInputsOf } from '../../approvals/plan-inputs.ts';
+import { knownScansNow } from '../../approvals/scanned-drift.ts';
 import { waitsForHolder } from '../../lifecycle/control/run-lease.ts';
 import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
@@ -26,7 +27,6 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
 import { saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
-import { knownScansNow } from '../approval/newer-scans.ts';
 
 /**
  * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { missingForRoots } from '../../support/installed-tools.ts';
 import { commitFiles } from '../../support/tools/git/repository.ts';
-import { canary, jsonApi } from './edits.ts';
+import { canary, jsonApi, queryApi } from './edits.ts';
 import { findings, providerBlock, startRepository } from './repository.ts';
 
 const root = (release: number, days = ''): string => `${providerBlock}
@@ -80,15 +80,32 @@ it.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu'])(
   },
 );
 
+const policy = JSON.stringify({
+  Version: '2012-10-17',
+  Statement: [{ Effect: 'Allow', Action: 'logs:*', Resource: '*' }],
+});
+
 const withLocals = (days: number, release: number): string => `${providerBlock}
 locals {
   days  = ${days}
   unset = null
+  policy = ${JSON.stringify(policy)}
 }
 resource "terraform_data" "release" { input = ${release} }
 resource "aws_cloudwatch_log_group" "api" {
   name              = "api"
   retention_in_days = local.days
+}
+resource "aws_iam_role" "app" {
+  name               = "app"
+  assume_role_policy = local.policy
+  dynamic "inline_policy" {
+    for_each = ${JSON.stringify(release === 1 ? ['logs'] : ['logs', 'by-hand'])}
+    content {
+      name   = inline_policy.value
+      policy = local.policy
+    }
+  }
 }
 resource "aws_cloudwatch_log_group" "old" {
   count = ${release === 1 ? 1 : 0}
@@ -103,7 +120,7 @@ resource "aws_ssm_parameter" "mode" {
 `;
 
 it.skipIf(missingForRoots().length > 0)(
-  'an edit and a deletion that the code adopts are in sync, and an edit behind a null local stays drift',
+  'an edit, a part and a deletion that the code adopts are in sync, and an edit behind a null local stays drift',
   { timeout: 900_000 },
   async () => {
     const { url, user, run, scan } = await startRepository('tofu', { 'app/main.tf': withLocals(7, 1) });
@@ -111,6 +128,7 @@ it.skipIf(missingForRoots().length > 0)(
     await run(0, 'apply');
     await call('logs', 'Logs_20140328.PutRetentionPolicy', { logGroupName: 'api', retentionInDays: 1 });
     await call('logs', 'Logs_20140328.DeleteLogGroup', { logGroupName: 'old' });
+    await queryApi(url, 'iam')('PutRolePolicy', { RoleName: 'app', PolicyName: 'by-hand', PolicyDocument: policy });
     const parameter = { Name: '/mode', Type: 'String', Value: 'express', Tier: 'Advanced', Overwrite: true };
     await call('ssm', 'AmazonSSM.PutParameter', parameter);
     commitFiles(user.folder, { 'app/main.tf': withLocals(1, 2) });
@@ -118,5 +136,32 @@ it.skipIf(missingForRoots().length > 0)(
     expect(findings(await scan(1))).toEqual(left);
     await run(0, 'apply');
     expect(findings(await scan(1))).toEqual(left);
+  },
+);
+
+it.skipIf(missingForRoots().length > 0)(
+  '`drift reconcile` and `drift accept` of one root leave the edit of another',
+  { timeout: 900_000 },
+  async () => {
+    const group = (name: string) =>
+      `${providerBlock}resource "aws_cloudwatch_log_group" "g" {\n  name = "${name}"\n  retention_in_days = 7\n}\n`;
+    const { url, folder, user, run } = await startRepository('tofu', { 'app/main.tf': group('app') });
+    const changes = ['app', 'web'].map((id) => ({ id, adapter: 'terraform', op: 'root', tool: 'tofu', path: id }));
+    commitFiles(user.folder, {
+      'release.plan.yaml': JSON.stringify({ version: 1, environments: ['staging'], changes }),
+      'web/main.tf': `terraform {\n  backend "local" { path = "${folder}/web.tfstate" }\n}\n${group('web')}`,
+    });
+    const logs = (action: string, body: object) => jsonApi(url)('logs', `Logs_20140328.${action}`, body);
+    const days = async () =>
+      (await logs('DescribeLogGroups', {})).logGroups.map((one: { retentionInDays: number }) => one.retentionInDays);
+    await run(0, 'apply');
+    for (const logGroupName of ['app', 'web']) await logs('PutRetentionPolicy', { logGroupName, retentionInDays: 1 });
+
+    await run(1, 'drift', 'accept', 'web', '--until', '7d', '--reason', 'incident');
+    expect(await days()).toEqual([1, 1]);
+    expect(await run(0, 'drift', 'reconcile', 'app')).toContain('not reverted: aws_cloudwatch_log_group.g');
+    expect(await days()).toEqual([7, 1]);
+    await run(0, 'apply');
+    expect(await days()).toEqual([7, 7]);
   },
 );

@@ -18,7 +18,7 @@ async function send(url: string, service: string, { headers, ...request }: Reque
 
 type IdOf = (type: string) => string;
 
-const queryApi =
+export const queryApi =
   (url: string, service: string) =>
   (Action: string, fields: Record<string, string>): Promise<string> =>
     send(url, service, { body: new URLSearchParams({ Action, ...fields }) });

@@ -197,7 +197,7 @@ describe('the GitHub workflows', () => {
   it('run the long commands on a schedule', () => {
     const long = ['test:crash', 'test:history', 'test:load', 'test:searches'];
     expect(workflow('long.yml').on.schedule).toHaveLength(1);
-    const focused = ['gates', 'checks', 'rollbacks'].map((on) => `test:history -- --on ${on} --count 300`);
+    const focused = ['gates', 'checks', 'rollbacks', 'drift'].map((on) => `test:history -- --on ${on} --count 300`);
     const calls = long.flatMap((script) => (script === 'test:history' ? [script, ...focused] : script));
     calls.push('test:history -- --on cluster --count 30');
     expect(partsOf('long.yml').flatMap(checksOf)).toEqual(calls.map((call) => `run ${call}`));
