@@ -17,6 +17,7 @@ const codes: Readonly<Record<ToolFailureCause, Code>> = {
   'state-unexpected': 'TOOL_FAILED',
   'deletes-existing': 'STATE_CHANGED',
   excluded: 'TOOL_FAILED',
+  'drift-kept': 'DRIFT_CHANGED',
   'plan-altered': 'PLAN_CORRUPT',
   busy: 'TOOL_LOCKED',
   'tool-missing': 'TOOL_UNUSABLE',
