@@ -50,7 +50,7 @@ const policyAt = async (folder: string, commit: string | undefined): Promise<Buf
 export const policyInWorkingTree = (root: string): Buffer | undefined =>
   orUndefined(() => readFileUpTo(join(root, policyPath), policyFile.maxBytes));
 
-function plansIn(text: Buffer | undefined): ListedPlans {
+export function plansIn(text: Buffer | undefined): ListedPlans {
   if (text === undefined) return { plans: [] };
   const { policy, problems } = readPolicy(text, policyPath, { leastLeaseMs: 0, anyScheme: true });
   const plans = policy?.plans ?? plansOfInvalidPolicy(text);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { throwProblems } from '../../../shared/errors/details.ts';
-import { codedError, LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import { codedError, type Problem } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
@@ -11,6 +11,9 @@ import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import { limitHeapGrowth } from '../../../shared/platform/limit-heap.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
+import { listed } from '../../../shared/text/quoted.ts';
+import { plansIn, policyInWorkingTree } from './listed-plans.ts';
+import { repositoryRoot } from './project-folder.ts';
 import { mergedRecipes } from './recipe-files.ts';
 
 /** A validated plan file. */
@@ -29,22 +32,31 @@ export function readPlanBytes(folder: string, path: string): Buffer {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
       const message = `Plan file ${path} was not found.`;
-      throw new LockkeeperError({ code: 'PLAN_MISSING', message, ...similarFile(resolve(folder, path)) });
+      const hint = similarFileHint(resolve(folder, path)) ?? otherPlansHint(folder, path);
+      throw codedError('PLAN_MISSING', message, hint);
     }
     throw codedError('PLAN_PARSE', `${path} cannot be read: ${(error as Error).message}`, readErrorHint(error));
   }
 }
 
+/** Names the policy's plans, unless the missing file is one of them. */
+function otherPlansHint(folder: string, path: string): string | undefined {
+  const root = repositoryRoot(folder);
+  const { plans } = plansIn(policyInWorkingTree(root));
+  if (plans.length === 0 || plans.some((plan) => resolve(root, plan.path) === resolve(folder, path))) return undefined;
+  return `Select one of the plans in lockkeeper.yaml with --plan: ${listed(plans.map(({ name }) => name))}.`;
+}
+
 /** Names a file that differs in case, punctuation or extension only, such as `release-plan.yaml` or `release.plan.yaml.txt`. */
-function similarFile(path: string): { hint?: string } {
+function similarFileHint(path: string): string | undefined {
   const stem = (name: string): string => name.toLowerCase().replace(/(\.(ya?ml|txt|json))+$|[-_. ]/g, '');
   const [folder, wanted] = [dirname(path), basename(path)];
   const found = existsSync(folder)
     ? readdirSync(folder).find((name) => name !== wanted && stem(name) === stem(wanted))
     : undefined;
   if (found !== undefined && extname(wanted) === '')
-    return { hint: `Found ${found}. Pass that to --plan, or give it this name under \`plans\` in lockkeeper.yaml.` };
-  return found === undefined ? {} : { hint: `Found ${found}: rename it to ${wanted}, or name it with --plan.` };
+    return `Found ${found}. Pass that to --plan, or give it this name under \`plans\` in lockkeeper.yaml.`;
+  return found === undefined ? undefined : `Found ${found}: rename it to ${wanted}, or name it with --plan.`;
 }
 
 function readErrorHint(error: unknown): string {
