@@ -2,6 +2,7 @@ import { dashboardMessage } from '../../../events/control-codec.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
+import type { RunStatus } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { problemText } from '../../render/github/sections.ts';
 import { completeProblem } from '../../render/text/complete-report.ts';
@@ -78,6 +79,13 @@ export async function finishDashboardRequest(
   });
 }
 
+/** These endings store no problem. */
+const plainEndings: Readonly<Partial<Record<RunStatus, Problem>>> = {
+  expired: { code: 'EXPIRED', message: 'The approval request expired.' },
+  rejected: { code: 'REJECTED', message: 'An approver rejected the plan.' },
+  superseded: { code: 'SUPERSEDED', message: 'A later run replaced this one.' },
+};
+
 /** The problem to report: the run's own, or that of its first failed line. */
 async function problemOfRun(
   { table, objects }: Pick<Ports, 'table' | 'objects'>,
@@ -88,6 +96,8 @@ async function problemOfRun(
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
   if (outcome === 'partial') return undefined;
   if (problem) return withRepairComment(objects, run, problem);
+  const plain = outcome && plainEndings[outcome];
+  if (plain) return plain;
   const more = `Run \`lockkeeper run receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readIntactLinesOfRound(table, run)) : undefined;
   if (failed) {
