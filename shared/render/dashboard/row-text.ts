@@ -114,6 +114,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
     );
   }
   if (row.ignored) notes.push(ignoredNote(row.ignored));
+  if (row.accepted) notes.push(acceptedNote(row.accepted));
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
@@ -133,9 +134,16 @@ function repairNote({ by, run, at, unread, left }: NonNullable<Row['repaired']>,
 
 function ignoredNote({ count: total, resources }: NonNullable<Row['ignored']>): string {
   const listed = resources.map(({ label, paths }) => `${code(label)} (${paths.map((path) => code(path)).join(', ')})`);
-  const more = total > resources.length ? `, and ${count(total - resources.length, 'more resource')}` : '';
-  return `ℹ️ Not drift, ignored by the configuration: ${listed.join(', ')}${more}.`;
+  return `ℹ️ Not drift, ignored by the configuration: ${firstOf(listed, total)}.`;
 }
+
+function acceptedNote({ count: total, resources }: NonNullable<Row['accepted']>): string {
+  const listed = resources.map(({ label, until }) => `${code(label)} until ${formatUtc(until)}`);
+  return `ℹ️ The last full scan found accepted drift: ${firstOf(listed, total)}.`;
+}
+
+const firstOf = (listed: readonly string[], total: number): string =>
+  `${listed.join(', ')}${total > listed.length ? `, and ${count(total - listed.length, 'more resource')}` : ''}`;
 
 const isSummarized = ({ line, pending, drift }: Row): boolean =>
   line !== undefined &&

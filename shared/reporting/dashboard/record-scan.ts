@@ -24,7 +24,6 @@ import {
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { issueKey } from '../../table/keys.ts';
 import { repairAfterRead, withDriftOf } from './drift-after-run.ts';
-import { ignoredEditsOf } from './ignored-edits.ts';
 import {
   countByKind,
   countedAs,
@@ -35,6 +34,7 @@ import {
   truncateToFit,
 } from './row-changes.ts';
 import { rowProblem } from './row-problem.ts';
+import { acceptedEditsOf, ignoredEditsOf } from './tolerated-edits.ts';
 
 /**
  * Updates dashboard rows from a scan. Older results never replace newer ones, and a failed scan keeps the existing data. A partial scan does
@@ -119,6 +119,7 @@ function fullScanPatch(before: RowContent, findings: Findings, source: Source, u
     unsure: undefined,
     orphans: orphans === 0 ? undefined : orphans,
     ignored: ignoredEditsOf(findings.lines),
+    accepted: acceptedEditsOf(findings.lines),
   };
 }
 

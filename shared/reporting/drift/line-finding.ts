@@ -104,7 +104,8 @@ function mergeResources(
   const news = drifted.flatMap(({ fingerprint }) =>
     fingerprint !== undefined && !notified.has(fingerprint) ? [fingerprint] : [],
   );
-  const cleanAt = drifted.length === 0 ? run.request.startedAt : known?.cleanAt;
+  const cleanAt =
+    drifted.length === 0 && !all.some(({ accepted }) => accepted) ? run.request.startedAt : known?.cleanAt;
   return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
 }
 

@@ -100,6 +100,7 @@ export const resetRow = (kind: RunKind): RowPatch => ({
   repaired: undefined,
   orphans: undefined,
   ignored: undefined,
+  accepted: undefined,
   unsure: true,
 });
 

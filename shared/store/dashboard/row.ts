@@ -163,6 +163,11 @@ export interface Row {
     readonly count: number;
     readonly resources: readonly { readonly label: string; readonly paths: readonly string[] }[];
   };
+  /** The resources with accepted drift, as the last full scan found them. `resources` has the first few of `count`. */
+  readonly accepted?: {
+    readonly count: number;
+    readonly resources: readonly { readonly label: string; readonly until: string }[];
+  };
   readonly version: string;
 }
 

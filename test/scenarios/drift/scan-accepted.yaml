@@ -18,8 +18,10 @@ steps:
     expect:
       status: complete
       findings: { env: { drifted: {}, accepted: { "env:preview:feat:MODE": the vendor measures } }, repair: null }
+      dashboard: ["found accepted drift: `Vercel variable MODE (preview, branch feat)` until"]
       notices: []
   - schedule: 75
     expect:
       findings: { env: { drifted: { "env:preview:feat:MODE": changed }, accepted: {}, news: 1 }, repair: [env] }
+      dashboard: ["!accepted drift", "!last in sync"]
       notices: [["env:preview:feat:MODE"]]

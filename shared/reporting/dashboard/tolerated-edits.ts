@@ -16,3 +16,11 @@ export function ignoredEditsOf(lines: readonly LineFinding[]): Row['ignored'] {
     });
   return resources.length > 0 ? { count: resources.length, resources: resources.slice(0, maxResources) } : undefined;
 }
+
+/** The resources whose drift a user has accepted. */
+export function acceptedEditsOf(lines: readonly LineFinding[]): Row['accepted'] {
+  const resources = lines
+    .flatMap((line) => line.resources)
+    .flatMap(({ label, accepted }) => (accepted ? [{ label, until: accepted.until }] : []));
+  return resources.length > 0 ? { count: resources.length, resources: resources.slice(0, maxResources) } : undefined;
+}
