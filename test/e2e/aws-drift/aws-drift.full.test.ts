@@ -9,9 +9,10 @@ import { commitFiles } from '../../support/tools/git/repository.ts';
 import { canary, editByHand, jsonApi } from './edits.ts';
 import { findings, providerBlock, startRepository } from './repository.ts';
 
-/** No apply reverts these. */
+/** No apply reverts these. The user's `tags` are unset and under `ignore_changes`. */
 const undeclared = [
   'drifted aws_iam_role.app inline_policy[#] managed_policy_arns[#]',
+  'drifted aws_iam_user.app tags.team tags_all.team',
   'drifted aws_route_table.app route[#]',
   'drifted aws_s3_bucket.app policy',
   'drifted aws_security_group.app ingress[#]',
@@ -23,7 +24,6 @@ const otherEdits = [
   'drifted aws_ecr_repository.app image_tag_mutability',
   'drifted aws_iam_policy.app policy',
   'drifted aws_iam_role_policy.app policy',
-  'drifted aws_iam_user.app tags.team tags_all.team',
   'drifted aws_internet_gateway.app tags.team tags_all.team',
   'drifted aws_s3_bucket_versioning.app versioning_configuration[0].status',
   'drifted aws_secretsmanager_secret.app description',
