@@ -54,6 +54,23 @@ describe('an event stream', () => {
       ['drifted aws:s3/bucket:Bucket::a acl list[0].x tags["a.b"]'],
     ],
     [
+      'the inputs, if a refresh has already copied the edit',
+      [
+        pre('a'),
+        post(
+          'a',
+          'update',
+          null,
+          { acl: 'y', size: 1 },
+          {
+            old: { ...state('a', { acl: 'y', size: 1 }), inputs: { acl: 'x', size: 1, unreturned: 1 } },
+          },
+        ),
+        summary({ update: 1 }),
+      ],
+      ['drifted aws:s3/bucket:Bucket::a acl'],
+    ],
+    [
       'the names of its properties',
       [pre('a'), post('a', 'update', { acl: 'x' }, { acl: 'x' }, { diffs: ['acl'] }), summary({ update: 1 })],
       ['drifted aws:s3/bucket:Bucket::a acl'],

@@ -94,10 +94,21 @@ export function differsIn(old: JsonNode, now: JsonNode, named: readonly [JsonNod
   const [before, after] = [outputsOf(old), outputsOf(now)];
   const paths = reportedPaths(named);
   const at = (path: AttributePath) => ({ segments: path, before: valueAt(before, path), after: valueAt(after, path) });
-  const found = paths.length > 0 ? paths.map(at) : differences(before, after);
+  const found = paths.length > 0 ? paths.map(at) : unnamedDifferences(old, after);
   return found.map((one) =>
     isSecretAt(before, one.segments) || isSecretAt(after, one.segments) ? { ...one, sensitive: true } : one,
   );
+}
+
+/** After a refresh, the state already has the live outputs, and only its inputs differ. A changed secret would look the same. */
+function unnamedDifferences(old: JsonNode, live: JsonMap): MarkedDifference[] {
+  const inOutputs = differences(outputsOf(old), live);
+  const inputs = optionalChild(old, 'inputs');
+  if (inOutputs.length > 0 || !hasValue(inputs) || holdsSecret(inputs.value) || holdsSecret(live)) return inOutputs;
+  return Object.entries(mapIn(inputs)).flatMap(([name, wanted]) => {
+    const found = memberOf(live, name);
+    return found === undefined || name.startsWith('__') ? [] : differences(wanted, found, [name]);
+  });
 }
 
 export function outputsOf(state: JsonNode): JsonMap {
