@@ -96,6 +96,23 @@ describe('the drift list of a stack', () => {
       ),
     ).toEqual(['aws_vpc.main']);
   });
+
+  it('advises drift.show in the scan of a plan, which refuses --show', () => {
+    const record = driftRecord({
+      member: 'net',
+      engine: 'terraform',
+      node: null,
+      observedAt: '2026-11-30T12:00:00Z',
+      read: 'plan',
+      address: 'aws_vpc.main',
+      resourceType: 'aws_vpc',
+      status: 'drifted',
+      attributes: [{ path: 'cidr_block' }],
+    });
+    expect(driftText(readDocument({ member: 'main' }, [record]), { paint: painter(false) })).toContain(
+      'add aws_vpc#cidr_block to drift.show',
+    );
+  });
 });
 
 describe('a list on a narrow screen', () => {

@@ -87,7 +87,7 @@ export function driftText(
     ...(own.length === 0 ? [] : ['']),
     ...(isFromTool ? blockRows(own, layout) : mostUrgentFirst(own).flatMap((record) => recordRows(record, layout))),
     ...[...byStack].flatMap(([name, stackRecords]) => ['', `Stack ${plain(name)}`, ...blockRows(stackRecords, layout)]),
-    ...hiddenValuesHint(records, isFromTool || byStack.size > 0, paint),
+    ...hiddenValuesHint(records, isFromTool, paint),
     ...(records.some(({ attributes }) => attributes?.some(({ part }) => part)) ? ['', paint('same', partsHint)] : []),
     ...notesOf(document).flatMap((note) => ['', `${paint('open', '?')} ${plain(note)}`]),
     ...(next.length === 0 ? [] : ['', ...next]),
