@@ -100,16 +100,23 @@ export function differsIn(old: JsonNode, now: JsonNode, named: readonly [JsonNod
   );
 }
 
-/** After a refresh, the state already has the live outputs, and only its inputs differ. A changed secret would look the same. */
+/**
+ * Compares the live outputs with the state's outputs. If `pulumi refresh` has made those equal, compares them with the program's inputs instead.
+ * That is skipped for a resource with a secret, because the secret may be what changed.
+ */
 function unnamedDifferences(old: JsonNode, live: JsonMap): MarkedDifference[] {
   const inOutputs = differences(outputsOf(old), live);
   const inputs = optionalChild(old, 'inputs');
   if (inOutputs.length > 0 || !hasValue(inputs) || holdsSecret(inputs.value) || holdsSecret(live)) return inOutputs;
-  return Object.entries(mapIn(inputs)).flatMap(([name, wanted]) => {
-    const found = memberOf(live, name);
-    return found === undefined || name.startsWith('__') ? [] : differences(wanted, found, [name]);
-  });
+  return driftedInputs(mapIn(inputs), live).filter(({ segments: [name] }) => !String(name).startsWith('__'));
 }
+
+/** Compares each input with the live output of the same name, if there is one. */
+export const driftedInputs = (inputs: JsonMap, live: JsonMap): MarkedDifference[] =>
+  Object.entries(inputs).flatMap(([name, wanted]) => {
+    const found = memberOf(live, name);
+    return found === undefined ? [] : differences(wanted, found, [name]);
+  });
 
 export function outputsOf(state: JsonNode): JsonMap {
   const outputs = optionalChild(state, 'outputs');

@@ -1,4 +1,5 @@
 import { parseShowPattern } from '../../drift/readers/parsing/show.ts';
+import { driftedInputs } from '../../drift/readers/pulumi.ts';
 import { type AttributePath, differences, formatAttributePath } from '../../json/attribute-path.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { type Json, jsonEquals, memberOf, toPlainJson } from '../../json/json-value.ts';
@@ -120,14 +121,9 @@ function changedPaths(
   if (paths.length > 0) return paths;
   const inputChanges = differences(before.inputs, after.inputs);
   // If the inputs are unchanged, this is a drift repair, so compare them with the live values.
-  return (inputChanges.length > 0 ? inputChanges : driftedInputs(before, after)).map(({ segments }) => segments);
+  const changes = inputChanges.length > 0 ? inputChanges : driftedInputs(after.inputs, before.outputs);
+  return changes.map(({ segments }) => segments);
 }
-
-const driftedInputs = (before: PulumiState, after: PulumiState) =>
-  Object.entries(after.inputs).flatMap(([name, value]) => {
-    const live = memberOf(before.outputs, name);
-    return live === undefined ? [] : differences(live, value, [name]);
-  });
 
 function outputsOf({
   op,
