@@ -79,7 +79,7 @@ export async function finishDashboardRequest(
   });
 }
 
-/** These endings store no problem. */
+/** What to tell the requester if a run ended in one of these ways without an error of its own. */
 const plainEndings: Readonly<Partial<Record<RunStatus, Problem>>> = {
   expired: { code: 'EXPIRED', message: 'The approval request expired.' },
   rejected: { code: 'REJECTED', message: 'An approver rejected the plan.' },

@@ -163,7 +163,7 @@ export interface Row {
     readonly count: number;
     readonly resources: readonly { readonly label: string; readonly paths: readonly string[] }[];
   };
-  /** The resources with accepted drift, as the last full scan found them. `resources` has the first few of `count`. */
+  /** Accepted drift that the last full scan found. `count` is the number of resources, and `resources` lists the first few. */
   readonly accepted?: {
     readonly count: number;
     readonly resources: readonly { readonly label: string; readonly until: string }[];

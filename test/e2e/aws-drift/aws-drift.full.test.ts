@@ -9,7 +9,7 @@ import { commitFiles } from '../../support/tools/git/repository.ts';
 import { canary, editByHand, jsonApi } from './edits.ts';
 import { findings, providerBlock, startRepository } from './repository.ts';
 
-/** No apply reverts these. The user's `tags` are unset and under `ignore_changes`. */
+/** No apply reverts these. `aws_iam_user.app` sets no `tags`, and lists them in `ignore_changes`. */
 const undeclared = [
   'drifted aws_iam_role.app inline_policy[#] managed_policy_arns[#]',
   'drifted aws_iam_user.app tags.team tags_all.team',
