@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [kubernetes, stacks, workflows, cli, package, mutants, simulation, installation, released]
+        area: [kubernetes, pulumi, stacks, workflows, cli, package, mutants, simulation, installation, released]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:

@@ -59,8 +59,8 @@ function lineTerms({ registry }: Pick<Ports, 'registry'>, line: PlannedLine, pla
   const { params, provider, account, recipe, needs, writes } = spec;
   const defined = [adapter, op, params, provider, account, recipe, needs, writes, redeploys, leftOut];
   const effects = line.effects.filter(({ action }) => action !== 'no-op').map(withoutSavedPlan);
-  const scanned = overwritesOf([planned]).flatMap(({ key, kind, fingerprints, scannedAt }) =>
-    scannedAt === undefined ? [] : [{ key, kind, fingerprints }],
+  const scanned = overwritesOf([planned]).flatMap(({ key, kind, fingerprints, scannedAt, rechecked }) =>
+    scannedAt === undefined && !rechecked ? [] : [{ key, kind, fingerprints }],
   );
   return {
     id,

@@ -2,7 +2,7 @@
 import { resourceOf } from '../model/approval/differences.ts';
 import type { DriftItem } from '../model/ledger/drift.ts';
 import { stackOpOf } from '../model/op/line-kind.ts';
-import { isDashboardRun, type Run } from '../model/run/run.ts';
+import { isDashboardRun, isRechecking, type Run, reconciles } from '../model/run/run.ts';
 import type { KnownScans } from '../model/run/run-approval.ts';
 import type { LineSpec, RunLine } from '../model/run/run-line.ts';
 import { runScope } from '../model/run/run-scope.ts';
@@ -11,14 +11,15 @@ import type { Ports } from '../runtime/ports.ts';
 import { readScannedEdits } from '../store/scans/drift-state.ts';
 import { isoNow } from '../time/timestamps.ts';
 
-/** A tool that plans from its state file reads the live resources only for a dashboard request. */
+/** A tool that plans from its state file reads the live resources only for a repair. */
 export const plansFromState = (
   { registry }: Pick<Ports, 'registry'>,
   run: Run,
-  { adapter, op }: Pick<LineSpec, 'adapter' | 'op'>,
-): boolean => stackOpOf(registry.find(adapter, op))?.readsLive === false && !isDashboardRun(run);
+  { id, adapter, op }: Pick<LineSpec, 'id' | 'adapter' | 'op'>,
+): boolean =>
+  stackOpOf(registry.find(adapter, op))?.readsLive === false && !isDashboardRun(run) && !reconciles(run, id);
 
-/** Adds the known edits that such lines would overwrite to their drift, so that approvers and rules see them. */
+/** Adds the known edits that such lines would overwrite to their drift, so that approvers and rules see them. A recheck has read its own. */
 export async function withScannedDrift(
   ports: Pick<Ports, 'registry' | 'table' | 'objects'>,
   run: Run,
@@ -27,12 +28,18 @@ export async function withScannedDrift(
   const isBlind = ({ spec, result }: RunLine): boolean =>
     plansFromState(ports, run, spec) && (result?.effects ?? []).length > 0;
   if (!lines.some(isBlind)) return lines;
+  if (isRechecking(run)) return lines.map((line) => (isBlind(line) ? withRecheckedDrift(line) : line));
   const known = await readScannedEdits(ports, runScope(run));
   return lines.map((line) => {
     const scan = known.get(line.spec.id);
     if (!scan || !line.result || !isBlind(line)) return line;
     return { ...line, result: { ...line.result, drift: [...(line.result.drift ?? []), ...driftOf(run, line, scan)] } };
   });
+}
+
+function withRecheckedDrift(line: RunLine): RunLine {
+  const drift = line.result?.drift?.map((item): DriftItem => ({ ...item, rechecked: true }));
+  return line.result && drift ? { ...line, result: { ...line.result, drift } } : line;
 }
 
 function driftOf(run: Run, { spec: { id, adapter, op, commit }, result }: RunLine, scan: ScannedEdits): DriftItem[] {

@@ -3,8 +3,8 @@ import type { RowCheckboxKind } from '../model/dashboard/requested-changes.ts';
 import { type CommandContext, completeCommand } from '../model/run/complete-commands.ts';
 import { partsAdvice, staysAdvice } from './dashboard/row-text.ts';
 
-/** What reverts a resource's drift: a checkbox, `drift reconcile`, or the tool's refresh before an apply. */
-export type Remedy = RowCheckboxKind | 'reconcile' | 'refresh';
+/** What reverts a resource's drift: a checkbox, or `drift reconcile`. */
+export type Remedy = RowCheckboxKind | 'reconcile';
 
 /** Where a notice's reader can act. */
 export interface NoticeTarget {
@@ -35,7 +35,6 @@ const revertSteps: Readonly<Record<Remedy, (command: Command) => string>> = {
   repair: () => 'select **Repair** on the dashboard.',
   apply: () => 'select **Apply** on the dashboard, which also releases the row’s pending changes.',
   reconcile: (command) => `run ${command('drift reconcile <line>')}, which also releases any pending changes.`,
-  refresh: (command) => `run \`pulumi refresh\` on the stack, and then ${command('apply')}.`,
 };
 
 const maxNamed = 3;
@@ -57,10 +56,9 @@ export function stepsToRevert(news: readonly AdvisedDrift[], at: NoticeTarget, a
     const others = remedy === 'reconcile' && lines.length > 1 ? ' Do the same for the other lines.' : '';
     return `To revert the drift${where}, ${revertSteps[remedy](commandFor(at, lines[0], as))}${others}`;
   });
-  const needsCommand = remedies.includes('reconcile') || remedies.includes('refresh');
   return [
     ...steps,
-    ...(at.inCi && needsCommand ? [inCiAdvice] : []),
+    ...(at.inCi && remedies.includes('reconcile') ? [inCiAdvice] : []),
     ...(news.some(({ hasParts }) => hasParts) ? [partsAdvice] : []),
     ...(news.some(({ stays, hasParts }) => stays && !hasParts) ? [staysAdvice] : []),
   ];

@@ -23,6 +23,16 @@ export const areas = {
       'docs/examples/helm-neon/**',
     ],
   },
+  pulumi: {
+    tests: ['test/e2e/pulumi/**', 'test/e2e/stories/{pulumi.full.test,rows/pulumi}.ts'],
+    covers: [
+      'functions/tool-job/!(command|conftest|kubernetes|terraform){,/**}',
+      'shared/iac/!(hcl|kubernetes|terraform){,/**}',
+      'shared/{adapters/pulumi,drift/readers,engine/{jobs,stacks},workflows/approval}/**',
+      'test/{e2e/stories,recordings/pulumi}/**',
+      '.ci/pulumi/**',
+    ],
+  },
   stacks: {
     tests: [
       'functions/tool-job/**',

@@ -1,8 +1,8 @@
 /** What `.ci/tools` installs. A test skips without it, unless LOCKKEEPER_REQUIRE_TOOLS is set, as it is in CI. */
 import { spawnSync } from 'node:child_process';
 
-function required(found: boolean, problem: string): boolean {
-  if (!found && process.env['LOCKKEEPER_REQUIRE_TOOLS']) throw new Error(`${problem} Install it with .ci/tools.`);
+function required(found: boolean, problem: string, installer = '.ci/tools'): boolean {
+  if (!found && process.env['LOCKKEEPER_REQUIRE_TOOLS']) throw new Error(`${problem} Install it with ${installer}.`);
   return found;
 }
 
@@ -25,3 +25,11 @@ export const missingForRoots = (): string[] => [
   ...['terraform', 'tofu', 'terragrunt'].filter((tool) => !isInstalled(tool)),
   ...(hasProviderMirror() ? [] : ['PROVIDER_MIRROR']),
 ];
+
+/** Whether `.ci/pulumi/install` has provided Pulumi and its SDK. @throws Error if not and LOCKKEEPER_REQUIRE_TOOLS is set. */
+export function hasPulumi(): boolean {
+  const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: 'true' };
+  const found =
+    Boolean(process.env['LOCKKEEPER_TEST_PULUMI_SDK']) && spawnSync('pulumi', ['version'], { env }).status === 0;
+  return required(found, 'Pulumi or LOCKKEEPER_TEST_PULUMI_SDK is missing.', '.ci/pulumi/install');
+}

@@ -41,11 +41,8 @@ const adopt = 'To manage an unclaimed resource, run `lockkeeper resource adopt <
 const applyImport = 'Release the stack to complete its pending import.';
 const revert =
   'Run `lockkeeper plan --reconcile` to preview reverting the drift. To keep it, set the same values in the repository.';
-const revertPulumi =
-  'To revert the drift of a Pulumi stack, select Repair on the dashboard, or run `pulumi refresh` and apply again.';
 
 function stepsFor({ status, engine, attributes = [] }: DriftRecord): string[] {
   if (status === 'unclaimed') return [engine === 'lockkeeper' || engine === 'kubernetes' ? adopt : applyImport];
-  if (engine === 'pulumi') return [revertPulumi];
   return attributes.length === 0 ? [revert] : attributes.map(({ part }) => (part === undefined ? revert : partsAdvice));
 }

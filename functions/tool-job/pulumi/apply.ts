@@ -1,4 +1,4 @@
-import { destroyArgs, outputArgs, upArgs } from '../../../shared/iac/pulumi/commands.ts';
+import { destroyArgs, outputArgs, streamingEnvironment, upArgs } from '../../../shared/iac/pulumi/commands.ts';
 import { findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
 import { diagnosticsOf } from '../../../shared/iac/pulumi/diagnostics.ts';
 import { managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
@@ -38,13 +38,16 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
   const args = destroys
     ? destroyArgs(stack)
     : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
-  const end = await pulumi(job, [...args, ...targetingArgs(job.work.targeting, '--')], { lines: reader.take });
+  const end = await pulumi(job, [...args, ...targetingArgs(job.work.targeting, '--')], {
+    lines: reader.take,
+    environment: streamingEnvironment,
+  });
   const output = reader.snapshot();
   for (const { op, urn } of output.done) job.log.append(`${op} ${urn}`);
   const succeededCleanly = end.end === 'exited' && end.exit === 0 && !output.unread && output.summary?.failed === false;
   if (!succeededCleanly) throw await updateFailed(job, planned, end, output);
   const state = await exportState(job);
-  const done = new Set(updateProgress(planned.steps, output.done, state).done);
+  const done = new Set(updateProgress(planned.steps, output.done, state, true).done);
   return {
     changes: planned.changes.filter(
       ({ address, type, actions }) =>

@@ -4,10 +4,11 @@ import { urnParts } from '../../../shared/drift/format/urn.ts';
 import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
-import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
+import { type ExportedState, isManaged, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import { type ComparedRefresh, withKnownEdits } from '../../../shared/iac/pulumi/known-edits.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
+import type { StackChange } from '../../../shared/model/iac/tool-work.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { maskDrift } from '../stack/mask-drift.ts';
 import { readerContext } from '../stack/reader-context.ts';
@@ -20,22 +21,49 @@ const maxTargets = 25;
 /**
  * Compares live resources with the state, within the job's time limit. One failing resource aborts a refresh, so the resources it did not
  * reach are then refreshed one by one.
+ * @param retried limits that to these resources.
  * @returns undefined if the refresh output is unusable.
  * @throws ToolFailed `timed-out`, `stopped`
  */
-export async function liveDrift(job: StackContext): Promise<ComparedRefresh | undefined> {
+export async function liveDrift(
+  job: StackContext,
+  retried?: ReadonlySet<string>,
+): Promise<ComparedRefresh | undefined> {
   const stack = stackOf(job);
   const all = await previewRefresh(job, refreshArgs(stack));
   if (all === undefined) return undefined;
   const records = new Map(all.records.map((record) => [record.address, record]));
   const edits = [...all.edits];
-  for (const { address } of all.records.filter(isMissed).slice(0, maxTargets)) {
+  const missed = all.records.filter((record) => isMissed(record) && (retried?.has(record.address) ?? true));
+  for (const { address } of missed.slice(0, maxTargets)) {
     const again = await previewRefresh(job, refreshArgs(stack, address));
     const one = again?.records.find((record) => record.address === address);
     if (one !== undefined) records.set(address, one);
     edits.push(...(again?.edits ?? []).filter((edit) => edit.address === address));
   }
   return { records: [...records.values()], edits };
+}
+
+/**
+ * Reads the resources for a recheck, if the plan changes any that exist. A refresh uses the providers' settings from the state, so it can
+ * fail where the update works. That is a warning.
+ */
+export async function driftBeforeWrite(job: StackContext, changes: readonly StackChange[]): Promise<DriftRecord[]> {
+  const written = new Set(
+    changes.flatMap(({ address, previousAddress = address, actions }) =>
+      isManaged(address) && (actions.includes('update') || actions.includes('delete')) ? previousAddress : [],
+    ),
+  );
+  if (written.size === 0) return [];
+  const records = (await liveDrift(job, written))?.records;
+  if (records?.some(({ address, status }) => status === 'not-observed' && written.has(address)) ?? true)
+    job.warn({
+      code: 'TOOL_WARNING',
+      message:
+        'Pulumi could not read every resource that this plan changes, so the recheck may have missed an outside edit.',
+    });
+  const moves = new Map(changes.map(({ address, previousAddress }) => [previousAddress, address]));
+  return (records ?? []).map((record) => ({ ...record, address: moves.get(record.address) ?? record.address }));
 }
 
 /** Only resources that the refresh did not reach are worth retrying. The others failed with their own error. */

@@ -2,8 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { afterApply } from '../../../shared/model/iac/known-edit.ts';
 import { demo, openPulumiFixture, recording } from './driver.fixture.ts';
 
-console.log('No real pulumi is run here: a fake plays what Pulumi 3.259.0 was recorded to write.');
-
 const bucket = (properties: object, options: object = {}) => ({ type: 'aws:s3/bucket:Bucket', properties, options });
 const three = {
   resources: { a: bucket({ key: 'a', size: 1 }), 'b.v2': bucket({ key: 'b', of: '${a.id}' }), c: bucket({ key: 'c' }) },

@@ -8,7 +8,7 @@ import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { rejectMissingOutputs, rejectMissingTargets } from '../stack/validate.ts';
 import { readOutputs, update } from './apply.ts';
-import { liveDrift, recordedDrift } from './drift.ts';
+import { driftBeforeWrite, liveDrift, recordedDrift } from './drift.ts';
 import { preview, type SavedPreview, savedPlan, unpackSavedPlan } from './plan.ts';
 import { prepare, versionOf } from './prepare.ts';
 import { exportState, readStateFacts, withSecretsHidden } from './state.ts';
@@ -36,22 +36,23 @@ function markDriftRepairs(
   };
 }
 
+const withoutReads = (changes: readonly StackChange[]): StackChange[] =>
+  changes.filter(({ actions }) => actions.join() !== 'read');
+
 export function pulumiDriver(job: StackContext): StackDriver {
   const { work } = job;
   /** The plan that this job created, if any. */
   let ownPlan: { readonly planned: SavedPreview; readonly refresh: boolean } | undefined;
 
   async function plan(version: string): Promise<StackPlan> {
-    const { planned, drift, edits = [], refresh } = await previewWithDrift({ drift: work.drift, save: 'plan.json' });
+    const { planned, drift, edits = [], refresh } = await previewWithDrift(work.drift);
     ownPlan = { planned, refresh };
     // Pulumi has refused any URN that it does not know.
     rejectMissingTargets(job, planned.changes, () => namedAddresses(work.targeting));
-    const unchanged = planned.changes.every(({ actions }) => actions.every((action) => action === 'read'));
-    const known = unchanged && work.destroys !== true ? await readOutputs(job) : knownOutputs(planned.outputs ?? {});
-    rejectMissingOutputs(
-      job,
-      unchanged ? { declared: Object.keys(known), nulls: [] } : outputNamesOfPreview(planned.outputs),
-    );
+    const unchanged = withoutReads(planned.changes).length === 0;
+    const outputs = planned.rootEnd?.now?.outputs;
+    const known = unchanged && work.destroys !== true ? await readOutputs(job) : knownOutputs(outputs ?? {});
+    rejectMissingOutputs(job, unchanged ? { declared: Object.keys(known), nulls: [] } : outputNamesOfPreview(outputs));
     return {
       changes: planned.changes,
       ...(planned.diff ? { diff: planned.diff } : {}),
@@ -65,20 +66,15 @@ export function pulumiDriver(job: StackContext): StackDriver {
   }
 
   /** Runs the preview, then the drift check. Plans a repair only if this check finds drift. */
-  async function previewWithDrift({
-    drift: checksDrift,
-    ...name
-  }: {
-    readonly drift: boolean;
-    readonly save?: string;
-  }): Promise<PreviewWithDrift> {
-    const planned = await preview(job, { refresh: false, ...name }).catch(rethrowWithRecordedState);
+  async function previewWithDrift(checksDrift: boolean): Promise<PreviewWithDrift> {
+    const planned = await preview(job, { refresh: false }).catch(rethrowWithRecordedState);
     if (work.destroys === true || (!checksDrift && work.refresh !== true))
       return { planned, drift: [], refresh: false };
+    if (work.refresh !== true) return { planned, drift: await driftBeforeWrite(job, planned.changes), refresh: false };
     const { records: drift, edits } = await requireLiveDrift(planned);
-    const refresh = work.refresh === true && drift.some(hasDrifted);
+    const refresh = drift.some(hasDrifted);
     if (!refresh) return { planned, drift, edits, refresh };
-    const repairing = await preview(job, { refresh, ...name }).catch(rethrowWithDrift(drift));
+    const repairing = await preview(job, { refresh }).catch(rethrowWithDrift(drift));
     return {
       planned: { ...repairing, changes: repairing.changes.map(markDriftRepairs(planned.changes, drift)) },
       drift,
@@ -127,8 +123,9 @@ export function pulumiDriver(job: StackContext): StackDriver {
         ...(planned.file === undefined ? {} : { file: planned.file }),
       });
     }
-    const { planned, drift, refresh } = await previewWithDrift({ drift: false });
-    const { actions, values } = compareChanges(changes, planned.changes);
+    const { planned, drift, refresh } = await previewWithDrift(false);
+    // A read needs no approval. If it returns another value now, the resources that use it differ.
+    const { actions, values } = compareChanges(withoutReads(changes), withoutReads(planned.changes));
     if (actions.length > 0 || values.length > 0) {
       const fresh = { changes: planned.changes, drift, outputs: {}, version: '' };
       throw new ToolFailed({

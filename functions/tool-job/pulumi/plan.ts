@@ -1,10 +1,14 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { valuesOfSteps } from '../../../shared/iac/pulumi/change.ts';
-import { destroyPreviewArgs, previewArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
-import { kindOf } from '../../../shared/iac/pulumi/diagnostics.ts';
+import {
+  destroyPreviewArgs,
+  eventLogEnvironment,
+  previewArgs,
+  streamingEnvironment,
+} from '../../../shared/iac/pulumi/commands.ts';
 import {
   buildPreview,
   type Preview,
@@ -12,6 +16,7 @@ import {
   parsePreviewOutput,
 } from '../../../shared/iac/pulumi/preview.ts';
 import { namedAddresses, targetingArgs } from '../../../shared/iac/values/targeting.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { inputBytes, maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
@@ -20,7 +25,7 @@ import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ToolExit } from '../process/run-tool.ts';
+import { isSuccess, type ToolExit } from '../process/run-tool.ts';
 import { type DescribedValues, describeValues } from '../stack/describe-values.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi } from './call.ts';
@@ -40,45 +45,67 @@ export interface SavedPreview extends Preview, DescribedValues {
  * @param refresh compare with live resources, so that the plan reverts drift.
  * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
  */
-export async function preview(
-  job: StackContext,
-  { refresh, save }: { readonly refresh: boolean; readonly save?: string },
-): Promise<SavedPreview> {
-  const stack = stackOf(job);
-  const file = save === undefined || job.work.destroys === true ? undefined : join(job.folder, save);
-  const call = (savePlan: string | undefined): Promise<ToolExit> => {
-    const args =
-      job.work.destroys === true
-        ? destroyPreviewArgs(stack)
-        : previewArgs(stack, { refresh, ...(savePlan === undefined ? {} : { savePlan }) });
-    return pulumi(job, [...args, ...targetingArgs(job.work.targeting, '--')], { environment: streamingEnvironment });
-  };
-  const first = await call(file);
-  // If this Pulumi version cannot save plans, the only safeguard is a fresh preview before the update.
-  const savesNone = file === undefined || isUnknownFlag(first);
-  const end = file !== undefined && savesNone ? await call(undefined) : first;
-  const what = job.work.destroys === true ? 'pulumi destroy --preview-only' : 'pulumi preview';
-  const output = outputOf(job, end, what);
-  if (end.end !== 'exited' || end.exit !== 0) {
+export async function preview(job: StackContext, { refresh }: { readonly refresh: boolean }): Promise<SavedPreview> {
+  const file = job.work.destroys === true ? undefined : join(job.folder, 'plan.json');
+  const what = file === undefined ? 'pulumi destroy --preview-only' : 'pulumi preview';
+  const { end, events } = await runPreview(job, file, refresh);
+  const printed = end.end === 'exited' ? end.stdout : undefined;
+  const output = outputOf(job, end, events ?? printed, what);
+  if (!isSuccess(end) || output === undefined) {
     rejectUnknownUrns(job, end, output);
     throw callFailed(job, end, { what, cause: 'plan-failed', messages: output?.messages ?? [] });
   }
-  const printsValues = job.work.diff === true || job.work.show.length > 0;
-  if (printsValues && output?.steps.some(({ op }) => op !== 'same')) await hideStateSecrets(job);
-  return parseOrFail(what, () => {
-    const saved = savesNone ? {} : { file };
-    const { key, id } = job.work.fingerprintKey;
-    const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.maskValue };
-    const plan = saved.file === undefined ? undefined : readPlanFile(saved.file);
-    const build = (): Preview => buildPreview(output ?? parsePreviewOutput(Buffer.of()), display, plan);
-    const first = build();
-    const values = valuesOfSteps(first.steps, output?.rootEnd);
-    const replaced = replacedSecrets(values.values(), job.log.mask);
-    job.log.addSecret(replaced);
-    const found = replaced.length === 0 ? first : build();
-    const diff = job.work.diff ? describeValues(job, found.changes, values) : {};
-    return { ...found, ...diff, ...saved };
-  });
+  const details = parseOrFail(what, () => ({
+    document: events && parsePreviewOutput(end.stdout),
+    savedPlan: file === undefined ? undefined : readPlanFile(file),
+  }));
+  const { key, id } = job.work.fingerprintKey;
+  const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.maskValue };
+  const build = (): Preview => parseOrFail(what, () => buildPreview(output, display, details));
+  const first = build();
+  const values = valuesOfSteps(first.steps, first.rootEnd);
+  const writes = first.changes.some(({ actions }) => actions.join() !== 'read');
+  if (writes && (job.work.diff === true || job.work.show.length > 0)) await hideStateSecrets(job);
+  job.log.addSecret(replacedSecrets(values.values(), job.log.mask));
+  // Now with every secret masked.
+  const found = writes ? build() : first;
+  const diff = job.work.diff ? describeValues(job, found.changes, values) : {};
+  return { ...found, ...diff, ...definedFields({ file }) };
+}
+
+/** @returns `events` if Pulumi wrote them to a file and printed a document. Otherwise it printed the events. */
+async function runPreview(
+  job: StackContext,
+  savePlan: string | undefined,
+  refresh: boolean,
+): Promise<{ readonly end: ToolExit; readonly events?: Buffer }> {
+  const stack = stackOf(job);
+  const run = (args: readonly string[], environment: Readonly<Record<string, string>>): Promise<ToolExit> =>
+    pulumi(job, [...args, ...targetingArgs(job.work.targeting, '--')], { environment });
+  if (savePlan === undefined) return { end: await run(destroyPreviewArgs(stack), streamingEnvironment) };
+  const eventLog = join(job.folder, 'preview-events.json');
+  const end = await run(previewArgs(stack, { savePlan, refresh, eventLog }), eventLogEnvironment);
+  const events = takeEventLog(eventLog);
+  if (events === undefined) return { end };
+  // Pulumi 3.259 crashes while it writes a secret `replacementTrigger` to the document. Events do not have that option.
+  const hasCrashed = end.end === 'exited' && end.exit !== null && end.exit !== 0 && end.stdout.length === 0;
+  if (!hasCrashed) return { end, events };
+  const again = await run(previewArgs(stack, { savePlan, refresh }), streamingEnvironment);
+  if (isSuccess(again)) job.warn({ code: 'TOOL_WARNING', message: optionsUnknown });
+  return { end: again };
+}
+
+const optionsUnknown =
+  'Pulumi crashed while it listed the resource options. This plan shows changes to `protect`, `retainOnDelete`, parents and providers, but not to other options or to default providers.';
+
+/** Undefined if Pulumi ended before its first event. @throws ToolFailed `output-too-large` */
+function takeEventLog(file: string): Buffer | undefined {
+  const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+  if (size > maxInputBytes)
+    throw new ToolFailed({ cause: 'output-too-large', message: 'The preview is too large to read: split the stack.' });
+  const events = size === 0 ? undefined : readFileSync(file);
+  rmSync(file, { force: true });
+  return events;
 }
 
 /** Pulumi itself refuses a URN that is neither in the state nor in the program. @throws ToolFailed `target-missing` */
@@ -91,14 +118,16 @@ function rejectUnknownUrns({ work, log }: StackContext, end: ToolExit, output: P
   throw new ToolFailed({ cause: 'target-missing', message: log.mask(`The stack has no resource ${quoted(unknown)}.`) });
 }
 
-const isUnknownFlag = (end: ToolExit): boolean =>
-  end.end === 'exited' && end.exit !== 0 && kindOf(end.stderr) === 'unknown-flag';
-
 /** Parses the preview output. Parse errors are ignored for a failed preview, whose output may be truncated. */
-function outputOf(job: StackContext, end: ToolExit, what: string): PreviewOutput | undefined {
-  if (end.end !== 'exited') return undefined;
-  const read = (): PreviewOutput => parsePreviewOutput(end.stdout);
-  if (end.exit === 0) return logMessages(job, parseOrFail(what, read));
+function outputOf(
+  job: StackContext,
+  end: ToolExit,
+  events: Buffer | undefined,
+  what: string,
+): PreviewOutput | undefined {
+  if (events === undefined) return undefined;
+  const read = (): PreviewOutput => parsePreviewOutput(events);
+  if (isSuccess(end)) return logMessages(job, parseOrFail(what, read));
   try {
     return logMessages(job, read());
   } catch {

@@ -10,7 +10,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
 import { hasPlaceholder } from '../../model/run/complete-commands.ts';
-import type { Run } from '../../model/run/run.ts';
+import { type Run, reconciles } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
@@ -235,12 +235,6 @@ async function foundAsRecorded(
   if (live.recall === undefined || canonicalJson(entry.recall) === canonicalJson(live.recall)) return undefined;
   const found = await op.lookup({ key: entry.key, id: live.id, recall: entry.recall }, call);
   return found?.id === live.id ? fingerprint(ports.keys.fingerprint, found.hash) : undefined;
-}
-
-/** Whether the run may overwrite outside changes to this line. */
-export function reconciles(run: Run, line: string): boolean {
-  const { reconcile } = run.request.options;
-  return reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
 }
 
 /** Whether this run, or the apply that it previews, needs approval. If so, approvers see any adoption before it happens. */

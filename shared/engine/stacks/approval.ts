@@ -1,5 +1,4 @@
 import { entryOf } from '../../model/ledger/entry.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
 import { planAppliedBy } from './entry.ts';
 /** Derives a stack's tool command from what was approved for its line. */
 
@@ -30,10 +29,10 @@ export async function isSavedPlanAvailable({ ports, line }: StackApplyContext): 
 
 /** Applies the approved saved plan if there is one. Otherwise plans and applies in one job, limited to the approved changes if the line has an approval. */
 export function buildApplyCommand(job: StackApplyContext): StackCommand {
-  const { ports, run, line, resolved } = job;
+  const { ports, line, resolved } = job;
   const { approved, stack } = line.spec;
   const saved = approved && savedPlanOf(approved);
-  const driftCheck = driftOptions(isDashboardRun(run));
+  const driftCheck = driftOptions(job);
   if (!approved) return { do: 'plan-and-apply', lock: true, ...driftCheck };
   const changes = approvedChanges(resolved.identity.key, approved);
   if (!saved || !stack?.saved || isApplied(job, approved))

@@ -1,14 +1,14 @@
 /** Blocks a line in a cluster until a user adopts what exists, or reconciles an edit. */
+
 import type { Problem } from '../../errors/error.ts';
 import { blockingCause, importedAddresses, outsideEdits, type Permissions } from '../../iac/kubernetes/blocking.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, reconciles } from '../../model/run/run.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
 import type { InspectContext } from '../inspect/context.ts';
-import { reconciles } from '../inspect/inspect.ts';
 import { inStack } from './effects.ts';
 import { type ResolvedStack, stackLabel } from './job.ts';
 import { listAddresses } from './problem.ts';

@@ -10,9 +10,10 @@ import { stackKey, type ToolWork } from '../../model/iac/tool-work.ts';
 import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import { isCancelled } from '../../model/run/run.ts';
+import { isCancelled, isDashboardRun, isRechecking, reconciles } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec, StackSpec } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -74,11 +75,19 @@ export type StackCommand = Pick<
 >;
 
 /**
- * With drift checking on, the plan also reverts the drift it finds (Pulumi refreshes only if it finds any). Scans and dashboard requests use
- * the same options, so the dashboard shows what a request will do.
+ * Scans and repairs plan to revert the drift that they find, so a scan shows what a repair will do. A tool that plans from its state also
+ * needs to be told to read the live resources for a reconcile and a recheck. A recheck reverts nothing.
  */
-export const driftOptions = (checksDrift: boolean): Pick<StackCommand, 'drift' | 'refresh'> =>
-  checksDrift ? { drift: true, refresh: true } : { drift: false };
+export function driftOptions({
+  run,
+  op,
+  line,
+}: Pick<InspectContext, 'run' | 'op' | 'line'>): Pick<StackCommand, 'drift' | 'refresh'> {
+  const usesState = stackOpOf(op)?.readsLive === false;
+  if (isScan(run.kind) || isDashboardRun(run) || (usesState && reconciles(run, line.spec.id)))
+    return { drift: true, refresh: true };
+  return { drift: usesState && isRechecking(run) };
+}
 
 /** Tells a job which state it will probably find. */
 export const lastSeenOf = (ledger: LedgerLine | undefined, identity: Identity): Pick<StackCommand, 'lastSeen'> =>

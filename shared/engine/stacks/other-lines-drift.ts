@@ -1,8 +1,9 @@
 /** `drift reconcile` and `drift accept` name one line and apply the whole plan. They must not repair another stack on the way. */
+
 import type { ToolFailure, ToolWork } from '../../model/iac/tool-work.ts';
 import { notRevertedNote } from '../../model/run/report.ts';
+import { reconciles } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
-import { reconciles } from '../inspect/inspect.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { missingOutputs, storeStackOutputs } from './outputs.ts';
 import { listAddresses } from './problem.ts';

@@ -7,7 +7,7 @@ import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
-import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
+import { needsEffects } from '../../model/run/run.ts';
 import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
@@ -116,7 +116,7 @@ export async function planStack(
     ...lastSeenOf(job.ledger, resolved.identity),
     ...lastApplyOf(job, resolved),
     ...wantedOutputs(job.op, line.spec),
-    ...driftOptions(isScan(run.kind) || isDashboardRun(run)),
+    ...driftOptions(job),
   });
   const ran = await runForPlan(job, line, request);
   if ('later' in ran) return ran;

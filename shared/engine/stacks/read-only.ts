@@ -3,7 +3,7 @@ import type { JobOutcome } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { checkStackRunnable, driftOptions, stackRequest } from './job.ts';
+import { checkStackRunnable, stackRequest } from './job.ts';
 import { storeStackOutputs } from './outputs.ts';
 import { resolveStack, type StackPlanContext } from './plan.ts';
 import { runForPlan } from './run.ts';
@@ -19,11 +19,7 @@ export async function readUnselectedStack(job: StackPlanContext, stackOp: StackO
   const resolved = await resolveStack(job, stackOp);
   if (secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved))
     return { result: unselectedResult };
-  const ran = await runForPlan(
-    job,
-    line,
-    stackRequest(job, resolved, { do: 'plan', lock: false, ...driftOptions(false) }),
-  );
+  const ran = await runForPlan(job, line, stackRequest(job, resolved, { do: 'plan', lock: false, drift: false }));
   if ('later' in ran) return ran;
   if ('lost' in ran || ran.outcome.did !== 'planned') return { result: unselectedResult };
   const { changes, outputs } = ran.outcome.plan;

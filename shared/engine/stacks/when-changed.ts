@@ -12,7 +12,7 @@ import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, type Resolved, sideOf } from '../../model/op/value.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { skippedStackNote } from '../../model/run/report.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, reconciles } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
@@ -20,7 +20,6 @@ import { compareFingerprints, type Fingerprint, fingerprint } from '../../secret
 import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
-import { reconciles } from '../inspect/inspect.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { type ResolvedStack, type StackContext, secretVariables } from './job.ts';
 import { missingOutputs, type StoredStackOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';

@@ -10,6 +10,7 @@ import { attributeDiffs, type Mask, type ResourceValues } from '../diff/attribut
 import { publicValues } from '../diff/public-values.ts';
 import type { PulumiStep } from './event.ts';
 import { deleteOps, foldSteps, type ResourceActions } from './fold.ts';
+import { changedOptions, optionsAttribute, publicOptions } from './options.ts';
 import { markedValues, resourceValues } from './resource-values.ts';
 import { fingerprintAfter, fingerprintBefore, type PulumiState } from './state.ts';
 
@@ -68,7 +69,22 @@ function sidesOf({ actions, step }: ResourceActions): {
   const isNew = actions.includes('create') && !actions.includes('delete') && !actions.includes('forget');
   const before = isNew ? undefined : step.old;
   const after = actions.at(-1) === 'delete' && !actions.includes('create') ? undefined : step.now;
-  return { before, after, paths: pathsOf(changedPaths(step, before, after)) };
+  const paths = pathsOf(changedPaths(step, before, after));
+  const isManaged = actions.includes('update') || actions.includes('create');
+  const options = before && after && isManaged ? changedOptions(before.options, after.options) : undefined;
+  if (!before || !after || !options) return { before, after, paths };
+  const withOptions = (state: PulumiState, side: Json): PulumiState => ({
+    ...state,
+    inputs: { ...state.inputs, [optionsAttribute]: side },
+  });
+  return {
+    before: withOptions(before, options.before),
+    after: withOptions(after, options.after),
+    paths: [
+      ...paths,
+      ...Object.keys(options.after).map((name) => formatAttributePath([optionsAttribute, name])),
+    ].sort(),
+  };
 }
 
 const disclosed = (
@@ -79,7 +95,9 @@ const disclosed = (
   publicValues(
     change,
     values,
-    show.flatMap((text) => parseShowPattern(text) ?? []),
+    [...show, ...publicOptions.map((name) => `*#${optionsAttribute}.${name}`)].flatMap(
+      (text) => parseShowPattern(text) ?? [],
+    ),
     mask,
   );
 
@@ -113,27 +131,31 @@ function pathsOf(paths: readonly AttributePath[]): string[] {
 
 /** Creates and deletes list no paths. */
 function changedPaths(
-  { paths }: PulumiStep,
+  { paths, rotated = [], isUnreported }: PulumiStep,
   before: PulumiState | undefined,
   after: PulumiState | undefined,
 ): readonly AttributePath[] {
   if (after === undefined || before === undefined) return [];
-  if (paths.length > 0) return paths;
-  const inputChanges = differences(before.inputs, after.inputs);
+  const secrets = rotated.filter((name) => !paths.some(([first]) => first === name)).map((name) => [name]);
+  if (paths.length > 0 || isUnreported) return [...paths, ...secrets];
+  const inputChanges = [...differences(before.inputs, after.inputs).map(({ segments }) => segments), ...secrets];
   // If the inputs are unchanged, this is a drift repair, so compare them with the live values.
-  const changes = inputChanges.length > 0 ? inputChanges : driftedInputs(after.inputs, before.outputs);
-  return changes.map(({ segments }) => segments);
+  if (inputChanges.length > 0) return inputChanges;
+  return driftedInputs(after.inputs, before.outputs).map(({ segments }) => segments);
 }
 
 function outputsOf({
   op,
   old,
   now,
+  rotated = [],
 }: PulumiStep): { name: string; was: Json | undefined; is: Json | undefined; values: ResourceValues }[] {
   const [before, after] = [old?.outputs ?? {}, deleteOps.has(op) ? {} : (now?.outputs ?? {})];
   return [...new Set([...Object.keys(before), ...Object.keys(after)])].map((name) => {
     const [was, is] = [memberOf(before, name), memberOf(after, name)];
-    return { name, was, is, values: markedValues({ [name]: was ?? null }, { [name]: is ?? null }) };
+    const changedSecrets = rotated.includes(name) ? [formatAttributePath([name])] : [];
+    const values = { ...markedValues({ [name]: was ?? null }, { [name]: is ?? null }), changedSecrets };
+    return { name, was, is, values };
   });
 }
 
@@ -141,7 +163,7 @@ function outputsOf({
 function outputChanges(rootEnd: PulumiStep, display: DisplayOptions): StackChange[] {
   const { key } = display;
   return outputsOf(rootEnd).flatMap(({ name, was, is, values }) => {
-    if (jsonEquals(was, is)) return [];
+    if (jsonEquals(was, is) && !rootEnd.rotated?.includes(name)) return [];
     const action = was === undefined ? 'create' : is === undefined ? 'delete' : 'update';
     const mac = (value: Json) => fingerprint(key, canonicalJson(toPlainJson(value)));
     return {

@@ -28,18 +28,21 @@ export const configSetArgs = (stack: string, name: string, secret: boolean): str
 ];
 
 export interface PulumiPreviewCall {
-  /** Path to save the plan to, if any. */
-  readonly savePlan?: string;
+  readonly savePlan: string;
+  /** Where Pulumi writes its events, while it prints a document of all steps. Needs {@link eventLogEnvironment}. */
+  readonly eventLog?: string | undefined;
   /** Compare with live resources instead of the state, so that the update reverts drift. */
   readonly refresh: boolean;
 }
 
-/** Use with {@link streamingEnvironment}. */
-export const previewArgs = (stack: string, { savePlan, refresh }: PulumiPreviewCall): string[] => [
+/** Without `eventLog`, use with {@link streamingEnvironment}. */
+export const previewArgs = (stack: string, { savePlan, eventLog, refresh }: PulumiPreviewCall): string[] => [
   'preview',
   '--json',
   ...commonArgs(stack),
-  ...(savePlan === undefined ? [] : ['--save-plan', savePlan]),
+  '--save-plan',
+  savePlan,
+  ...(eventLog === undefined ? [] : ['--event-log', eventLog, '--show-sames', '--show-replacement-steps']),
   ...(refresh ? ['--refresh'] : []),
 ];
 
@@ -51,7 +54,7 @@ export interface UpCall {
   readonly skipPreview: boolean;
 }
 
-/** `pulumi up` prints its preview, if any, as one JSON document, followed by events. */
+/** Use with {@link streamingEnvironment}: the document of its preview can crash Pulumi while it holds the lock. */
 export const upArgs = (stack: string, { plan, refresh, skipPreview }: UpCall): string[] => [
   'up',
   '--yes',
@@ -99,6 +102,12 @@ export const pulumiEnvironment: Readonly<Record<string, string>> = { PULUMI_SKIP
 export const streamingEnvironment: Readonly<Record<string, string>> = {
   PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true',
   PULUMI_SKIP_UPDATE_CHECK: 'true',
+};
+
+/** Enables `--event-log`, as Pulumi's Automation API does. */
+export const eventLogEnvironment: Readonly<Record<string, string>> = {
+  PULUMI_DEBUG_COMMANDS: 'true',
+  PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'false',
 };
 
 export const noSuchStackExitCode = 6;

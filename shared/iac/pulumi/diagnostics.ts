@@ -18,7 +18,7 @@ const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
   ['no-project', /\bno Pulumi\.yaml project file\b/],
   ['locked', /\bthe stack is currently locked by\b|\bAnother update is currently in progress\b/],
   ['pending-operations', /\bpending operations\b/i],
-  ['protected', /\bcannot be deleted because it is protected\b|\bmarked for protection\b/],
+  ['protected', /\bcannot be deleted\sbecause it is protected\b|\bmarked for protection\b/],
   ['no-plugin', /\bno (?:resource|language|analyzer) plugin\b/],
   ['unknown-flag', /\bunknown (?:shorthand )?flag\b/],
   ['missing-configuration', /\bmissing required configuration (?:variable|key)\b/i],
@@ -89,7 +89,7 @@ export function causeOf(diagnostics: readonly Diagnostic[], defaultCause: ToolFa
 /** Parses the lock holder from a self-managed backend's error. Pulumi Cloud does not report one. */
 export function parseLockHolder(text: string): ToolFailure['lock'] {
   const [, id, who, since] =
-    /([\w-]+)\.json: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(
+    /([\w-]+)\.json(?:\?\S*)?: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(
       text,
     ) ?? [];
   if (who === undefined || since === undefined) return {};

@@ -32,6 +32,10 @@ export interface PulumiStep {
   readonly paths: readonly AttributePath[];
   /** The changed paths that force a replacement. */
   readonly replacePaths: readonly AttributePath[];
+  /** Properties in which only a secret changes. */
+  readonly rotated?: readonly string[];
+  /** The step writes only the state, and the update has no event that says so. */
+  readonly isUnreported?: true;
 }
 
 /** A diagnostic from Pulumi or the program. The message may contain secrets. */

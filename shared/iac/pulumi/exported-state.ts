@@ -4,6 +4,7 @@ import { isMap, type Json, jsonEquals } from '../../json/json-value.ts';
 import { rootType } from './change.ts';
 import type { PulumiStep } from './event.ts';
 import { foldSteps, type ResourceActions } from './fold.ts';
+import { changedOptions } from './options.ts';
 import { matchesPlanned, type PulumiState, stateAt } from './state.ts';
 
 /** Parsed output of `pulumi stack export`. */
@@ -45,19 +46,19 @@ export interface UpdateProgress {
 /**
  * Splits the planned changes into completed and remaining, using the update's events and the current state.
  * @param state undefined if unreadable; only the events count then.
+ * @param succeeded the update ran to its end, which also completes the steps that have no event.
  */
 export function updateProgress(
   planned: readonly PulumiStep[],
   ended: readonly PulumiStep[],
   state: ExportedState | undefined,
+  succeeded = false,
 ): UpdateProgress {
-  const changes = foldSteps(planned).filter(
-    ({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'read' && action !== 'none'),
-  );
+  const changes = foldSteps(planned).filter(({ step, actions }) => step.type !== rootType && actions.join() !== 'read');
   const [steps, resources] = [byUrn(ended), byUrn(state?.resources ?? [])];
   const isDone = (one: ResourceActions): boolean => {
-    const { urn } = one.step;
-    const reported = isReportedDone(one, steps.get(urn) ?? []);
+    const { urn, op, isUnreported } = one.step;
+    const reported = isUnreported || op === 'same' ? succeeded : isReportedDone(one, steps.get(urn) ?? []);
     return state === undefined
       ? reported
       : !state.pending.has(urn) && isDoneInState(one, resources.get(urn) ?? [], reported);
@@ -85,12 +86,21 @@ function tryFold(steps: readonly PulumiStep[]): ResourceActions[] {
 
 function isDoneInState({ actions, step }: ResourceActions, all: readonly PulumiState[], reported: boolean): boolean {
   const removed = step.old;
-  const writes = actions.some((action) => action === 'create' || action === 'update' || action === 'import');
-  if (!writes) return !all.some(({ id }) => removed === undefined || id === removed.id);
+  const removes = actions.every((action) => action === 'delete' || action === 'forget' || action === 'read');
+  // A resource that the program goes on to read stays in the state.
+  if (removes && step.isUnreported) return all.every(({ external }) => external);
+  if (removes) return !all.some(({ id }) => removed === undefined || id === removed.id);
   const now = all.find(({ deposed }) => !deposed);
   if (now === undefined || all.some(({ deposed }) => deposed)) return false;
-  const reached = matchesPlanned(step.now?.inputs, now.inputs);
-  const changed =
-    removed === undefined || !jsonEquals(removed.inputs, now.inputs) || !jsonEquals(removed.outputs, now.outputs);
-  return reached && (reported || changed);
+  return matchesPlanned(step.now?.inputs, now.inputs) && (reported || hasChanged(step, now));
+}
+
+function hasChanged({ old, now: planned }: PulumiStep, now: PulumiState): boolean {
+  if (old === undefined || old.urn !== now.urn) return true;
+  const options = Object.keys(changedOptions(old.options, planned?.options ?? {})?.after ?? {});
+  return (
+    !jsonEquals(old.inputs, now.inputs) ||
+    !jsonEquals(old.outputs, now.outputs) ||
+    options.some((name) => !jsonEquals(old.options[name], now.options[name]))
+  );
 }

@@ -1,18 +1,18 @@
 import { inputBytes } from '../../json/input-bytes.ts';
-import { childNode, itemsIn, mapIn, membersIn, rootNode, textOf, tokenPattern } from '../../json/json-node.ts';
-import type { Json, JsonMap } from '../../json/json-value.ts';
+import type { Json } from '../../json/json-value.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { changesOf, type DisplayOptions, rootType } from './change.ts';
 import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
 import { splitJsonValues } from './json-splitter.ts';
+import { type PlannedDiff, plannedDiffs, rotatedSecrets, withStateWrites } from './state-writes.ts';
 
 export interface Preview {
   readonly changes: readonly StackChange[];
   /** Raw steps, for comparison with the update. They contain values and must not leave the job. */
   readonly steps: readonly PulumiStep[];
-  /** The planned stack outputs, if the preview reports them. */
-  readonly outputs: JsonMap | undefined;
+  /** The root resource's last step, which has the planned stack outputs. */
+  readonly rootEnd: PulumiStep | undefined;
 }
 
 /** The parsed output of a successful or failed preview. */
@@ -21,24 +21,18 @@ export interface PreviewOutput {
   readonly rootEnd: PulumiStep | undefined;
   readonly messages: readonly PulumiMessage[];
   readonly summary: Summary | undefined;
-  /** The output was a single document, which omits the steps of replacements. */
-  readonly document: boolean;
 }
 
 /**
- * Parses `pulumi preview --json` or `pulumi destroy --preview-only --json`, as an event stream or as the single document that older versions
- * print. Skips refresh steps. Tested against Pulumi 3.259 recordings.
+ * Parses the events or the single document of `pulumi preview` or `pulumi destroy --preview-only`. Skips refresh steps.
  * @throws UnreadableError
  */
 export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
   const begun: PulumiStep[] = [];
   const messages: PulumiMessage[] = [];
   const refreshing = new Set<string>();
-  let [rootEnd, summary, document]: [PulumiStep | undefined, Summary | undefined, boolean] = [
-    undefined,
-    undefined,
-    false,
-  ];
+  let rootEnd: PulumiStep | undefined;
+  let summary: Summary | undefined;
   for (const value of splitJsonValues(inputBytes(output))) take(value);
 
   function take(value: Json): void {
@@ -47,7 +41,6 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
       begun.push(...event.steps.filter(({ op }) => op !== 'refresh'));
       messages.push(...event.messages);
       summary = event.summary;
-      document = true;
     } else if (event?.kind === 'begun') {
       if (event.step.op === 'refresh') refreshing.add(event.step.urn);
       else begun.push(event.step);
@@ -61,53 +54,42 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
     }
   }
 
-  return { steps: begun, rootEnd, messages, summary, document };
+  return { steps: begun, rootEnd, messages, summary };
+}
+
+/** What a preview of an update writes beside its events. */
+export interface PreviewDetails {
+  /** The output of `--json --show-sames`. */
+  readonly document?: PreviewOutput | undefined;
+  readonly savedPlan?: Json | undefined;
 }
 
 /**
  * Validates a successful preview and extracts its changes.
- * @param saved the saved plan, which supplies the replacement order that a document omits.
  * @throws UnreadableError for a missing summary, missing events or an unknown operation.
  */
-export function buildPreview(output: PreviewOutput, display: DisplayOptions, saved?: Json): Preview {
-  const { summary, rootEnd } = output;
+export function buildPreview(
+  output: PreviewOutput,
+  display: DisplayOptions,
+  { document, savedPlan }: PreviewDetails = {},
+): Preview {
+  const { summary } = output;
   if (summary === undefined) throw new UnreadableError('the output is truncated and has no summary');
   if (summary.failed) throw new UnreadableError('the summary reports a failure');
   if (summary.corrupt) throw new UnreadableError('Pulumi reports that its state may be corrupt');
-  const steps = output.document ? expandReplacements(output.steps, saved) : output.steps;
-  for (const [op, count] of summary.counts) {
-    const reported = output.steps.filter((step) => step.op === op).length;
-    if (!uncounted.has(op) && count > reported)
-      throw new UnreadableError('the summary counts more changes than the events contain');
-  }
-  return { changes: changesOf(steps, rootEnd, display), steps, outputs: rootEnd?.now?.outputs };
+  const diffs = savedPlan === undefined ? new Map<string, PlannedDiff>() : plannedDiffs(savedPlan);
+  for (const { steps } of document ? [output, document] : [output])
+    for (const [op, count] of summary.counts)
+      if (!uncounted.has(op) && count > steps.filter((step) => step.op === op).length)
+        throw new UnreadableError('the summary counts more changes than the events contain');
+  const steps = withStateWrites(output.steps, document?.steps, diffs);
+  const root = output.rootEnd;
+  const rootEnd = root && {
+    ...root,
+    rotated: rotatedSecrets(diffs.get(root.urn)?.outputs, root.old?.outputs, root.now?.outputs),
+  };
+  return { changes: changesOf(steps, rootEnd, display), steps, rootEnd };
 }
 
 /** Operations that the summary counts but a document does not list. */
 const uncounted: ReadonlySet<string> = new Set(['same', 'refresh', 'read', 'read-replacement']);
-
-/** Adds each replacement's create and delete steps, in the saved plan's order. */
-function expandReplacements(steps: readonly PulumiStep[], saved: Json | undefined): PulumiStep[] {
-  const plans = saved === undefined ? undefined : savedSteps(saved);
-  return steps.flatMap((step) => {
-    if (step.op !== 'replace') return [step];
-    const parts = plans?.get(step.urn) ?? [];
-    return [step, ...parts.filter((op) => op !== 'replace').map((op): PulumiStep => ({ ...step, op }))];
-  });
-}
-
-/**
- * Returns the operations that a `--save-plan` file allows, by URN. The file holds desired inputs and no live state, so `up --plan` does not
- * detect drift.
- * @throws UnreadableError
- */
-function savedSteps(plan: Json): ReadonlyMap<string, readonly string[]> {
-  const root = rootNode(plan);
-  mapIn(childNode(root, 'manifest'));
-  return new Map(
-    membersIn(childNode(root, 'resourcePlans')).map(([urn, one]) => [
-      urn,
-      itemsIn(childNode(one, 'steps')).map((step) => textOf(step, tokenPattern, 'an operation')),
-    ]),
-  );
-}

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { parseJson } from '../../json/parse-json.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import type { DisplayOptions } from './change.ts';
-import { buildPreview, parsePreviewOutput } from './preview.ts';
+import { buildPreview, type PreviewDetails, parsePreviewOutput } from './preview.ts';
 
 /** One of the recordings of Pulumi 3.259.0. */
 export const recording = (name: string): Buffer =>
@@ -68,8 +67,8 @@ export const summary = (resourceChanges: Readonly<Record<string, number>>, more:
 export const stream = (...events: readonly object[]): Buffer =>
   Buffer.from(events.map((one) => `${JSON.stringify(one)}\n`).join(''));
 
-export const preview = (output: Uint8Array, more: Partial<DisplayOptions> = {}, saved?: Uint8Array) =>
-  buildPreview(parsePreviewOutput(output), { ...display, ...more }, saved === undefined ? undefined : parseJson(saved));
+export const preview = (output: Uint8Array, more: Partial<DisplayOptions> = {}, details: PreviewDetails = {}) =>
+  buildPreview(parsePreviewOutput(output), { ...display, ...more }, details);
 
 /** Formats a change as actions, short address and paths (`!` if they force a replacement). */
 export function line({ address, actions, previousAddress, paths, replacePaths = [] }: StackChange): string {

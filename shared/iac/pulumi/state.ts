@@ -4,6 +4,7 @@ import { hasValue, type JsonNode, mapIn, optionalChild } from '../../json/json-n
 import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf, toPlainJson } from '../../json/json-value.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
+import { optionsOf } from './options.ts';
 
 /** A snapshot of a Pulumi resource, with every secret replaced by `[secret]`. */
 export interface PulumiState {
@@ -18,6 +19,9 @@ export interface PulumiState {
   readonly deposed: boolean;
   /** `retainOnDelete`: a delete only removes the resource from the state. */
   readonly retained: boolean;
+  /** The program only reads the resource. Events do not say so. */
+  readonly external: boolean;
+  readonly options: JsonMap;
 }
 
 /** Parses a resource state from an event, document or export. Returns undefined if it is absent. */
@@ -33,6 +37,8 @@ export function stateAt(node: JsonNode): PulumiState | undefined {
     outputs: propertiesAt(optionalChild(node, 'outputs')),
     deposed: memberOf(state, 'delete') === true,
     retained: memberOf(state, 'retainOnDelete') === true,
+    external: memberOf(state, 'external') === true,
+    options: withoutSecrets(optionsOf(state)) as JsonMap,
   };
 }
 

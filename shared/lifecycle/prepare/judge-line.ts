@@ -1,7 +1,6 @@
 /** Gathers what decides a rebuild: the parent's files, the kind of scope, and the database's other users. */
 
 import { together } from '../../async/together.ts';
-import { reconciles } from '../../engine/inspect/inspect.ts';
 import { findConflicts, pairMigrations } from '../../engine/migrations/conflicts.ts';
 import { type Judgement, judgeHistory, type Situation } from '../../engine/migrations/judge.ts';
 import type { Migration } from '../../engine/migrations/migration.ts';
@@ -13,6 +12,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
+import { reconciles } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { outputsIn } from '../../plan/references.ts';

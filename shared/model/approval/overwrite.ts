@@ -14,4 +14,6 @@ export interface Overwrite {
   readonly fingerprints: readonly string[];
   /** Set if the plan did not read the resource: when the scan began that found the edit, ISO 8601. */
   readonly scannedAt?: string;
+  /** A recheck found the edit, and the plan did not read it. `paths` then has every edited attribute, because a provider may send them all. */
+  readonly rechecked?: true;
 }

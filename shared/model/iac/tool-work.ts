@@ -119,7 +119,7 @@ export interface ToolWork extends JobWork {
   readonly lock: boolean;
   /** Whether to check for drift. Pulumi needs a separate refresh; a Terraform plan always includes it. */
   readonly drift: boolean;
-  /** Revert drift: if the job finds any, Pulumi plans and updates with `--refresh`. Terraform always reverts drift. */
+  /** Revert drift: if the job finds any, Pulumi plans and updates with `--refresh`. Without it, Pulumi checks only before a write. Terraform always reverts drift. */
   readonly refresh?: true;
   /** The policy's `show` patterns (`<type>#<path>`) for attributes whose values may be published. */
   readonly show: readonly string[];

@@ -19,6 +19,8 @@ export interface DriftItem {
   readonly edited?: readonly EditedPath[];
   /** Set if a scan found the drift and the plan did not read it: when that scan began, ISO 8601. */
   readonly scannedAt?: string;
+  /** A recheck found the drift, and the plan did not read it. */
+  readonly rechecked?: true;
   readonly message: string;
 }
 

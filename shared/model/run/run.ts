@@ -120,6 +120,12 @@ export const followsBranch = ({ request }: Run): boolean => request.intent === '
 /** Whether the run is an apply limited to the changes of one dashboard checkbox. */
 export const isDashboardRun = (run: WithPurpose): boolean => dashboardRequestOf(run) !== undefined;
 
+/** Whether the run may overwrite outside changes to this line. */
+export function reconciles(run: Run, line: string): boolean {
+  const { reconcile } = run.request.options;
+  return reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
+}
+
 /** Whether the run is gated only to wait for a release window: it changes no protected environment. */
 export const needsNoApprover = ({ settings, request }: Pick<Run, 'settings' | 'request'>): boolean =>
   settings.gated === true && settings.protects?.length === 0 && !isDashboardRun({ request });

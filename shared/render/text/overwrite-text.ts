@@ -15,7 +15,7 @@ const [maxPaths, maxNameLength] = [3, 100];
 
 const span = (name: string): string => `\`${name.replaceAll('`', '’')}\``;
 
-function overwriteText({ line, label, kind, action, paths, scannedAt }: Overwrite): string {
+function overwriteText({ line, label, kind, action, paths, scannedAt, rechecked }: Overwrite): string {
   // A Pulumi URN has the resource's name at its end.
   const name = label.length > maxNameLength ? `…${label.slice(-maxNameLength).toWellFormed()}` : label;
   const subject = `${span(name)} (line ${span(line)})`;
@@ -26,6 +26,8 @@ function overwriteText({ line, label, kind, action, paths, scannedAt }: Overwrit
   }
   const more = paths.length > maxPaths ? ` and ${paths.length - maxPaths} more` : '';
   const where = paths.length === 0 ? '' : `: ${paths.slice(0, maxPaths).map(span).join(', ')}${more}`;
-  const result = action === 'delete' ? 'is deleted with the edit' : 'the edit is overwritten';
+  const overwritten =
+    rechecked && action === 'update' ? 'the update can overwrite the edit' : 'the edit is overwritten';
+  const result = action === 'delete' ? 'is deleted with the edit' : overwritten;
   return `${subject} was edited outside Lockkeeper, and ${result}${where}.${source}`;
 }

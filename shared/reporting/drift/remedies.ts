@@ -1,7 +1,6 @@
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { findEffects } from '../../model/approval/effects-document.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
-import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Remedy } from '../../render/drift-advice.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { offeredChanges } from '../../store/dashboard/offered-checkboxes.ts';
@@ -13,7 +12,7 @@ import type { LineFinding } from '../../store/scans/findings.ts';
  * @param rows those of the scan's plan and environment, after the scan has updated them. Empty without a dashboard.
  */
 export async function findRemedies(
-  { objects, registry }: Pick<Ports, 'objects' | 'registry'>,
+  { objects }: Pick<Ports, 'objects'>,
   lines: readonly LineFinding[],
   rows: readonly Row[],
 ): Promise<ReadonlyMap<string, Remedy>> {
@@ -25,12 +24,10 @@ export async function findRemedies(
         for (const effect of effects) checkboxes.set(keyOf(id, effect), box);
     }
   const remedies = new Map<string, Remedy>();
-  for (const { id, adapter, op, resources } of lines) {
-    const command = stackOpOf(registry.find(adapter, op))?.readsLive === false ? 'refresh' : 'reconcile';
+  for (const { id, resources } of lines)
     for (const { fingerprint, effect, stays } of resources)
       if (fingerprint && effect && isWrite(effect) && stays !== 'all')
-        remedies.set(fingerprint, checkboxes.get(keyOf(id, effect)) ?? command);
-  }
+        remedies.set(fingerprint, checkboxes.get(keyOf(id, effect)) ?? 'reconcile');
   return remedies;
 }
 

@@ -1,6 +1,6 @@
 /** Compares an approved plan with what scans have found since it was made (P7). */
+
 import { plansFromState } from '../../approvals/scanned-drift.ts';
-import { reconciles } from '../../engine/inspect/inspect.ts';
 import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { planAppliedBy } from '../../engine/stacks/entry.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
@@ -9,7 +9,7 @@ import type { Overwrite } from '../../model/approval/overwrite.ts';
 import { type PlanDocument, type PlannedLine, wouldWrite } from '../../model/approval/plan-document.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
-import { isDashboardRun, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import { isDashboardRun, type Run, type RunWithRequest, reconciles } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { overwrittenByPlan, type ScannedEdit } from '../../model/scan/scanned-edits.ts';

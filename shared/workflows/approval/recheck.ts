@@ -4,15 +4,18 @@ import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { findChangedValues } from '../../model/approval/differences.ts';
 import { findPlanDocument, ledgerVersions, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { isShownIn, overwritesOf } from '../../model/run/overwrites.ts';
 import type { RecheckingRun, Run, RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { requiresRecheck } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { closeOrigins } from '../../store/approvals/carried-decisions.ts';
+import { readShownReport } from '../../store/approvals/previous-request.ts';
 import { compareReplanned, recordStale } from '../../store/approvals/stale-plans.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { queueStep } from '../../store/runs/phase.ts';
@@ -112,6 +115,17 @@ function haveStackValuesChanged(ports: Pick<Ports, 'registry'>, approved: PlanDo
   return stacks.size > 0 && findChangedValues(approved, fresh).some(({ address }) => stacks.has(address));
 }
 
+/** An outside edit does not change a plan that is made from the tool's state. So the edits are compared with those that the request showed. */
+async function hasUnseenEdits(
+  ports: Pick<Ports, 'objects' | 'table'>,
+  run: RecheckingRun,
+  lines: readonly RunLine[],
+): Promise<boolean> {
+  const found = overwritesOf(lines).filter(({ rechecked }) => rechecked);
+  const shown = found.length > 0 ? ((await readShownReport(ports, run))?.overwrites ?? []) : [];
+  return found.some((one) => !isShownIn(shown, one));
+}
+
 /** With `on_failure: continue`, a blocked line does not fail the plan, and may have had no changes to lose. */
 const leavesOutMore = (approved: PlanDocument, fresh: PlanDocument): boolean =>
   fresh.lines.some(({ id, leftOut }) => leftOut && !approved.lines.some((line) => line.id === id && line.leftOut));
@@ -123,15 +137,16 @@ const leavesOutMore = (approved: PlanDocument, fresh: PlanDocument): boolean =>
 export async function evaluateRecheck(
   ports: BasePorts & Pick<Ports, 'objects' | 'registry'>,
   run: RecheckingRun,
-  document: PlanDocument,
-  digest: string,
+  lines: readonly RunLine[],
+  { document, digest }: { readonly document: PlanDocument; readonly digest: string },
 ): Promise<RecheckResult> {
   const { consumed, recheck } = run.approval;
   const approved = await findPlanDocument(ports.objects, consumed.digest);
   if (!approved.document) return { problem: approved.problem };
   const found = compareReplanned(approved.document, document, digest);
   const isBlocked = recheck.afterScan && leavesOutMore(approved.document, document);
-  if (!found.differs && !isBlocked && !haveStackValuesChanged(ports, approved.document, document)) {
+  const isUnseen = await hasUnseenEdits(ports, run, lines);
+  if (!found.differs && !isBlocked && !isUnseen && !haveStackValuesChanged(ports, approved.document, document)) {
     await returnToApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });
     return undefined;
   }

@@ -69,7 +69,7 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   const unseen = await showUnseenWarning(ports, run, lines);
   if (unseen) return closeEarly(ports, run, 'stale', unseen.message, unseen);
   if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
-  const rechecked = await evaluateRecheck(ports, run, plan.document, plan.digest);
+  const rechecked = await evaluateRecheck(ports, run, lines, plan);
   if (rechecked === undefined) return;
   if ('problem' in rechecked) return closeEarly(ports, run, 'failed', rechecked.problem.message, rechecked.problem);
   await requestApproval(ports, rechecked.run, lines, plan);

@@ -71,7 +71,7 @@ export type StoryName = keyof Parts;
 
 export interface Row {
   readonly name: string;
-  readonly needs: 'nothing' | 'terraform' | 'a cluster';
+  readonly needs: 'nothing' | 'terraform' | 'pulumi' | 'a cluster';
   /** What a release that `fails` prints, so that no other failure passes for it. */
   readonly failure: string;
   /** `cannot` is for what the kind's nature rules out, never for a fault. */

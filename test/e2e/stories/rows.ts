@@ -3,6 +3,7 @@ import type { Row } from './row.ts';
 import { command } from './rows/command.ts';
 import { action, httpResource, manual } from './rows/http.ts';
 import { helm, manifests } from './rows/kubernetes.ts';
+import { pulumi } from './rows/pulumi.ts';
 import { terraform } from './rows/terraform.ts';
 import { vercel } from './rows/vercel.ts';
 
@@ -12,7 +13,7 @@ const rowsByKind: Readonly<Record<LineKindName, readonly [Row, ...Row[]]>> = {
   action: [action],
   manual: [manual],
   command: [command],
-  stack: [terraform, helm, manifests],
+  stack: [terraform, pulumi, helm, manifests],
 };
 
 export const rows: readonly Row[] = Object.values(rowsByKind).flat();

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type Project, projectIn, setConfig } from './program.ts';
 import { blinded, disclosed, inClear, type Property, unknown } from './property.ts';
@@ -33,8 +33,7 @@ class CliError extends Error {
 /**
  * A fake Pulumi CLI. It keeps state and live resources in a folder (`PULUMI_BACKEND_URL=file://…`), runs small YAML programs, and imitates the
  * recorded output of Pulumi 3.259.0 (checked by `fake.test.ts`). The backend's `mischief` configures failures.
- * Assumed without a recording: the output of `destroy`, `install`, `config set`, `stack export` and `stack output`; that `up --refresh`
- * reports refresh steps first without counting them and honors a plan saved with `--refresh`; exit codes other than 0, 1 and 6.
+ * Its only resource option in the state is `retainOnDelete`. The night's area `pulumi` tests the rest with Pulumi itself.
  * @returns the exit status.
  */
 export async function fakePulumi(call: FakeCall): Promise<number> {
@@ -61,8 +60,6 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
         ? `${name} ${second.replace(/^--/, '')}`
         : name
     ];
-  const flag = args.find((one) => mischief.unknownFlags?.includes(one));
-  if (flag !== undefined) throw new CliError(`unknown flag: ${flag}`);
   if (played !== undefined) {
     if (played.stdout !== undefined) stdout(played.stdout);
     for (let left = played.bytes ?? 0; left > 0; left -= 65_536) stdout('x'.repeat(Math.min(left, 65_536)));
@@ -148,6 +145,7 @@ const tellerOf = ({ call, project, backend }: Run, form: Form, planning: boolean
     write: call.stdout,
     omits: planning ? undefined : backend.mischief.omits,
     refreshes: call.args[0] === 'refresh',
+    listsAll: call.args.includes('--show-sames') && call.args.includes('--show-replacement-steps'),
   });
 };
 
@@ -199,9 +197,14 @@ function readIn({ backend, state }: Run): StackState {
 function previewed(run: Run, destroys: boolean): number {
   const { call, project, stack } = run;
   const state = call.args.includes('--refresh') ? readIn(run) : run.state;
-  const reporter = tellerOf(run, streams(call), true);
   const steps = stepsTo(project, stack, state, destroys, call.args);
-  const fault = reportPreview(run, reporter, steps, state, { destroys });
+  const log = flagValue(call.args, '--event-log');
+  if (log !== undefined) {
+    if (call.environment['PULUMI_DEBUG_COMMANDS'] !== 'true') throw new CliError('unknown flag: --event-log');
+    const logging = { ...run, call: { ...call, stdout: (text: string) => appendFileSync(log, text) } };
+    reportPreview(run, tellerOf(logging, 'stream', true), steps, state, { destroys });
+  }
+  const fault = reportPreview(run, tellerOf(run, streams(call), true), steps, state, { destroys });
   const file = flagValue(call.args, '--save-plan');
   if (fault === undefined && file !== undefined) writeFileSync(file, JSON.stringify(planOf(steps)));
   return fault === undefined ? 0 : 255;
@@ -277,7 +280,7 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
   const plan = file === undefined ? undefined : (JSON.parse(readFileSync(file, 'utf8')) as SavedPlan);
   if (
     !call.args.includes('--skip-preview') &&
-    reportPreview(run, tellerOf(run, 'document', true), steps, state, { destroys, plan }) !== undefined
+    reportPreview(run, tellerOf(run, streams(call), true), steps, state, { destroys, plan }) !== undefined
   )
     return 255;
   const reporter = tellerOf(run, 'wide', false);
@@ -346,7 +349,13 @@ function done(
 ): { readonly next: StackState; readonly made?: Recorded } {
   const world = backend.world();
   const name = nameOf(step.urn);
-  if (step.op === 'same' || step.op === 'replace') return { next: state };
+  if (step.op === 'replace') return { next: state };
+  if (step.op === 'same') {
+    const withOption = ({ retainOnDelete: _, ...one }: Recorded): Recorded =>
+      step.retains === true ? { ...one, retainOnDelete: true } : one;
+    const resources = state.resources.map((one) => (one.urn === step.urn && !one.delete ? withOption(one) : one));
+    return { next: { ...state, resources } };
+  }
   if (step.op === 'delete' || step.op === 'delete-replaced') {
     const { [name]: _, ...rest } = world;
     const gone = state.resources.filter((one) => !(one.urn === step.urn && one.id === step.old?.id));

@@ -24,10 +24,20 @@ interface ReporterOptions {
   readonly omits?: string | undefined;
   /** Only a standalone refresh counts its findings. */
   readonly refreshes?: boolean;
+  /** The document also has unchanged resources and the steps of replacements. */
+  readonly listsAll?: boolean;
 }
 
 /** Writes output in the shapes recorded from Pulumi 3.259. */
-export function createReporter({ form, planning, config, write, omits, refreshes = false }: ReporterOptions): Reporter {
+export function createReporter({
+  form,
+  planning,
+  config,
+  write,
+  omits,
+  refreshes = false,
+  listsAll = false,
+}: ReporterOptions): Reporter {
   let sequence = 0;
   const counts = new Map<string, number>();
   const steps: object[] = [];
@@ -52,8 +62,8 @@ export function createReporter({ form, planning, config, write, omits, refreshes
     begun(step) {
       if (step.op !== 'delete-replaced' && step.op !== 'create-replacement' && step.op !== 'refresh')
         counts.set(step.op, (counts.get(step.op) ?? 0) + 1);
-      if (step.op !== 'same' || step.type === 'pulumi:pulumi:Stack')
-        if (!step.op.includes('-')) steps.push(documentStep(step));
+      const isListed = (step.op !== 'same' || step.type === 'pulumi:pulumi:Stack') && !step.op.includes('-');
+      if (listsAll || isListed) steps.push(documentStep(step));
       tell('resourcePreEvent', step);
     },
     ended(step, made, op = step.op) {
@@ -117,6 +127,7 @@ function metadata(step: Step, made?: Recorded): object {
         id: made?.id ?? '',
         inputs: made?.inputs ?? step.inputs ?? {},
         outputs: made?.outputs ?? {},
+        ...(step.retains === true && { retainOnDelete: true }),
       });
   return {
     op: step.op,
@@ -149,11 +160,12 @@ function stateAt(urn: string, state: Partial<Recorded>): object {
 }
 
 function documentStep(step: Step): object {
-  const state = ({ urn, id = '', inputs = {}, outputs }: Partial<Recorded>): object => ({
+  const state = ({ urn, id = '', inputs = {}, outputs, retainOnDelete }: Partial<Recorded>): object => ({
     urn,
     custom: step.custom,
     ...(id === '' ? {} : { id }),
     type: step.type,
+    ...(retainOnDelete === true && { retainOnDelete }),
     inputs: blinded(inputs as Property),
     ...(outputs === undefined ? {} : { outputs: blinded(outputs as Property) }),
   });
@@ -161,7 +173,11 @@ function documentStep(step: Step): object {
     op: step.op,
     urn: step.urn,
     ...(step.old === undefined ? {} : { oldState: state(step.old) }),
-    ...(removes(step.op) ? {} : { newState: state({ urn: step.urn, inputs: step.inputs ?? {} }) }),
+    ...(removes(step.op)
+      ? {}
+      : {
+          newState: state({ urn: step.urn, inputs: step.inputs ?? {}, ...(step.retains && { retainOnDelete: true }) }),
+        }),
     ...(step.keys === undefined ? {} : { replaceReasons: step.keys }),
     detailedDiff: null,
   };

@@ -25,8 +25,6 @@ export interface StackState {
 
 export interface PulumiFaults {
   readonly version?: string;
-  /** Flags that this release does not know. */
-  readonly unknownFlags?: readonly string[];
   /** Overrides a command's output and exit code. `bytes` adds that much filler. */
   readonly plays?: Readonly<
     Record<
