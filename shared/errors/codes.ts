@@ -53,7 +53,7 @@ export const codes = {
   REF_CYCLE: refused('the lines have a dependency cycle', 'Remove one of the references in the cycle.'),
   REF_FILTERED: refused(
     'a reference points to a line that is excluded from this environment',
-    'Give both lines the same `environments`, or drop the reference.',
+    'Give both lines the same `environments`, or drop the reference. In `depends_on`, write `"<id>?"` to wait only where that line runs.',
   ),
   REF_OUTPUT_UNKNOWN: refused('the op does not have that output', 'Use one of the listed outputs.'),
   CTX_NULL: refused(
@@ -384,6 +384,10 @@ export const codes = {
   RESOURCE_NOT_READY: note(
     'a resource exists, but is paused, queued or still being set up, or an earlier build has outdated variables',
     'Check the resource at the provider.',
+  ),
+  MIGRATION_UNORDERED: note(
+    'a line that releases code runs side by side with a migration',
+    'Add the migration to the line’s `depends_on`.',
   ),
   VALUE_SHARED: note(
     'a preview can get a variable’s value that is not its own',

@@ -38,9 +38,12 @@ export function activateLines(
   variable: VariableOf = unset,
 ): readonly ActiveLine[] {
   assertEnvironmentDeclared(plan, context.environment);
-  const active = plan.lines.flatMap((line, index) => (runsIn(line, context.environment) ? [{ line, index }] : []));
+  const absent = new Set(plan.lines.filter((line) => !runsIn(line, context.environment)).map(({ id }) => id));
+  const active = plan.lines.flatMap((line, index) =>
+    absent.has(line.id) ? [] : [{ line: withoutOptional(line, absent), index }],
+  );
   const needs = new Map(active.map(({ line }) => [line.id, needsOf(line)]));
-  const filtered = active.flatMap(({ line, index }) => filteredNeeds(line, index, plan, needs, context.environment));
+  const filtered = active.flatMap(({ index }) => filteredNeeds(index, plan, needs, context.environment));
   throwProblems(filtered);
 
   const { ids, circles } = orderLines(needs);
@@ -72,19 +75,26 @@ export function assertEnvironmentDeclared(
 
 const runsIn = (line: PlanLine, environment: string): boolean => line.environments?.includes(environment) ?? true;
 
+const withoutOptional = (line: PlanLine, absent: ReadonlySet<string>): PlanLine => ({
+  ...line,
+  dependsOn: line.dependsOn.filter((id) => !(absent.has(id) && line.optionalNeeds?.includes(id))),
+});
+
 function filteredNeeds(
-  line: PlanLine,
   index: number,
   plan: Plan,
   active: ReadonlyMap<string, unknown>,
   environment: string,
 ): Problem[] {
+  const line = plan.lines[index] as PlanLine;
   const filtered = (id: string, path: PlanPath): Problem[] => {
     if (active.has(id)) return [];
     const message = `line ${quoted(line.id)}: depends on ${quoted(id)}, which does not run in ${quoted(environment)}: give both the same \`environments\``;
     return [{ code: 'REF_FILTERED', message, at: plan.positionOf(['changes', index, ...path]) }];
   };
-  const depended = line.dependsOn.flatMap((id, item) => filtered(id, ['depends_on', item]));
+  const depended = line.dependsOn.flatMap((id, item) =>
+    line.optionalNeeds?.includes(id) ? [] : filtered(id, ['depends_on', item]),
+  );
   return [...depended, ...referencesIn(line.params).flatMap((reference) => filtered(reference.line, reference.path))];
 }
 

@@ -124,7 +124,7 @@ function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanL
   if (problems.length > 0) return line;
   const params = expandTemplate(op, api, line.params);
   const expanded = { name, locator: locatorHash(recipe, op), schema, params, fieldParams: fieldParams(op) };
-  return { ...line, op: op.kind, recipe: expanded };
+  return { ...line, op: op.kind, recipe: { ...expanded, releasesCode: op.releases_code } };
 }
 
 function reportMissing(expansion: Expansion, name: string, path: PlanPath, opening: string): void {

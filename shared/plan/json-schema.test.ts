@@ -43,6 +43,7 @@ describe('the JSON Schema of the plan file', () => {
       'on_rollback',
       'op',
       'provider',
+      'releases_code',
       'url',
     ]);
     expect(line?.['additionalProperties']).toBe(false);

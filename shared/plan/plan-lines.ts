@@ -100,21 +100,30 @@ function parseLine(
     environments,
     depends_on: dependsOn = [],
     on_rollback: onRollback,
+    releases_code: releasesCode,
   } = entry as z.infer<typeof schema>;
   const at = positionOf(path);
+  const optionalNeeds = dependsOn
+    .filter((one) => one.endsWith('?'))
+    .map(withoutMark)
+    .filter((one) => !dependsOn.includes(one));
   const override = overrides && { provider: (isPlainMap(entry['provider']) ? entry['provider'] : {}) as Params };
   return {
     id,
     adapter,
     op,
     ...(environments && { environments }),
-    dependsOn,
+    dependsOn: dependsOn.map(withoutMark),
+    ...(optionalNeeds.length > 0 && { optionalNeeds }),
     ...(onRollback && { onRollback }),
+    ...(releasesCode !== undefined && { releasesCode }),
     params: params as Params,
     ...override,
     at,
   };
 }
+
+const withoutMark = (dependency: string): string => dependency.replace(/\?$/, '');
 
 function validateOverride(provider: unknown, line: PlanPath): readonly Violation[] {
   if (isPlainMap(provider)) return validateValues({ provider }, line, 'provider');

@@ -24,7 +24,18 @@ export function lineSchema(parameter: z.ZodType) {
       adapter: z.string().min(1).describe('Adapter name, such as `neon`.'),
       op: z.string().min(1).describe('Operation of the adapter, such as `branch`.'),
       environments: environments.optional().describe('Environments in which the line runs. Default: all.'),
-      depends_on: z.array(z.string().min(1)).optional().describe('Ids of lines that must finish first.'),
+      depends_on: z
+        .array(z.string().min(1))
+        .optional()
+        .describe(
+          'Ids of lines that must finish first. With a final `?`, as in `"migrate?"`, only in the environments where that line runs.',
+        ),
+      releases_code: z
+        .boolean()
+        .optional()
+        .describe(
+          'Whether the line puts new code live, and so gets a warning unless it is ordered against each migration. Default: what its op or recipe declares.',
+        ),
       on_rollback: z
         .enum(['run', 'stay'])
         .optional()

@@ -24,6 +24,7 @@ changes:
     op: run
     environments: [preview]
     depends_on: [migrate, db-url]
+    releases_code: true
     setup: curl --fail --silent --location https://fly.io/install.sh | sh
     run: '"$HOME/.fly/bin/flyctl" deploy --remote-only --app "$APP"'
     env:

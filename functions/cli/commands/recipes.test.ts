@@ -54,6 +54,20 @@ describe('lockkeeper tools recipes', () => {
 });
 
 describe('lockkeeper validate', () => {
+  it('warns of a recipe that releases code beside a migration, and still exits with 0', () => {
+    const folder = folderWith({ 'cdn.yaml': recipe.replace('kind: action', 'releases_code: true, kind: action') });
+    const migrate = '{ id: migrate, adapter: command, op: run, run: ./migrate, migrations: db }';
+    writeFileSync(
+      join(folder.cwd, selector.plan),
+      `version: 1\nchanges: [{ id: purge, op: action, recipe: cdn.purge }, ${migrate}]\n`,
+    );
+    const { exit, text } = validate(selector, folder);
+    expect(exit).toBe(0);
+    expect(text(screen)).toMatch(
+      /MIGRATION_UNORDERED line `purge` .* `preview` and `production`.*`depends_on: \[migrate\]`/,
+    );
+  });
+
   it('accepts a recipe that is not merged yet', () => {
     expect(validate(selector, folderWith({ 'cdn.yaml': recipe })).text(screen)).toContain(
       'lockkeeper-recipes/cdn.yaml is valid',

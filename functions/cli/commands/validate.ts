@@ -1,5 +1,6 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { sharedSettingWarnings } from '../../../shared/engine/inspect/shared-settings.ts';
+import { migrationOrderWarnings } from '../../../shared/engine/plan-file/migration-order.ts';
 import { everyProblem, lineOfProblem } from '../../../shared/errors/details.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
@@ -88,6 +89,7 @@ export function validate(
         )
       : []),
     ...(read.plan ? previewWarnings(read.plan, active, input) : []),
+    ...(read.plan ? orderWarnings(read.plan, active, input) : []),
   ];
   const windows = windowSummaries(policy?.policy, Date.now());
   const shown = rules ? workloadNotes(active, rules) : [];
@@ -187,6 +189,13 @@ function previewWarnings(plan: Plan, active: readonly ActiveEnvironment[], input
   const lines = active.find(({ name }) => name === 'preview')?.lines;
   return lines ? sharedSettingWarnings({ registry }, plan, lines, placeholderRelease('preview', input)) : [];
 }
+
+const orderWarnings = (plan: Plan, active: readonly ActiveEnvironment[], input: Selector): Problem[] =>
+  migrationOrderWarnings(
+    { registry },
+    plan,
+    active.map(({ name, lines }) => ({ context: placeholderRelease(name, input), lines })),
+  );
 
 /** Warns about lines that the policy names but the plan lacks. */
 const unknownPolicyLines = ({ lines }: Plan, policy: Policy, environments: readonly EnvironmentSummary[]): Problem[] =>

@@ -25,7 +25,7 @@ export function findCdkApps(project: Project): CdkApp[] {
       adapter: 'command',
       op: 'run',
       environments: ['production'],
-      params: { ...deployCommands(project, folder), repeatable: true },
+      params: { ...deployCommands(project, folder), repeatable: true, releases_code: true },
     },
   }));
 }

@@ -4,8 +4,8 @@ import { byPrecedence, unwiredVariables, valueRows, wireVariables } from './app-
 import { cdkNote } from './cdk-apps.ts';
 import { type App, type Detected, type Ids, isOtherLanguage } from './detect.ts';
 import { blockLines, type NewLine, scalarText } from './line-text.ts';
-import { migrationLines } from './migration-lines.ts';
-import { isUsable } from './migrations/find.ts';
+import { migrationLines, productionLine } from './migration-lines.ts';
+import { isUsable, type Migration } from './migrations/find.ts';
 import { chooseSections, examples, guessNotes, inFileOrder, postgresSections, type Section } from './sections.ts';
 
 /** A starter plan file, and the placeholders that the user must fill in. */
@@ -73,13 +73,16 @@ function previewPlan(
   const databases = answers.database === none ? [] : postgresSections(sections).flatMap((one) => one.database ?? []);
   const migrations = migrationLines(detected.migrations, databases);
   const hosted = hostedApps(sections, detected, migrations.lines);
+  const usable = detected.migrations.filter(isUsable);
+  const production = migrations.lines.map((line, at) => productionLine(line, usable[at] as Migration));
   const lines = sections.flatMap((section) => [
     section.rows({
       evidence: found.find(({ id }) => id === section.id)?.evidence ?? [],
       apps: hosted.filter(({ host }) => host === section),
+      productionMigrations: production.map(({ id }) => id),
       stableUrls: hosted.flatMap(({ id, host: { host } }) => (host?.stableUrl ? [[id, host.stableUrl] as const] : [])),
     }),
-    ...(section === database ? migrations.lines.map(migrationRows) : []),
+    ...(section === database ? [...migrations.lines.map(migrationRows), productionRows(production)] : []),
   ]);
   const blocks = sections.map((section) => providerBlock(section, blockIds(section, hosted, detected.ids)));
   const blockRows = blocks.flatMap(({ rows }) => rows);
@@ -113,6 +116,14 @@ const commentedRows = (line: NewLine, comment: string): string[] =>
 
 const migrationRows = (line: NewLine): string[] =>
   commentedRows(line, "Migrates the preview's database. lockkeeper.yaml must allow commands.");
+
+const productionRows = (lines: readonly NewLine[]): string[] =>
+  lines.length === 0
+    ? []
+    : [
+        'To migrate production too, uncomment this, store its secrets, and allow commands there in lockkeeper.yaml.',
+        ...lines.flatMap(blockLines),
+      ].map((row) => `  # ${row}`);
 
 function sharedDatabaseNotes(hosted: readonly HostedApp[], { migrations }: Detected): string[] {
   const setting = hosted.filter(({ host, isWired }) => host.host?.stableUrl && isWired);

@@ -140,6 +140,8 @@ interface RowsInput {
   readonly evidence: readonly string[];
   /** For a host: the apps that it deploys. */
   readonly apps: readonly AppLine[];
+  /** The ids of the production migrations that the plan offers in comments. */
+  readonly productionMigrations: readonly string[];
   /** For each app's line, the output that has the same URL for every push. */
   readonly stableUrls: readonly (readonly [line: string, output: string])[];
 }

@@ -106,6 +106,7 @@ export const clusterOp = {
   version: 1,
   provider: z.strictObject({}),
   keyParams: ['namespace', 'name'],
+  releasesCode: true,
   outputs: {
     namespace: plainOutput('The line’s namespace.'),
     revision: plainOutput('The number of the revision.'),

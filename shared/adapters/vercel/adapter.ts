@@ -56,7 +56,7 @@ export const vercel: Adapter = {
       },
       { key: 'team', optional: true, hint: "team id or slug; defaults to the token's team" },
     ],
-    rows: ({ apps }) => [
+    rows: ({ apps, productionMigrations: after }) => [
       '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
       '  # With `sensitive`, Vercel never shows them again, except public ones such as NEXT_PUBLIC_*.',
       ...apps.flatMap(({ id, keys, values }) => [
@@ -68,7 +68,10 @@ export const vercel: Adapter = {
       ]),
       '  # Vercel releases the production branch without waiting for approval. To gate the code too, uncomment',
       '  # this line. It turns off "Auto-assign Custom Production Domains" at Vercel.',
-      '  # - { id: release, adapter: vercel, op: promote, environments: [production] }',
+      after.length > 0
+        ? '  # It waits for the migrations in its `depends_on`, so uncomment those too.'
+        : '  # If you add a line that migrates production, list its id in `depends_on`.',
+      `  # - { id: release, adapter: vercel, op: promote, environments: [production]${after.length > 0 ? `, depends_on: [${after.join(', ')}]` : ''} }`,
     ],
   },
 };

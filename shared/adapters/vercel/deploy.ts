@@ -46,6 +46,7 @@ export const deploy: Op<Live> = {
   keyParams: ['custom_environment'],
   effectForms: { addresses: ['deployment:*:*'], paths: ['commit'] },
   nothingLive: {},
+  releasesCode: true,
   defaults: (params, context) =>
     params['custom_environment'] === undefined ? params : { custom_environment: targetOf(params, context) },
   writesEnvironment: (params, _provider, context) => targetOf(params, context),

@@ -11,6 +11,7 @@ import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { sharedSettingWarnings } from '../inspect/shared-settings.ts';
 import { readPlanWithRecipes, recipesDigest } from './load-recipes.ts';
+import { migrationOrderWarnings } from './migration-order.ts';
 
 export type PlanLocation = Pick<
   Run,
@@ -55,7 +56,12 @@ export async function readPlanLines(
     onFailure: plan.onFailure,
     lines,
     inactive: plan.lines.map(({ id }) => id).filter((id) => !active.has(id)),
-    warnings: [...warnings, ...hostNameWarnings(plan, context), ...sharedSettingWarnings(ports, plan, lines, context)],
+    warnings: [
+      ...warnings,
+      ...hostNameWarnings(plan, context),
+      ...sharedSettingWarnings(ports, plan, lines, context),
+      ...migrationOrderWarnings(ports, plan, [{ context, lines }]),
+    ],
   };
 }
 

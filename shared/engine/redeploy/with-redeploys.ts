@@ -3,7 +3,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { isStaying } from '../../model/run/rollback.ts';
-import type { Run, RunTarget } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
@@ -11,12 +11,14 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { type Batch, batchesOf, type RedeployNode } from './batches.ts';
 
+type Release = Parameters<typeof contextOf>[0];
+
 export type Registry = Pick<Ports, 'registry'>;
 
 /** A line's redeploy group; undefined if it needs no redeploy. */
 export const groupOf = (
   ports: Registry,
-  run: RunTarget,
+  run: Release,
   spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>,
 ): string | undefined => opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
 
@@ -33,7 +35,7 @@ export const sameProvider = (a: Deployed, b: Deployed): boolean =>
 /** Those of `lines` that write into the deployment which `spec` promotes. */
 export function promotedBy<L extends { readonly spec: Deployed }>(
   ports: Pick<Ports, 'registry'>,
-  run: RunTarget,
+  run: Release,
   spec: Deployed,
   lines: readonly L[],
 ): L[] {

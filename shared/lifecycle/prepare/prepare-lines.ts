@@ -164,7 +164,13 @@ export async function prepareLines(
       ...signingRoles(loaded.policy, run, [...inspected, ...entries]),
     },
     scan: { ...update.scan, ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy) },
-    progress: { warnings: [...warnings, ...promotionWarnings(ports, run, loaded), ...shortSecretWarnings(ports)] },
+    progress: {
+      warnings: [
+        ...warningsFor(run, warnings),
+        ...promotionWarnings(ports, run, loaded),
+        ...shortSecretWarnings(ports),
+      ],
+    },
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
   const phase = lease ? 'applying' : 'planning';
@@ -306,3 +312,7 @@ function shownPaths(
   const type = `${adapter}.${op}#`;
   return show.filter((one) => one.startsWith(type)).map((one) => one.slice(type.length));
 }
+
+/** A rollback has an earlier commit's plan file, which nobody can edit, and runs no migration. */
+const warningsFor = (run: Run, warnings: readonly Problem[]): readonly Problem[] =>
+  hasPurpose(run, 'rollback') ? warnings.filter(({ code }) => code !== 'MIGRATION_UNORDERED') : warnings;

@@ -78,7 +78,11 @@ export interface PlanLine {
   /** Defaults to all environments. */
   readonly environments?: readonly string[];
   readonly dependsOn: readonly string[];
+  /** Those of `dependsOn` that were written with `?`: they count only in the environments that they run in. */
+  readonly optionalNeeds?: readonly string[];
   readonly onRollback?: 'run' | 'stay';
+  /** Overrides what the op or recipe declares. */
+  readonly releasesCode?: boolean;
   readonly params: Params;
   /** Keys that override those of the provider block. */
   readonly provider?: Params;
@@ -87,6 +91,7 @@ export interface PlanLine {
     readonly schema: z.ZodType;
     readonly params: Params;
     readonly fieldParams: FieldParams;
+    readonly releasesCode?: boolean | undefined;
   };
   readonly at: Position;
 }

@@ -169,6 +169,8 @@ export interface Op<L = unknown> {
    * that always exists: it is updated without adoption and never deleted.
    */
   readonly promotes?: string;
+  /** Its writes put new code live, so its line should be ordered against migrations. Implied by `promotes`. */
+  readonly releasesCode?: true;
   /** Its writes migrate data or a schema. Like a command, the line does not run in a rollback. */
   readonly forwardOnly?: true;
   /** How long `apply` may keep returning `done: false`, in ms. Default: ten minutes; at most an hour. */

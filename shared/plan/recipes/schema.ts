@@ -31,6 +31,7 @@ export function recipeSchema() {
     kind: z.enum(['resource', 'list_item', 'action']),
     summary: z.string().optional(),
     destroy: z.enum(['delete', 'keep', 'never']).optional(),
+    releases_code: z.boolean().optional(),
     params: z.record(name, param).optional(),
     http: map,
   });

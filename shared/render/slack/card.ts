@@ -157,10 +157,10 @@ const guardBlocks = ({ warnings }: RunReport): ChatBlock[] => {
 
 const fieldWarningCodes: ReadonlySet<string> = new Set(['FIELD_NOT_KEPT', 'FIELD_LEFT', 'RESOURCE_NOT_READY']);
 
-/** What an update loses or leaves as it is, which its rows do not show. */
+/** What a migration risks, and what an update loses or leaves as it is, which the rows do not show. */
 function fieldWarningBlocks({ warnings }: RunReport): ChatBlock[] {
   const all = [
-    ...warnings.filter((one) => one.code === 'MIGRATIONS_CHANGED'),
+    ...warnings.filter((one) => one.code === 'MIGRATIONS_CHANGED' || one.code === 'MIGRATION_UNORDERED'),
     ...warnings.filter((one) => fieldWarningCodes.has(one.code)),
   ].map((one) => `⚠️ ${message(one.message, 400)}`);
   const more = all.length > maxListed ? ['…and more. See the check run.'] : [];

@@ -126,5 +126,6 @@ const outsideDigest: ReadonlySet<string> = new Set([
   'PASSWORD_IN_URL',
   'HOST_NAME_INVALID',
   'VALUE_SHARED',
+  'MIGRATION_UNORDERED',
   'PLAN_LEFT_BEHIND',
 ]);

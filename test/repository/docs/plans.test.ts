@@ -127,6 +127,30 @@ describe('example plans', () => {
     }),
   );
 
+  it.each(plansUnder('guides/commands.md: Migrate production before the code goes live'))(
+    '$page: $heading',
+    ({ page, body }) =>
+      playPlan(page, body, {
+        policy: {
+          version: 1,
+          environments: {
+            production: { commands: {}, approvers: [{ github: 'robin', aws: 'arn:aws:iam::111122223333:user/robin' }] },
+          },
+        },
+        secrets: { DATABASE_URL: 'CANARY-database-url' },
+        settings: { vercel: { outcome: 'READY' } },
+        world: [{ 'vercel.project': { autoAssignCustomDomains: false } }],
+        steps: [
+          { main: true, files: { 'migrations/001.sql': '' }, expect: { status: 'awaiting', warnings: [] } },
+          {
+            command: 'approve $digest',
+            as: 'robin',
+            expect: { status: 'complete', ran: ['~npm run migrate'], live: { code: 'tip' } },
+          },
+        ],
+      }),
+  );
+
   it.each(plansUnder('guides/promotion.md: Release through staging'))('$page: $heading', ({ page, body }) =>
     playPlan(page, body, {
       policy: policyOf('guides/promotion.md'),

@@ -136,6 +136,7 @@ export const quickGroups = {
     'clusters/adopt-and-reconcile.yaml',
     'commands/crash-confirmed.yaml',
     'commands/every-commit.yaml',
+    'commands/unordered-migration.yaml',
     'dashboard/drift-already-resolved.yaml',
     'dashboard/forged-request.yaml',
     'dashboard/github-unavailable.yaml',
