@@ -2,7 +2,7 @@ import { pluginsVariable } from '../../shared/input/plugins-variable.ts';
 import type { Backend } from './backends/backend.ts';
 import { checkTarget } from './backends/check-target.ts';
 import { currentCommand } from './backends/current-command.ts';
-import { withOtherStateHint } from './backends/other-state.ts';
+import { withOtherRoleHint, withOtherStateHint } from './backends/other-state.ts';
 import { checkPullRequestUrl } from './checkout/pull-request-url.ts';
 import { registerStateSecrets } from './checkout/state-variables.ts';
 import { isSharedJob, sharingOf } from './ci/shared-job.ts';
@@ -82,7 +82,8 @@ export async function execute<Name extends CommandName>(
       const { notifyOfFailedJob } = await import('./backends/failed-job.ts');
       await notifyOfFailedJob(error, { command: name, input: input as Input, backend }, context);
     }
-    throw await withOtherStateHint(error, input, selectBackend(name, { ...input, sim: !input.sim }, context));
+    const explained = await withOtherRoleHint(error, input, backend);
+    throw await withOtherStateHint(explained, input, selectBackend(name, { ...input, sim: !input.sim }, context));
   }
 }
 

@@ -10,6 +10,7 @@ import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { maskedJson } from '../output/console.ts';
 import { inertWriter } from '../output/inert-text.ts';
+import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import { type Filter, filterText, isCommitOf, isPlanOf } from '../selectors/filter.ts';
 import { resolveFilter } from '../selectors/resolve.ts';
 import { columns } from './columns.ts';
@@ -26,7 +27,7 @@ type ExportInput = Input<'export', 'since' | 'until'>;
 /**
  * Prints the audit trail record by record, oldest first. Everything readable is printed even if a receipt is damaged
  * or a chain is broken; the result then fails with RECEIPT_CORRUPT.
- * @throws LockkeeperError USAGE, STORE_UNREACHABLE; Interrupted
+ * @throws LockkeeperError USAGE, STATE_ROLE, STORE_UNREACHABLE; Interrupted
  */
 export async function exportTrail(
   { store, repository }: State,
@@ -38,6 +39,7 @@ export async function exportTrail(
     throw usageError('--export works only on the command line.', 'Run `lockkeeper run receipt --export csv`.');
   const period = parsePeriod(input, store.clock.now());
   const filter = await resolveFilter(input, repository.defaultBranch, context);
+  const hidden = await hiddenEnvironments({ store, repository }, context.cwd, filter.environment);
   const query = queryOf(filter, repository.id, period);
   const runs = await findTrail(store, query);
   const gates = await findGateTrail(store, query, [...runs.environments, input.env ?? alwaysProtected]);
@@ -57,12 +59,13 @@ export async function exportTrail(
     ...faults.map(plain),
     ...unknownEnvironment(input.env, new Set([...runs.environments, ...gates.environments])),
     ...(runs.entries.length === 0 ? unmatchedNotes(filter) : []),
+    ...hiddenNotes(hidden).map((note) => plain(note)),
     `Exported ${count(total, 'record')}${periodText(period)}.`,
   ];
   return {
     exit: problem ? 1 : 0,
     ...(problem && { problem }),
-    document: { records: total },
+    document: { records: total, ...(hidden.length > 0 && { hidden }) },
     text: () => '',
     diagnostics: () => ({ error: problem, notes }),
   };

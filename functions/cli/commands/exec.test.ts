@@ -42,6 +42,7 @@ async function exec(argv: readonly string[], { as = 'ada', terminal = true, faul
   const context: Parameters<typeof execCommand>[1] = {
     redactor: createRedactor(),
     signal,
+    cwd: '.',
     ...(terminal && { runProgram: async (_file, _args, variables) => ({ exit: started.push(variables) - 1 }) }),
     backend: {
       read: (use) => use({ store, repository }),

@@ -16,9 +16,10 @@ import type { Input } from '../model/input.ts';
 import { throwIfInterrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { runResult } from '../output/run-result.ts';
+import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 
 type ExecInput = Input<never, 'with' | 'program' | 'log' | 'json'>;
-type ExecContext = Pick<Context, 'redactor' | 'signal' | 'runProgram'> & {
+type ExecContext = Pick<Context, 'cwd' | 'redactor' | 'signal' | 'runProgram'> & {
   readonly backend: Pick<Backend, 'run' | 'read'>;
 };
 
@@ -30,7 +31,9 @@ export async function execCommand(input: ExecInput, context: ExecContext): Promi
   const { backend, redactor, runProgram } = context;
   const [file, ...args] = input.program ?? [];
   if (input.log)
-    return file === undefined && !input.with ? showLog(backend) : misused('--log takes no program or --with.');
+    return file === undefined && !input.with
+      ? showLog(context, input.env)
+      : misused('--log takes no program or --with.');
   // mutation-point: exec.terminal-only
   if (!runProgram)
     throw codedError('POLICY_DENIED', 'exec is available only on the command line.', 'Ask a person to run it.');
@@ -82,10 +85,21 @@ function parseVariables(given: readonly string[]): ExecRequest['variables'] {
   return twice ? misused(`--with sets ${twice.name} twice.`) : variables;
 }
 
-async function showLog(backend: ExecContext['backend']): Promise<CommandResult> {
-  const entries = await backend.read(({ store, repository }) => readExecLog(store.table, repository.id));
+async function showLog({ backend, cwd }: ExecContext, env: string | undefined): Promise<CommandResult> {
+  const { entries, hidden } = await backend.read(async (state) => {
+    // The log is never narrowed, but an answer must not pass for one about the other role's environment.
+    if (env !== undefined) await hiddenEnvironments(state, cwd, env);
+    return {
+      entries: await readExecLog(state.store.table, state.repository.id),
+      hidden: await hiddenEnvironments(state, cwd),
+    };
+  });
   const rows = entries.length === 0 ? ['No outputs were given to a program.'] : [heading, ...entries.map(logRow)];
-  return { exit: 0, document: { entries }, text: () => `${rows.join('\n')}\n` };
+  return {
+    exit: 0,
+    document: { entries, ...(hidden.length > 0 && { hidden }) },
+    text: () => `${[...rows, ...hiddenNotes(hidden)].join('\n')}\n`,
+  };
 }
 
 const heading = 'Outputs given to programs (time in UTC, run, user, scope, plan, program, outputs):';

@@ -2,7 +2,8 @@ import type { Policy } from '../../../shared/model/config/policy.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult } from '../model/result.ts';
 import { historyText, historyTitle, missingCommitNotes } from '../output/history-text.ts';
-import { hiddenNotes, selectEnvironments } from '../queries/environments.ts';
+import { selectEnvironments } from '../queries/environments.ts';
+import { hiddenNotes } from '../queries/hidden-environments.ts';
 import { type CommitSources, readHistories } from '../queries/release-history.ts';
 import type { View } from '../queries/view.ts';
 

@@ -23,6 +23,7 @@ import type { Store } from '../model/session.ts';
 import { approvalSections, type ListedApproval, placeText, toListedApproval } from '../output/approval-list.ts';
 import { freezeRows, listFreezes } from '../output/freeze-list.ts';
 import { type HintFlags, reportWithFlags } from '../output/next-command.ts';
+import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import { type Filter, filterText, isFiltering, mismatches } from '../selectors/filter.ts';
@@ -30,10 +31,10 @@ import { resolveFilter } from '../selectors/resolve.ts';
 import { type CommandHandler, readCommand } from './command.ts';
 
 export const runsCommand: CommandHandler<Input> = (input, context) =>
-  readCommand<Input>(async (view) => runs(view, await resolveFilter(input, view.repository.defaultBranch, context)))(
-    input,
-    context,
-  );
+  readCommand<Input>(async (view) => {
+    const filter = await resolveFilter(input, view.repository.defaultBranch, context);
+    return runs(view, filter, await hiddenEnvironments(view, context.cwd, filter.environment));
+  })(input, context);
 
 /** A row of `runs`. `status` is null while the run is in progress. */
 export interface ListedRun {
@@ -96,8 +97,11 @@ const newestScans = async ({ store, repository }: View, isWanted?: RunTest): Pro
   return [...newest.values()].sort((a, b) => (a.startedAt > b.startedAt ? -1 : 1));
 };
 
-/** Lists pending approvals, freezes, recent runs and the latest drift scans. */
-export async function runs(view: View, given?: Filter): Promise<CommandResult> {
+/**
+ * Lists pending approvals, freezes, recent runs and the latest drift scans.
+ * @param hidden the environments that the database role cannot read.
+ */
+export async function runs(view: View, given?: Filter, hidden: readonly string[] = []): Promise<CommandResult> {
   const { store, repository, flags } = view;
   const filter = given && isFiltering(given) ? given : undefined;
   const isWanted =
@@ -125,11 +129,12 @@ export async function runs(view: View, given?: Filter): Promise<CommandResult> {
       runs: listed,
       ...(damaged.length === 0 ? {} : { damaged }),
       ...(scans.length === 0 ? {} : { scans }),
+      ...(hidden.length > 0 && { hidden }),
       ...(dashboardProblem ? { dashboard: dashboardProblem } : {}),
     },
     text: (screen) =>
       wrapLines(
-        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed, filter)), ...scanned].join('\n')}\n`,
+        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed, filter)), ...scanned, ...hiddenNotes(hidden).flatMap((note) => ['', note])].join('\n')}\n`,
         screen.columns,
       ),
   };

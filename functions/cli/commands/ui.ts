@@ -14,6 +14,7 @@ import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
 import { loadPlugins } from '../plugins/load.ts';
+import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import { commitSources } from '../queries/release-history.ts';
 import { withoutSelectors } from '../selectors/filter.ts';
 import { openDriftInput } from '../ui/drift-input.ts';
@@ -32,7 +33,7 @@ export async function uiCommand(
   const target = withoutSelectors(input);
   const file = input.driftFile === undefined ? undefined : await openDriftInput(input.driftFile, context);
   // Fail in the terminal rather than in the browser. A drift file needs no repository.
-  if (file === undefined) await backend.read(async () => undefined);
+  const hidden = file === undefined ? await backend.read((state) => hiddenEnvironments(state, cwd)) : [];
   const routes = createRoutes({
     read: backend.read,
     decide: (verdict, digest) => perform(verdict, decideCommand(verdict), { ...target, digest }, context),
@@ -48,7 +49,8 @@ export async function uiCommand(
     remote: (await localGit(cwd))?.remote,
     policy: (repository) => knownPolicy(cwd, repository),
     flags: input,
-    environments: declaredEnvironments(cwd, input.plan).declared ?? [],
+    environments: (declaredEnvironments(cwd, input.plan).declared ?? []).filter((name) => !hidden.includes(name)),
+    notes: hiddenNotes(hidden),
     file,
   });
   const server = await startUiServer({ routes, redactor, port: input.port, assets: join(import.meta.dirname, 'ui') });

@@ -2,10 +2,10 @@ import { usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
-import { isProtected } from '../../../shared/policy/policy.ts';
+import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { readStatus } from '../../../shared/reporting/status/read-status.ts';
-import { sideRefusal } from '../../../shared/store/sides/environment-side.ts';
 import { listed } from '../../../shared/text/quoted.ts';
+import { hiddenAmong } from './hidden-environments.ts';
 import type { View } from './view.ts';
 
 interface SelectedEnvironments {
@@ -26,22 +26,16 @@ export async function selectEnvironments(
   plan?: string,
 ): Promise<SelectedEnvironments> {
   const found = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
-  // The state of the other role's environments would read as empty.
-  const hidden: string[] = [];
-  for (const environment of new Set([...found.map((one) => one.environment), ...(flags.env ? [flags.env] : [])])) {
-    const use = { repository: repository.id, environment, isProtected: isProtected(policy, environment) };
-    const refusal = await sideRefusal(store.table, { ...use, access: 'read' });
-    if (refusal && environment === flags.env) throw refusal;
-    if (refusal) hidden.push(environment);
-  }
+  // The default branch has no preview.
+  const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
+  const names = [...found.map((one) => one.environment), ...configured];
+  const hidden = await hiddenAmong({ store, repository }, policy, names, flags.env);
   const all = found.filter(({ environment }) => !hidden.includes(environment));
   const name = policy.plans.find(({ path }) => planSpellings(path).includes(plan ?? ''))?.name ?? plan;
-  const environments = select(select(all, 'plan', name), 'environment', flags.env);
+  const ofPlan = select(found, 'plan', name).filter((one) => all.includes(one));
+  const environments = select(ofPlan, 'environment', flags.env);
   return { all, environments, hidden };
 }
-
-export const hiddenNotes = (hidden: readonly string[]): string[] =>
-  hidden.length === 0 ? [] : [`Not shown, because the other database role has the state: ${hidden.join(', ')}.`];
 
 function select(
   all: readonly EnvironmentStatus[],

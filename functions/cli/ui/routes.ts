@@ -33,6 +33,8 @@ interface QuerySource extends Project {
   lacksWorkers?(): Promise<boolean>;
   readonly flags: HintFlags;
   readonly file?: DriftInput | undefined;
+  /** Shown above every page. */
+  readonly notes?: readonly string[];
 }
 
 /** What `lockkeeper ui` also acts on. */
@@ -125,13 +127,14 @@ function requireFile({ file }: QuerySource): DriftInput {
   throw usageError('The console was started without a drift file.', driftFileHint);
 }
 
-export function sessionView({ flags, file }: Pick<QuerySource, 'flags' | 'file'>): SessionView {
+export function sessionView({ flags, file, notes = [] }: Pick<QuerySource, 'flags' | 'file' | 'notes'>): SessionView {
   const example = 'lockkeeper run list';
   return {
     target: flags.installation ?? (flags.sim ? 'Simulated providers' : 'Local state'),
     isLocal: flags.installation === undefined,
     flags: withFlags(`\`${example}\``, flags).slice(example.length + 1, -1),
     file: file?.name,
+    ...(notes.length > 0 && { notes }),
     now: systemClock.now(),
   };
 }

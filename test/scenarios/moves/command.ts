@@ -371,6 +371,7 @@ async function runExec(fixture: ScenarioFixture, invocation: Invocation, step: S
   }
   let received: string[] = [];
   const result = await execCommand(invocation, {
+    cwd: '.',
     redactor: createRedactor(),
     signal: new AbortController().signal,
     backend: { run, read: (use) => use({ store: storeOf(fixture), repository }) },

@@ -31,6 +31,8 @@ export interface SessionView {
   readonly flags: string;
   /** The drift file named on the command line. */
   readonly file?: string | undefined;
+  /** Shown above every page. */
+  readonly notes?: readonly string[];
   /** The server's time, epoch ms. */
   readonly now: number;
   /** Set in an installation's console. Each action must send `csrf`. */

@@ -1,7 +1,7 @@
 import { policyOf } from '../../../../shared/policy/policy.ts';
 import type { ListedRelease } from '../../model/release-history.ts';
 import { detailsOf, historyTitle, marksOf, missingCommitNotes, subjectOf } from '../../output/history-text.ts';
-import { hiddenNotes, selectEnvironments } from '../../queries/environments.ts';
+import { selectEnvironments } from '../../queries/environments.ts';
 import { readHistories } from '../../queries/release-history.ts';
 import type { View } from '../../queries/view.ts';
 import type { HistoryView, PastReleaseView } from '../model/views.ts';
@@ -10,10 +10,7 @@ import { tones } from './run.ts';
 
 export async function historyView(view: View, project: Project, limit?: number): Promise<HistoryView> {
   const { env: _env, ...flags } = view.flags;
-  const { all, hidden } = await selectEnvironments(
-    { ...view, flags },
-    (await project.policy?.(view.repository)) ?? policyOf(),
-  );
+  const { all } = await selectEnvironments({ ...view, flags }, (await project.policy?.(view.repository)) ?? policyOf());
   const histories = await readHistories(view, all, project, limit);
   const warnings = histories.flatMap((one) => (one.warning ? `${historyTitle(one, all)}: ${one.warning}` : []));
   return {
@@ -22,7 +19,7 @@ export async function historyView(view: View, project: Project, limit?: number):
       releases: one.releases.map((release) => releaseView(release, project.remote ?? '')),
       more: one.more,
     })),
-    notes: [...warnings, ...(project.describe ? missingCommitNotes(histories) : []), ...hiddenNotes(hidden)],
+    notes: [...warnings, ...(project.describe ? missingCommitNotes(histories) : [])],
   };
 }
 

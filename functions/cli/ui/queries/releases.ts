@@ -1,8 +1,8 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
-import { readStatus } from '../../../../shared/reporting/status/read-status.ts';
 import { type DescribeCommits, withoutClone } from '../../checkout/commit-summaries.ts';
 import { withFlags } from '../../output/next-command.ts';
+import { selectEnvironments } from '../../queries/environments.ts';
 import type { View } from '../../queries/view.ts';
 import type { ReleaseView, Tone } from '../model/views.ts';
 
@@ -15,11 +15,12 @@ const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
 };
 
 export async function listReleases(
-  { store, repository, flags }: View,
+  view: View,
   policy: Policy,
   describe: DescribeCommits = withoutClone,
 ): Promise<ReleaseView[]> {
-  const all = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
+  const { env: _env, ...flags } = view.flags;
+  const { all } = await selectEnvironments({ ...view, flags }, policy);
   const commits = await describe(all.flatMap(statusRows).flatMap(({ commit }) => commit ?? []));
   return all.map((status) => ({
     title: statusTitle(status, all),
@@ -29,7 +30,7 @@ export async function listReleases(
       subject: commits.get(commit ?? '')?.subject,
       run,
       digest,
-      text: withFlags(text, flags),
+      text: withFlags(text, view.flags),
     })),
   }));
 }

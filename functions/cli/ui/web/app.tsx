@@ -1,7 +1,7 @@
 import { render, type VNode } from 'preact';
 import { useContext, useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Badge } from '../model/views.ts';
-import { Empty, Loaded, Problem } from './components/feedback.tsx';
+import { Empty, Loaded, Problem, Warnings } from './components/feedback.tsx';
 import { PageHeader } from './components/layout.tsx';
 import { Prose } from './components/text.tsx';
 import { TopBar } from './components/top-bar.tsx';
@@ -78,6 +78,7 @@ function App(): VNode {
         </div>
         {settings ? (
           <Session.Provider value={settings}>
+            {settings.notes && <Warnings texts={settings.notes} />}
             <Page key={path} {...route} />
           </Session.Provider>
         ) : isSignedOut ? (
