@@ -1,6 +1,7 @@
 /** Finds lines that can put new code live on the old schema, because nothing orders them against a migration. Pure. */
 
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Plan, PlanLine, ReleaseContext } from '../../model/config/plan.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -82,7 +83,9 @@ function codeLinesOf(ports: Registry, plan: Plan, lines: readonly ActiveLine[], 
 /** As in a run, a promotion also follows the lines that write into its deployment. */
 function needsIn(ports: Registry, { context, lines }: EnvironmentLines): Needs {
   const needs: Needs = new Map(lines.map((line) => [line.id, line.needs]));
-  const [run, specs] = [{ ...context, commit: context.sha }, lines.map((spec) => ({ spec }))];
+  const { pullRequest, ...place } = context;
+  const run = { ...place, commit: context.sha, ...definedFields({ pullRequest }) };
+  const specs = lines.map((spec) => ({ spec }));
   for (const line of lines)
     for (const { spec: writer } of promotedBy(ports, run, line, specs))
       if (!follows(needs, writer.id, line.id)) addNeed(needs, line.id, writer.id);
