@@ -69,6 +69,11 @@ function queriesOf({ ports, repository, policy }: Access): ReturnType<typeof cre
     // The runs that an invalid policy failed must still be readable.
     policy: () =>
       policy().catch((error: unknown) => (hasCode(error, 'POLICY_INVALID') ? policyOf() : Promise.reject(error))),
+    plans: () =>
+      policy().then(
+        ({ plans }) => ({ listed: plans }),
+        () => undefined,
+      ),
   };
   return createQueries(source, ports.summaries);
 }

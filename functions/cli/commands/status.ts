@@ -5,6 +5,7 @@ import type { StatusStyle } from '../../../shared/render/text/labels.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../shared/render/text/status-rows.ts';
 import { wrap } from '../../../shared/render/text/wrap.ts';
 import { damagedRuns } from '../../../shared/store/runs/latest-runs.ts';
+import { type CurrentPlans, currentPlansIn, removedPlanWarning } from '../backends/former-plans.ts';
 import { type CommitSummary, type DescribeCommits, withoutClone } from '../checkout/commit-summaries.ts';
 import { knownPolicy, knownPolicyProblems } from '../checkout/known-policy.ts';
 import { planReference } from '../checkout/plan-name.ts';
@@ -12,7 +13,7 @@ import { repositoryRoot } from '../checkout/project-folder.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { selectEnvironments } from '../queries/environments.ts';
 import { hiddenNotes } from '../queries/hidden-environments.ts';
@@ -36,7 +37,7 @@ export const statusCommand: CommandHandler<Input<never, 'history' | 'limit'>> = 
     ];
     const result = await (input.history
       ? history(view, policy, { plan, limit: input.limit }, sources)
-      : status(view, policy, plan, sources.describe));
+      : status(view, policy, plan, sources.describe, await currentPlansIn(cwd, repository, input)));
     return withWarnings(result, await knownPolicyProblems(cwd, repository));
   });
 };
@@ -46,7 +47,10 @@ const withWarnings = (result: CommandResult, warnings: readonly Problem[]): Comm
     ? result
     : {
         ...result,
-        document: { ...result.document, warnings },
+        document: {
+          ...result.document,
+          warnings: [...((result.document['warnings'] as Problem[] | undefined) ?? []), ...warnings],
+        },
         text: (screen) => `${result.text(screen)}\n${findingsText(warnings, screen)}`,
       };
 
@@ -60,13 +64,14 @@ export async function status(
   policy: Policy,
   plan?: string,
   describe: DescribeCommits = withoutClone,
+  plans?: CurrentPlans,
 ): Promise<CommandResult> {
   const { store, repository, flags } = view;
-  const { all, environments, hidden } = await selectEnvironments(view, policy, plan);
+  const { all, environments, hidden } = await selectEnvironments(view, policy, plan, plans);
   const commits = await describe(environments.flatMap(statusRows).flatMap(({ commit }) => commit ?? []));
   const others = hiddenNotes(hidden).map((text) => `${text}\n`);
   const damaged = await damagedRuns(store, repository.id);
-  return {
+  const result: CommandResult = {
     exit: 0,
     document: {
       repository: repository.id,
@@ -85,6 +90,14 @@ export async function status(
             ...damagedRows(damaged),
           ].join('\n'),
   };
+  const removed = environments.flatMap(({ plan: name, environment, former }) => {
+    const place = { environment, branch: repository.defaultBranch };
+    return plans && former && !former.renamedTo ? removedPlanWarning(name, former, place, plans) : [];
+  });
+  return withWarnings(
+    result,
+    removed.map((one) => problemWithFlags(one, flags)),
+  );
 }
 
 /** Without flags such as `--installation`, the command in a hold's text would act on other state. */

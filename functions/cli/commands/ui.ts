@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { checkTarget } from '../backends/check-target.ts';
+import { currentPlansIn } from '../backends/former-plans.ts';
 import { isFolderHeld } from '../backends/local/lock/lock-file.ts';
 import { findStateFolder } from '../backends/local/state/state-folder.ts';
 import { knownPolicy } from '../checkout/known-policy.ts';
@@ -48,6 +49,7 @@ export async function uiCommand(
     },
     remote: (await localGit(cwd))?.remote,
     policy: (repository) => knownPolicy(cwd, repository),
+    plans: (repository) => currentPlansIn(cwd, repository, input),
     flags: input,
     environments: (declaredEnvironments(cwd, input.plan).declared ?? []).filter((name) => !hidden.includes(name)),
     notes: hiddenNotes(hidden),

@@ -12,6 +12,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import type { Backend } from '../backends/backend.ts';
+import { currentPlansIn, findFormerPlans, removedPlanWarning } from '../backends/former-plans.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
@@ -23,7 +24,7 @@ import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import { type HintFlags, problemWithFlags } from '../output/next-command.ts';
-import { errorText } from '../output/problem-text.ts';
+import { errorText, findingsText } from '../output/problem-text.ts';
 import { isInstallationScan } from './installation-scan.ts';
 import { type DriftOutcome, driftResult } from './result.ts';
 
@@ -56,22 +57,32 @@ export async function driftOfAllPlans(
     }
   }
   if (results.every(({ skipped }) => skipped)) assertHasState(input, context);
+  const removed = await removedPlans({ ...input, env }, context);
+  const unchecked = removed.filter(({ isRead }) => !isRead).map(({ plan }) => plan);
+  const warnings = removed.map(({ warning }) => warning);
   const failed = results.filter(({ problem }) => problem);
   const unread = failed.find(({ problem }) => problem?.code !== 'DRIFT_FOUND');
   const checked = results.filter(({ result }) => result).length;
   const misdirected = checked === 0 ? await wrongPlace({ ...input, env }, results, context) : undefined;
   const { problem = misdirected } = unread ?? failed[0] ?? {};
   const names = failed.map(({ plan }) => plan).join(', ');
-  const summary = `Checked ${count(checked, 'plan')} in ${env}.${failed.length > 0 ? ` Drifted or not read: ${names}.` : ''}`;
+  const summary = `Checked ${count(checked, 'plan')} in ${env}.${failed.length > 0 ? ` Drifted or not read: ${names}.` : ''}${unchecked.length > 0 ? ` Removed, and not checked: ${unchecked.join(', ')}.` : ''}`;
   return {
     exit: problem ? 1 : 0,
     ...(problem && { problem }),
     document: {
-      plans: results.map(({ plan, skipped, result }) => ({ plan, ...(skipped && { skipped }), ...result?.document })),
+      plans: [
+        ...results.map(({ plan, skipped, result }) => ({ plan, ...(skipped && { skipped }), ...result?.document })),
+        ...unchecked.map((plan) => ({ plan, skipped: 'It was removed, but still manages resources.' })),
+      ],
+      ...(warnings.length > 0 && { warnings }),
     },
     text: (screen) =>
-      [...results.map((one) => planText(one, screen)), `${plain(summary)}\n`].join('\n') +
-      (misdirected ? errorText(misdirected, screen) : ''),
+      [
+        ...results.map((one) => planText(one, screen)),
+        ...warnings.map((one) => findingsText([one], screen)),
+        `${plain(summary)}\n`,
+      ].join('\n') + (misdirected ? errorText(misdirected, screen) : ''),
   };
 }
 
@@ -150,6 +161,35 @@ async function appliedFiles(input: DriftInput, context: PlanContext): Promise<st
     .catch(() => []);
   const files = stored.filter(({ lines }) => lines.length > 0).flatMap(({ paths }) => paths);
   return [...new Set(files.map((path) => relative(cwd, resolve(cwd, path))))].filter((path) => isFile(cwd, path));
+}
+
+interface RemovedPlan {
+  readonly plan: string;
+  readonly warning: Problem;
+  /** Its file is still there, and is one of {@link appliedFiles}. */
+  readonly isRead: boolean;
+}
+
+/** A renamed plan is read under its new name. A state that cannot be read is reported for the listed plans. */
+async function removedPlans(input: DriftInput, { cwd, environment, backend }: PlanContext): Promise<RemovedPlan[]> {
+  return backend
+    .read(async (state) => {
+      const current = await currentPlansIn(cwd, state.repository, input);
+      if (!current) return [];
+      const selected = await resolveScope(input, environment, cwd);
+      const { defaultBranch } = state.repository;
+      const place = isInstallationScan(input)
+        ? { environment: selected.environment, scope: mainScope, branch: defaultBranch }
+        : { ...selected, branch: selected.branch ?? defaultBranch };
+      return [...(await findFormerPlans(state, place, current))]
+        .filter(([, { renamedTo }]) => renamedTo === undefined)
+        .map(([plan, former]) => ({
+          plan,
+          warning: problemWithFlags(removedPlanWarning(plan, former, place, current), input),
+          isRead: input.installation === undefined && former.path !== undefined && isFile(cwd, former.path),
+        }));
+    })
+    .catch(() => []);
 }
 
 /** A plan whose file or state cannot be read is not skipped, so that its read reports the problem. */

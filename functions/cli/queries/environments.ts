@@ -5,6 +5,7 @@ import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { readStatus } from '../../../shared/reporting/status/read-status.ts';
 import { listed } from '../../../shared/text/quoted.ts';
+import { type CurrentPlans, withFormerPlans } from '../backends/former-plans.ts';
 import { hiddenAmong } from './hidden-environments.ts';
 import type { View } from './view.ts';
 
@@ -18,14 +19,17 @@ interface SelectedEnvironments {
 
 /**
  * @param plan a plan's name, or its path from the repository root. Default: every plan.
+ * @param plans marks the plans that are not among these.
  * @throws LockkeeperError USAGE if the plan or `--env` selects nothing; STATE_ROLE
  */
 export async function selectEnvironments(
   { store, repository, flags }: View,
   policy: Policy,
   plan?: string,
+  plans?: CurrentPlans,
 ): Promise<SelectedEnvironments> {
-  const found = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
+  const read = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
+  const found = await withFormerPlans({ store, repository }, read, plans);
   // The default branch has no preview.
   const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
   const names = [...found.map((one) => one.environment), ...configured];

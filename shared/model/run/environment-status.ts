@@ -10,6 +10,8 @@ export interface EnvironmentStatus {
   /** The environment that a commit must pass first. */
   readonly after?: string;
   readonly current: CurrentRelease;
+  /** Set if the policy no longer has a plan of this name. */
+  readonly former?: FormerPlan;
   /** Runs since that release that changed only a part of the environment, newest first. */
   readonly partial: readonly PartialRelease[];
   /** What holds the environment although no run waits for it, such as a freeze. */
@@ -18,6 +20,15 @@ export interface EnvironmentStatus {
   readonly releaseHolds?: readonly ReleaseHold[];
   /** Unfinished runs, oldest first, the newest release if it was stopped, and commits that promotion holds back. */
   readonly next: readonly NextRun[];
+}
+
+export interface FormerPlan {
+  /** How many its ledger still has. */
+  readonly resources: number;
+  /** The file that it last applied. */
+  readonly path?: string;
+  /** The plan that has its file now, and takes them over with its next apply. Absent if it was removed. */
+  readonly renamedTo?: string;
 }
 
 export interface AppliedCommit {

@@ -20,5 +20,5 @@ export function moveCommand(
 }
 
 /** The flags that select another plan, by name or path, in the run's environment and scope. */
-export const flagsForPlan = (run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>, plan: string): string =>
+export const flagsForPlan = (run: Pick<Run, 'environment' | 'pullRequest' | 'branch'>, plan: string): string =>
   `${scopeFlagsOf({ ...run, plan: { name: 'main', path: defaultPlanPath } })} --plan ${shellQuote(plan)}`;

@@ -1,9 +1,15 @@
 /** The rows of an environment's status, which the terminal, the dashboard and the console lay out. */
 
 import { definedFields } from '../../json/defined-fields.ts';
-import { type EnvironmentStatus, type NextRun, waitKinds } from '../../model/run/environment-status.ts';
+import {
+  type EnvironmentStatus,
+  type FormerPlan,
+  type NextRun,
+  waitKinds,
+} from '../../model/run/environment-status.ts';
 import { shortDigest } from './approval-text.ts';
 import { plain } from './escape.ts';
+import { count } from './labels.ts';
 
 export interface StatusRow {
   readonly label: string;
@@ -19,12 +25,21 @@ export interface StatusRow {
 
 const maxTextLength = 600;
 
-export function statusRows({ current, partial, holds, releaseHolds = [], next }: EnvironmentStatus): StatusRow[] {
+export function statusRows({
+  current,
+  former,
+  partial,
+  holds,
+  releaseHolds = [],
+  next,
+}: EnvironmentStatus): StatusRow[] {
   const released = current.state === 'released' ? current.commit : undefined;
+  const label = former ? 'Last' : 'Current';
   const rows: StatusRow[] = [
+    ...(former ? [formerRow(former)] : []),
     current.state === 'released'
-      ? { label: 'Current', kind: 'released', commit: current.commit, run: current.run, text: current.text }
-      : { label: 'Current', kind: current.state === 'unknown' ? 'stopped' : 'none', text: current.text },
+      ? { label, kind: 'released', commit: current.commit, run: current.run, text: current.text }
+      : { label, kind: current.state === 'unknown' ? 'stopped' : 'none', text: current.text },
     ...partial.map(({ commit, run, text }): StatusRow => ({ label: 'Since then', kind: 'waiting', commit, run, text })),
     ...holds.map(({ reason, text }): StatusRow => ({ label: 'Held', kind: waitKinds[reason], text })),
     ...releaseHolds.map(
@@ -38,6 +53,17 @@ export function statusRows({ current, partial, holds, releaseHolds = [], next }:
     ...next.map(rowOfRun),
   ];
   return rows.map((row) => ({ ...row, text: plain(row.text, maxTextLength) }));
+}
+
+function formerRow({ resources, renamedTo }: FormerPlan): StatusRow {
+  const managed = count(resources, 'resource');
+  return renamedTo === undefined
+    ? { label: 'Removed', kind: 'stopped', text: `The plan is no longer released, but still manages ${managed}.` }
+    : {
+        label: 'Renamed',
+        kind: 'none',
+        text: `The plan is now ${renamedTo}, whose next apply takes over its ${managed}.`,
+      };
 }
 
 function rowOfRun({ label, commit, run, digest, waits, newer }: NextRun): StatusRow {

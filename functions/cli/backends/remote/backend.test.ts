@@ -11,8 +11,11 @@ import { principalOf, putPolicy } from '../../../../test/support/harness/approva
 import { postAs, stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { commitOf, createHarness, type Harness, planOf, repository } from '../../../../test/support/harness/harness.ts';
 import { cloned } from '../../checkout/clone.fixture.ts';
+import { parseCommandLine } from '../../command-line.ts';
+import type { CommandName } from '../../command-table.ts';
 import { execute } from '../../execute.ts';
 import type { Context } from '../../model/context.ts';
+import type { Invocation } from '../../model/input.ts';
 import { openInstallation } from './installation.ts';
 
 vi.mock('./installation.ts', { spy: true });
@@ -152,6 +155,46 @@ describe('with two plans that have a line of the same name', () => {
     expect(harness.provider.names()).toHaveLength(4);
     return { harness, clone, policy, context: () => contextOf(harness, clone.folder, 'eve') };
   }
+
+  async function withPlans(...others: readonly string[]) {
+    const { harness, policy } = await shop();
+    const { plans, ...rest } = JSON.parse(policy);
+    const changed = JSON.stringify({ ...rest, plans: [plans[0], ...others.map((name) => ({ ...plans[1], name }))] });
+    harness.code.commit(commitOf('tip'), 'lockkeeper.yaml', changed);
+    const file = planOf([], { environments: ['preview', 'staging'] });
+    const clone = cloned({ 'lockkeeper.yaml': changed, 'release.plan.yaml': file, 'api.yaml': file });
+    onTestFinished(clone.remove);
+    const run = (line: string) => {
+      const { invocation } = parseCommandLine(line.split(' '), 'test') as { invocation: Invocation };
+      return execute(invocation.command as CommandName, invocation as never, contextOf(harness, clone.folder, 'eve'));
+    };
+    const [status, scan] = [
+      await run('status --installation lockkeeper'),
+      await run('drift --all-plans --env staging --installation lockkeeper'),
+    ];
+    return { harness, run, status, scan };
+  }
+
+  it.each(['resource move', 'destroy', 'resource forget'])(
+    'status and a scan name a removed plan until the advised %s',
+    async (verb) => {
+      const { harness, run, status, scan } = await withPlans();
+      expect(status.text(screen)).toMatch(/api in staging\n {2}Removed/);
+      expect(scan.text(screen)).toContain('Removed, and not checked: api.');
+      expect(scan.document['warnings']).toEqual(status.document['warnings']);
+      const advised = new RegExp(`\`lockkeeper (${verb} .*?)\``).exec(scan.text(screen))?.[1] ?? '';
+      expect((await run(advised)).exit).toBe(0);
+      expect(harness.provider.names().some((name) => name.includes('api-tip'))).toBe(verb !== 'destroy');
+      expect((await run('status --installation lockkeeper')).text(screen)).not.toContain('api');
+    },
+  );
+
+  it('a renamed plan keeps its release, and is scanned', async () => {
+    const { status, scan } = await withPlans('service');
+    expect(status.text(screen)).toMatch(/service in staging\n {2}Current .*The plan was then named api/);
+    const inSync = { records: [{ status: 'in-sync' }] };
+    expect(scan.document['plans']).toMatchObject([inSync, { plan: 'service', ...inSync }]);
+  });
 
   it('a scan covers the default branch from any checkout, and so does its advice', async () => {
     const { harness, clone, context } = await shop();

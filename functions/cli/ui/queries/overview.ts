@@ -5,6 +5,7 @@ import { listPendingApprovals, type PendingApproval } from '../../../../shared/s
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import type { State } from '../../backends/backend.ts';
+import type { CurrentPlans } from '../../backends/former-plans.ts';
 import { remoteAddress } from '../../checkout/repository.ts';
 import { toListedApproval } from '../../output/approval-list.ts';
 import { listFreezes } from '../../output/freeze-list.ts';
@@ -25,11 +26,13 @@ export interface Project extends CommitSources {
   readonly remote?: string | undefined;
   /** Reads the default branch's policy, which orders the releases. */
   readonly policy?: (repository: State['repository']) => Promise<Policy>;
+  /** Tells which plans were removed or renamed. */
+  readonly plans?: (repository: State['repository']) => Promise<CurrentPlans | undefined>;
 }
 
 export async function overview(
   state: View,
-  { environments = [], remote = '', policy = async () => policyOf(), describe }: Project,
+  { environments = [], remote = '', policy = async () => policyOf(), plans, describe }: Project,
   cache: SummaryCache,
 ): Promise<OverviewView> {
   const { store, repository } = state;
@@ -38,7 +41,7 @@ export async function overview(
     listPendingApprovals(store, repository.id),
     listLiveScopes(state, cache),
     listScans(state, cache),
-    policy(repository).then((known) => listReleases(state, known, describe)),
+    policy(repository).then(async (known) => listReleases(state, known, describe, await plans?.(repository))),
   ]);
   const approvals = pending.map(approvalSummary);
   const known = [

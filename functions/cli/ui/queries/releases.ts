@@ -1,5 +1,6 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
+import type { CurrentPlans } from '../../backends/former-plans.ts';
 import { type DescribeCommits, withoutClone } from '../../checkout/commit-summaries.ts';
 import { withFlags } from '../../output/next-command.ts';
 import { selectEnvironments } from '../../queries/environments.ts';
@@ -18,9 +19,10 @@ export async function listReleases(
   view: View,
   policy: Policy,
   describe: DescribeCommits = withoutClone,
+  plans?: CurrentPlans,
 ): Promise<ReleaseView[]> {
   const { env: _env, ...flags } = view.flags;
-  const { all } = await selectEnvironments({ ...view, flags }, policy);
+  const { all } = await selectEnvironments({ ...view, flags }, policy, undefined, plans);
   const commits = await describe(all.flatMap(statusRows).flatMap(({ commit }) => commit ?? []));
   return all.map((status) => ({
     title: statusTitle(status, all),
