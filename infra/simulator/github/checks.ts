@@ -153,6 +153,10 @@ function checkOf(request: SimRequest, repository: Repository): CheckRun | undefi
   return repository.checks.find((each) => each.id === Number(request.params['check']));
 }
 
+/** An app has one suite for each commit. Only GitHub Actions has one for each workflow run. */
+export const suiteOf = ({ sha, by }: Pick<CheckRun, 'sha' | 'by'>): number =>
+  by?.suite ?? 40_000_000_000 + (Number.parseInt(sha.slice(0, 6), 16) % 1_000_000);
+
 export function checkShape(ctx: Context, repository: Repository, check: CheckRun): Json {
   const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/runs/${check.id}`;
@@ -176,7 +180,7 @@ export function checkShape(ctx: Context, repository: Repository, check: CheckRun
       annotations_count: 0,
       annotations_url: `${api}/check-runs/${check.id}/annotations`,
     },
-    check_suite: { id: check.by?.suite ?? 40_000_000_000 + (check.id % 1_000_000) },
+    check_suite: { id: suiteOf(check) },
     app: { ...appShape(ctx), ...(check.by && { id: ctx.state.app.id + 1, slug: check.by.app, name: check.by.app }) },
     pull_requests: pullsWith(repository, check.sha)
       .filter((pull) => pull.open && pull.head === check.sha && pull.fork === undefined)

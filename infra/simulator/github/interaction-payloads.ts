@@ -3,7 +3,7 @@ import { findOrThrow } from '../kit/edit.ts';
 import type { Json } from '../kit/message.ts';
 import { nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
-import { checkShape } from './checks.ts';
+import { checkShape, suiteOf } from './checks.ts';
 import { addComment, commentShape } from './comments.ts';
 import { headCommitShape } from './commits.ts';
 import { issueShape } from './issues.ts';
@@ -32,7 +32,7 @@ export function checkSuiteShape(ctx: Context, repository: Repository, sha: strin
 }
 
 function suite(ctx: Context, repository: Repository, sha: string): Json {
-  const id = 40_000_000_000 + (Number.parseInt(sha.slice(0, 6), 16) % 1_000_000);
+  const id = suiteOf({ sha });
   const branch = Object.entries(repository.branches).find(([, tip]) => tip === sha)?.[0] ?? null;
   const url = `${ctx.url}/repos/${repository.owner}/${repository.name}/check-suites/${id}`;
   return {

@@ -42,7 +42,7 @@
  * - G24 A comparison's first page lists up to 300 files, changed since the merge base, and does not say if there are
  *   more. A renamed file has `previous_filename`. Docs. Not verified.
  * - G25 A commit's statuses are listed newest first, and an app's creator is `<slug>[bot]`. Each workflow run has its own check suite, to which
- *   a re-run adds a check run with a higher id. Order from the docs. Not verified.
+ *   a re-run adds a check run with a higher id. An app's suite is `queued` until it has a run. Order and suites from the docs. Not verified.
  * - G26 A deployment merges the default branch unless `auto_merge` is false, and needs passing checks unless `required_contexts` is given. A
  *   status has up to 140 characters. Success ends earlier lasting, non-production deployments unless `auto_inactive` is false. Docs. Not verified.
  * - G27 A sign-in's code is used once, with PKCE, and is refused with status 200. A user's token lists only the App's repositories in which the
@@ -54,7 +54,7 @@ import type { Handler, Routes } from '../kit/router.ts';
 import { nodeId } from './accounts.ts';
 import { createToken, getApp, getHookConfig, getInstallation, listInstallations } from './app.ts';
 import { createCheck, getCheck, listChecks, updateCheck } from './checks.ts';
-import { listStatuses } from './ci.ts';
+import { listStatuses, listSuites } from './ci.ts';
 import { createComment, deleteComment, getComment, listComments, updateComment } from './comments.ts';
 import { commitShape, resolve } from './commits.ts';
 import { compare, listCommits } from './compare.ts';
@@ -94,6 +94,7 @@ const inRepository: Record<string, InRepository> = {
   'GET /commits': listCommits,
   'GET /commits/:sha/pulls': pullsOfCommit,
   'GET /commits/:ref/check-runs': listChecks,
+  'GET /commits/:ref/check-suites': listSuites,
   'GET /commits/:ref/statuses': listStatuses,
   'GET /commits/:ref+': getCommit,
   'GET /branches/:branch+': getBranch,

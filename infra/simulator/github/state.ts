@@ -100,6 +100,8 @@ export interface Repository {
   /** The check runs of other apps, and commit statuses. Oldest first. */
   ciChecks?: CheckRun[];
   statuses?: CommitStatus[];
+  /** The suites whose status does not follow from their check runs. */
+  ciSuites?: CheckSuite[];
   /** Those that the App created, oldest first. */
   deployments?: Deployment[];
 }
@@ -220,6 +222,15 @@ export interface CheckRun {
   actions?: readonly CheckAction[];
   /** Set if another app reported it. */
   readonly by?: { readonly app: string; readonly suite: number };
+}
+
+export interface CheckSuite {
+  readonly id: number;
+  readonly sha: string;
+  /** The slug of another app. */
+  readonly app?: string | undefined;
+  readonly status: string;
+  readonly createdAt: string;
 }
 
 export interface CommitStatus {

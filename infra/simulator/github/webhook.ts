@@ -62,6 +62,7 @@ export interface WebhookInput {
   'check_run.rerequested': ByUser & { readonly id: number };
   /** The check's number, and the identifier of the button. */
   'check_run.requested_action': ByUser & { readonly id: number; readonly identifier: string };
+  'check_suite.completed': InRepository & { readonly sha: string };
   'check_suite.rerequested': ByUser & { readonly sha: string };
   /** Writes the comment, too. */
   'issue_comment.created': OfPull & { readonly body: string };
@@ -104,6 +105,7 @@ const builders: { [Kind in WebhookKind]: Builder<Kind> } = {
     check_run: clickedCheckShape(ctx, repository, id),
     requested_action: { identifier },
   }),
+  'check_suite.completed': ({ sha }, ctx, repository) => ({ check_suite: checkSuiteShape(ctx, repository, sha) }),
   'check_suite.rerequested': ({ sha }, ctx, repository) => ({ check_suite: checkSuiteShape(ctx, repository, sha) }),
   'issue_comment.created': ({ number, body, sender = 'kim' }, ctx, repository) =>
     commentPayload(ctx, repository, number, body, sender),

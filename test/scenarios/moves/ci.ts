@@ -13,8 +13,14 @@ export const ci = {
     const [place] = sim.stateOf('github').repositories;
     const ref = earlier ? place?.commits[place.branches[fixture.on] ?? '']?.parents[0] : fixture.on;
     const check = sim.control.edit('github.check', { ref, ...input });
-    if (input.state === 'queued' || input.state === 'in_progress') return {};
+    if (['queued', 'in_progress', 'waiting'].includes(input.state)) return {};
     return sendWebhook(fixture, step, sim.control.webhook('check_run.completed', check));
+  }),
+  ciSuite: move(ciEdits['github.suite'].input, async (fixture, input, step) => {
+    const { control } = fixture.house.sim;
+    const suite = control.edit('github.suite', { ref: fixture.on, ...input });
+    if (input.status !== 'completed') return {};
+    return sendWebhook(fixture, step, control.webhook('check_suite.completed', suite));
   }),
   ciStatus: move(ciEdits['github.status'].input, async (fixture, input, step) => {
     const { control } = fixture.house.sim;

@@ -1,6 +1,7 @@
 /**
- * One GitLab project's merge requests, notes and commit statuses, on loopback. As at GitLab, a job token may only read
+ * One GitLab project's merge requests, notes, commit statuses and pipelines, on loopback. As at GitLab, a job token may only read
  * the first two, only its author may change a note, quick actions are run and removed, and hidden notes leave a page short.
+ * A commit's statuses and pipelines leave out child pipelines, and retried jobs unless `all` asks for them.
  */
 import { createServer, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
@@ -15,6 +16,27 @@ interface Note {
   readonly hidden?: boolean;
 }
 
+/** A job, a trigger job or an external status. */
+export interface GitlabStatus {
+  id: number;
+  sha: string;
+  name: string;
+  status: string;
+  ref?: string;
+  pipeline_id?: number;
+  /** Makes it a trigger job, with the id of the pipeline that it has started. */
+  downstream?: number | null;
+}
+
+export interface GitlabPipeline {
+  id: number;
+  sha: string;
+  status: string;
+  ref: string;
+  source: string;
+  project_id: number;
+}
+
 export interface FakeGitlab extends Listening {
   readonly notes: Note[];
   readonly mergeRequests: Map<number, { state: string; sha: string; source_branch: string }>;
@@ -22,7 +44,10 @@ export interface FakeGitlab extends Listening {
   readonly membership: { access_level: number };
   readonly quickActions: string[];
   /** Listed one to a page. */
-  readonly statuses: { id: number; sha: string; name: string; status: string }[];
+  readonly statuses: GitlabStatus[];
+  readonly pipelines: GitlabPipeline[];
+  /** Requests whose path ends with one of these get a 403. */
+  readonly forbidden: string[];
   /** The next request with this method takes effect, but its connection is dropped. */
   loseNext(method: string): void;
 }
@@ -33,9 +58,11 @@ export const gitlabBot = { id: 900 } as const;
 type Answer = readonly [status: number, body?: unknown, headers?: Record<string, string>];
 
 export async function startFakeGitlab(): Promise<FakeGitlab> {
-  const state: Pick<FakeGitlab, 'notes' | 'mergeRequests' | 'quickActions' | 'statuses' | 'membership'> = {
+  const state: Omit<FakeGitlab, keyof Listening | 'loseNext'> = {
     membership: { access_level: 20 },
     statuses: [],
+    pipelines: [],
+    forbidden: [],
     notes: [],
     mergeRequests: new Map(),
     quickActions: [],
@@ -59,9 +86,22 @@ export async function startFakeGitlab(): Promise<FakeGitlab> {
     return [200, shown, { 'x-next-page': all.length > number * size ? String(number + 1) : '' }];
   }
 
-  function statusPage(sha: string, number: number): Answer {
-    const all = state.statuses.filter((one) => one.sha === sha);
-    return [200, all.slice(number - 1, number), { 'x-next-page': all.length > number ? String(number + 1) : '' }];
+  /** Undefined for a path that is not about CI. */
+  function ciList(path: string, query: URLSearchParams): readonly unknown[] | undefined {
+    const pipelineOf = (id: unknown): GitlabPipeline | undefined => state.pipelines.find((one) => one.id === id);
+    const isChild = (id: unknown): boolean => pipelineOf(id)?.source === 'parent_pipeline';
+    const isRetried = ({ id, sha, name, pipeline_id: pipeline }: GitlabStatus): boolean =>
+      state.statuses.some((one) => one.id > id && one.sha === sha && one.name === name && one.pipeline_id === pipeline);
+    const listed = state.statuses.filter((one) => query.get('all') === 'true' || !isRetried(one));
+    if (path === 'pipelines')
+      return state.pipelines.filter((one) => one.project_id === 7 && one.sha === query.get('sha') && !isChild(one.id));
+    const sha = /^repository\/commits\/(\w+)\/statuses$/.exec(path)?.[1];
+    if (sha) return listed.filter((one) => one.sha === sha && !isChild(one.pipeline_id));
+    const [, id, kind] = /^pipelines\/(\d+)\/(jobs|bridges)$/.exec(path) ?? [];
+    if (pipelineOf(Number(id))?.project_id !== 7) return undefined;
+    return listed
+      .filter((one) => one.pipeline_id === Number(id) && 'downstream' in one === (kind === 'bridges'))
+      .map(({ id, name, status, downstream }) => ({ id, name, status, downstream_pipeline: pipelineOf(downstream) }));
   }
 
   async function answer(request: IncomingMessage): Promise<Answer> {
@@ -73,8 +113,10 @@ export async function startFakeGitlab(): Promise<FakeGitlab> {
     if (headers['private-token'] !== gitlabTokens.access && !readsAsJob) return [401, { message: '401 Unauthorized' }];
     if (pathname === '/api/v4/user') return [200, gitlabBot];
     if (pathname === `/api/v4/projects/7/members/all/${gitlabBot.id}`) return [200, state.membership];
-    const sha = /^\/api\/v4\/projects\/7\/repository\/commits\/(\w+)\/statuses$/.exec(pathname)?.[1];
-    if (sha) return statusPage(sha, Number(searchParams.get('page') ?? 1));
+    if (state.forbidden.some((end) => pathname.endsWith(end))) return [403, { message: '403 Forbidden' }];
+    const all = ciList(pathname.replace('/api/v4/projects/7/', ''), searchParams);
+    const number = Number(searchParams.get('page') ?? 1);
+    if (all) return [200, all.slice(number - 1, number), { 'x-next-page': all.length > number ? `${number + 1}` : '' }];
     const mergeRequest = state.mergeRequests.get(Number(iid));
     if (!mergeRequest) return [404, { message: '404 Not found' }];
     if (!ofNotes) return [200, { ...mergeRequest, target_branch: 'main', source_project_id: 7, target_project_id: 7 }];

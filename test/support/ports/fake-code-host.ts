@@ -160,6 +160,7 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
         fake.onAsk?.('commitChecks');
         return fake.reported.get(commit) ?? [];
       },
+      openSuites: async () => [],
       inventory: {
         async repositories() {
           fake.onAsk?.('inventory');
