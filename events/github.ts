@@ -66,6 +66,11 @@ export const completedCheckPayload = z.object({
   repository: z.object({ id }),
 });
 
+export const completedSuitePayload = z.object({
+  check_suite: z.object({ head_sha: sha }),
+  repository: z.object({ id }),
+});
+
 export const statusPayload = z.object({ sha, context: z.string(), state: z.string(), repository: z.object({ id }) });
 
 export const checkSuitePayload = z.object({

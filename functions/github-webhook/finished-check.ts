@@ -3,7 +3,7 @@
  * A run asks GitHub for the result, and the sweep makes up for a lost event.
  */
 import { controlFormat } from '../../events/control-format.ts';
-import { completedCheckPayload, statusPayload } from '../../events/github.ts';
+import { completedCheckPayload, completedSuitePayload, statusPayload } from '../../events/github.ts';
 import type { Queues } from '../../shared/ports/queue.ts';
 import type { Table } from '../../shared/ports/table.ts';
 import { readCheckWatchers } from '../../shared/store/runs/check-watch.ts';
@@ -12,7 +12,8 @@ export interface FinishedCheck {
   /** The repository's id. */
   readonly repository: string;
   readonly commit: string;
-  readonly name: string;
+  /** Absent for a check suite, whose end may decide any skipped check. */
+  readonly name?: string;
 }
 
 /** Undefined for any other event, and for a malformed one. */
@@ -25,7 +26,12 @@ export function parseFinishedCheck(
     if (!data || data.state === 'pending') return undefined;
     return { repository: String(data.repository.id), commit: data.sha, name: data.context };
   }
-  if (event !== 'check_run' || payload['action'] !== 'completed') return undefined;
+  if (payload['action'] !== 'completed') return undefined;
+  if (event === 'check_suite') {
+    const { data } = completedSuitePayload.safeParse(payload);
+    return data && { repository: String(data.repository.id), commit: data.check_suite.head_sha };
+  }
+  if (event !== 'check_run') return undefined;
   const { data } = completedCheckPayload.safeParse(payload);
   return data && { repository: String(data.repository.id), commit: data.check_run.head_sha, name: data.check_run.name };
 }

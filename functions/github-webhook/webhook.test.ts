@@ -473,7 +473,7 @@ describe('an ignored or rejected delivery', () => {
 
     expect(answer.statusCode).toBe(status);
     // Before a 403, one read looks for a former name. For a finished check, one looks for waiting runs.
-    const reads = status === 403 || what === 'a check that only ended' ? ['get'] : [];
+    const reads = status === 403 || what.endsWith('that only ended') ? ['get'] : [];
     expect([table.calls.map(({ op }) => op), queues.sent]).toEqual([reads, []]);
     expect(lines).toHaveLength(1);
     expect(lines[0]?.fields['status']).toBe(status);

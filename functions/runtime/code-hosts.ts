@@ -43,6 +43,7 @@ export function createCodeHost(environment: Environment): CodeHost {
     treeId: async (...args) => (await host()).treeId?.(...args),
     authorsOf: async (...args) => (await host()).authorsOf(...args),
     commitChecks: async (...args) => (await (await host()).commitChecks?.(...args)) ?? [],
+    openSuites: async (...args) => (await host()).openSuites?.(...args),
     issues: {
       find: async (...args) => issuesOf(await host()).find(...args),
       create: async (...args) => issuesOf(await host()).create(...args),

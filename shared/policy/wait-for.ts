@@ -2,12 +2,20 @@
 
 import type { Policy, RequiredCheck, WaitForPolicy } from '../model/config/policy.ts';
 import type { CheckState, UnmetCheck } from '../model/run/check-wait.ts';
-import { type ReportedCheck, statusSeries } from '../ports/code-host.ts';
+import { actionsApp, type ReportedCheck, statusSeries } from '../ports/code-host.ts';
+import { wouldReport } from './job-names.ts';
 import { environmentPolicy } from './policy.ts';
+import type { RunningSuite } from './running-ci.ts';
 
 /** Equal for entries that ask the same. */
 export const checkId = ({ name, app = '', allowSkipped }: RequiredCheck): string =>
   `${app}/${allowSkipped ? 'skippable' : ''}/${name}`.toLowerCase();
+
+/** The inverse of {@link checkId}, in lower case. */
+export function checkOfId(id: string): RequiredCheck {
+  const [app, skippable, ...name] = id.split('/');
+  return { name: name.join('/'), ...(app && { app }), ...(skippable && { allowSkipped: true }) };
+}
 
 /** The checks of all these environments, with the longest time-out. Undefined if they have none. */
 export function requiredChecks(policy: Policy, environments: readonly string[]): WaitForPolicy | undefined {
@@ -17,7 +25,7 @@ export function requiredChecks(policy: Policy, environments: readonly string[]):
   return { checks: [...byId.values()], timeoutMs: Math.max(...all.map(({ timeoutMs }) => timeoutMs)) };
 }
 
-/** The required checks that have not passed. */
+/** The required checks that have not passed, by the results that exist now. */
 export function unmetChecks(required: readonly RequiredCheck[], reported: readonly ReportedCheck[]): UnmetCheck[] {
   return required.flatMap((check) => {
     const state = stateOf(check, reported);
@@ -25,18 +33,81 @@ export function unmetChecks(required: readonly RequiredCheck[], reported: readon
   });
 }
 
+/** Whether the check's result counts only once CI has finished. */
+export function isProvisional(check: RequiredCheck, reported: readonly ReportedCheck[]): boolean {
+  const state = stateOf(check, reported);
+  return state === 'skipped' || (state === 'passed' && resultsOf(check, reported).every(({ partial }) => partial));
+}
+
+/** The suites that keep a provisional result open. Those in `repeating` run the very workflow that skipped the check. */
+export function suitesToAwait(
+  check: RequiredCheck,
+  reported: readonly ReportedCheck[],
+  running: readonly RunningSuite[],
+): Readonly<Record<'repeating' | 'others', RunningSuite[]>> {
+  const skips = resultsOf(check, reported).filter(({ state }) => state === 'skipped');
+  const trusted = running.filter(({ id }) => {
+    const all = reported.filter(({ suite }) => suite === id);
+    return all.length === 0 || all.some((one) => isTrusted(check, one));
+  });
+  // GitLab creates all jobs with their pipeline, so none is hidden behind an idle one.
+  const repeating = trusted.filter(
+    ({ id, idle, jobs }) => repeats(id, skips, reported) && (!idle || jobs[0]?.app === actionsApp),
+  );
+  return { repeating, others: trusted.filter((one) => !one.idle && !repeating.includes(one)) };
+}
+
+/** Whether the suite has been re-run since its own skip or, if it has none, shares a job with a suite that has one. */
+function repeats(
+  suite: string | undefined,
+  skips: readonly ReportedCheck[],
+  reported: readonly ReportedCheck[],
+): boolean {
+  const own = skips.filter((skip) => skip.suite === suite);
+  const models = own.length > 0 ? own : skips;
+  const earlier = reported.filter((one) => models.some((skip) => skip.suite === one.suite));
+  return reported
+    .filter((one) => one.suite === suite && own.every(({ id }) => id < one.id))
+    .some((one) => earlier.some(({ name, id }) => name === one.name && id !== one.id));
+}
+
 /** The first state that any series has decides. A job that one event skips and another runs has passed. */
 const precedence = ['own-job', 'failed', 'cancelled', 'pending', 'passed', 'skipped'] as const;
 
 const isSame = (one: string, other: string | undefined): boolean => one.toLowerCase() === other?.toLowerCase();
 
-function stateOf({ name, app }: RequiredCheck, reported: readonly ReportedCheck[]): CheckState | 'passed' {
-  const named = reported.filter((one) => isSame(name, one.name));
-  const trusted = named.filter((one) => app === undefined || isSame(app, one.app));
-  const latest = [...new Map(trusted.toSorted((a, b) => a.id - b.id).map((one) => [one.series, one])).values()];
-  const counted = latest.filter((one) => !latest.some((other) => takesOver(other, one)));
-  const state = precedence.find((each) => counted.some((one) => one.state === each));
-  return state ?? (named.length > 0 ? 'other-app' : 'missing');
+const isTrusted = ({ app }: RequiredCheck, one: ReportedCheck): boolean => app === undefined || isSame(app, one.app);
+
+function stateOf(check: RequiredCheck, reported: readonly ReportedCheck[]): CheckState | 'passed' {
+  const results = resultsOf(check, reported);
+  const state = precedence.find((each) => results.some((one) => one.state === each));
+  return state ?? (reported.some((one) => isSame(check.name, one.name)) ? 'other-app' : 'missing');
+}
+
+/** A skipped matrix has one name, and each job of a matrix that runs has another. So either may answer for the other. */
+function resultsOf(check: RequiredCheck, reported: readonly ReportedCheck[]): ReportedCheck[] {
+  const trusted = reported.filter((one) => isTrusted(check, one));
+  const named = current(trusted.filter((one) => isSame(check.name, one.name)));
+  const jobsOf = (skips: readonly ReportedCheck[]): ReportedCheck[] =>
+    trusted.filter(
+      (one) =>
+        one.app === actionsApp &&
+        skips.some((skip) => skip.name !== one.name && wouldReport(skip, one.name)) &&
+        // Beside a skip that no re-run has replaced, a similar name belongs to another job.
+        (!skips.some(({ suite }) => suite === one.suite) || repeats(one.suite, skips, reported)),
+    );
+  if (named.length > 0)
+    return named.every(({ state }) => state === 'skipped') ? [...named, ...current(jobsOf(named))] : named;
+  const skips = current(trusted.filter((one) => wouldReport(one, check.name)));
+  // If the matrix has run without this job, the name is wrong.
+  return jobsOf(skips).length > 0 ? [] : skips;
+}
+
+/** Leaves out the results that a later one of the same name has replaced. */
+function current(results: readonly ReportedCheck[]): ReportedCheck[] {
+  const sorted = results.toSorted((a, b) => a.id - b.id);
+  const latest = [...new Map(sorted.map((one) => [`${one.series} ${one.name.toLowerCase()}`, one])).values()];
+  return latest.filter((one) => !latest.some((other) => isSame(one.name, other.name) && takesOver(other, one)));
 }
 
 /** A concurrency group cancels a workflow run in favor of a later one, which has a suite of its own. */

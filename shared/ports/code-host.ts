@@ -176,6 +176,10 @@ export interface CodeHost {
    * @throws LockkeeperError CHECKS_UNKNOWN if the host refuses, or does not have the commit.
    */
   commitChecks?(repository: Repository, commit: string): Promise<readonly ReportedCheck[]>;
+  /** The commit's unfinished check suites or pipelines. Undefined if the host refuses to list them. */
+  openSuites?(repository: Repository, commit: string): Promise<readonly OpenSuite[] | undefined>;
+  /** The CI job that this command runs in. */
+  readonly job?: CiJob;
   /** Undefined if the code host has no comments or checks, as with local git. */
   readonly channels?: HostChannels;
   /** Undefined if the code host keeps no deployment records. */
@@ -226,7 +230,33 @@ export interface ReportedCheck {
   readonly id: number;
   /** `own-job` is the CI job that asks. */
   readonly state: 'pending' | 'passed' | 'failed' | 'cancelled' | 'skipped' | 'own-job';
+  /** The id of its check suite or pipeline. GitHub's commit statuses have none. */
+  readonly suite?: string;
+  /** The id of its workflow run or pipeline. */
+  readonly run?: string;
+  /** It is pending, but waits for a person, a timer or another job. */
+  readonly idle?: true;
+  /** Epoch ms. */
+  readonly endedAt?: number;
+  /** It is a job of a child pipeline. One that has not started may have a job of the same name. */
+  readonly partial?: true;
 }
+
+export interface OpenSuite {
+  readonly id: string;
+  /** When it was created, epoch ms. Set only while it has no jobs and may never get any. */
+  readonly emptySince?: number;
+}
+
+export interface CiJob {
+  /** The id of its workflow run or pipeline. */
+  readonly run: string;
+  /** Its key in the workflow file. On GitHub, its check may have another name. */
+  readonly name: string;
+}
+
+/** The `app` of GitHub Actions' jobs. */
+export const actionsApp = 'github-actions';
 
 /** The series of GitHub's commit statuses, whose ids cannot be compared with those of check runs. */
 export const statusSeries = 'status';

@@ -135,6 +135,11 @@ export const checkWatchKey = (repository: string, commit: string): Key => ({
   pk: `WATCH#${encodePart(repository)}#${commit}`,
   sk: 'CHECKS',
 });
+/** The checks that a commit has passed. */
+export const passedChecksKey = (repository: string, commit: string): Key => ({
+  ...checkWatchKey(repository, commit),
+  sk: 'PASSED',
+});
 /** The time from which the next sweep reads GitHub's webhook deliveries. */
 export const deliveriesKey: Key = { pk: 'SWEEP#deliveries', sk: 'PROGRESS' };
 

@@ -137,8 +137,9 @@ async function awaitedCheck(harness: EmulatorHarness): Promise<void> {
   const { control } = harness.sim;
   const setPolicy = (text: string | null) =>
     control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': text } });
-  setPolicy('version: 1\nenvironments: { preview: { wait_for: [test] } }\n');
+  setPolicy('version: 1\nenvironments: { preview: { wait_for: [test, { name: e2e, allow_skipped: true }] } }\n');
   const pull = openPull(harness, 'checked', planOf(db('checked')));
+  control.edit('github.check', { ref: pull.sha, name: 'e2e', state: 'skipped' });
   await deliverPull(harness, pull, 'opened');
   await harness.runOf(pull.sha, (run) => run.timers.checkWait !== undefined);
   for (const [state, outcome] of [

@@ -7,7 +7,7 @@ import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../
 import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
-import { checkWaitTitle } from '../../../shared/render/text/check-wait.ts';
+import { checkWaitProgress } from '../../../shared/render/text/check-wait.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { lockWaits, runAhead } from '../../../shared/render/text/lock-waits.ts';
@@ -212,7 +212,7 @@ function phaseLabel(run: Run): string {
   const ahead = runAhead(run);
   if (ahead) return `Waiting for ${ahead}`;
   const checks = checkWaitOf(run);
-  if (checks) return plain(checkWaitTitle(checks));
+  if (checks) return plain(checkWaitProgress(checks));
   return run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing');
 }
 

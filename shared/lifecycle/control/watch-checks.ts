@@ -9,7 +9,6 @@ import type { RunReport } from '../../model/run/report.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { unmetChecks } from '../../policy/wait-for.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
 import { longestCheckWatch } from '../../store/runs/check-watch.ts';
@@ -18,6 +17,7 @@ import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { isNewer, takesBack } from '../../store/runs/open-runs.ts';
 import { saveRun } from '../../store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
+import { readChecks } from './read-checks.ts';
 
 /** Only an installation's whole releases do. Nobody expects a command that has failed to write days later. */
 export const continuesAfterRerun = ({ mode }: Pick<Ports, 'mode'>, run: Run): boolean =>
@@ -60,13 +60,14 @@ function replaces(ports: Ports, other: Run, run: Run): boolean {
   return other.outcome !== 'skipped' && other.outcome !== 'superseded' && other.outcome !== 'stale';
 }
 
-async function havePassed({ codeHost, log }: Ports, run: Run, { unmet }: CheckWait): Promise<boolean> {
+async function havePassed(ports: Ports, run: Run, { unmet: checks }: CheckWait): Promise<boolean> {
   try {
-    return unmetChecks(unmet, (await codeHost.commitChecks?.(run.repository, run.commit)) ?? []).length === 0;
+    const { unmet } = await readChecks(ports, run, { checks, environments: [run.environment], overdue: true });
+    return unmet.length === 0;
   } catch (error) {
     const { code } = problemOf(error);
     if (code !== 'CHECKS_UNKNOWN' && code !== 'CODE_HOST' && !code.startsWith('PROVIDER_')) throw error;
-    log.warn('could not read the checks of a stopped release', { run: run.id, code });
+    ports.log.warn('could not read the checks of a stopped release', { run: run.id, code });
     return false;
   }
 }

@@ -1,7 +1,7 @@
 /** A run's wait for the checks in `wait_for` (P18). */
 
 import type { Problem } from '../../errors/error.ts';
-import type { ReportedCheck } from '../../ports/code-host.ts';
+import type { CiJob, ReportedCheck } from '../../ports/code-host.ts';
 import type { RequiredCheck } from '../config/policy.ts';
 import type { Phase } from '../phase/phase.ts';
 
@@ -10,6 +10,8 @@ export type CheckState = Exclude<ReportedCheck['state'], 'passed'> | 'missing' |
 
 export interface UnmetCheck extends RequiredCheck {
   readonly state: CheckState;
+  /** Set if it is `pending` only because CI is still running. Holds the masked names of the unfinished jobs. */
+  readonly running?: readonly string[];
 }
 
 /** `stops`: waiting cannot help. `text` follows the check's name in a message. */
@@ -30,6 +32,10 @@ export interface CheckWait {
   readonly since: number;
   readonly until: number;
   readonly unmet: readonly UnmetCheck[];
+  /** While a check is missing: the masked names of some that the commit has. */
+  readonly found?: readonly string[];
+  /** The CI job that waits. Other runs do not count it as running CI. */
+  readonly job?: CiJob;
 }
 
 type WithWait = Pick<CheckWait, 'round' | 'phase'> & { readonly timers: { readonly checkWait?: CheckWait } };

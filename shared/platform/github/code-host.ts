@@ -4,7 +4,7 @@ import { archiveOf } from './archive.ts';
 import { changedFiles } from './changed-files.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
-import { appReader, commitChecks } from './commit-checks.ts';
+import { appReader, commitChecks, openSuites } from './commit-checks.ts';
 import { listCommits } from './commits.ts';
 import { appDeliveries } from './deliveries.ts';
 import { githubDeployments } from './deployments.ts';
@@ -61,6 +61,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     treeId: (repository, commit) => treeIdOf(of(repository), commit),
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
     commitChecks: (repository, commit) => commitChecks(of(repository), commit, appReader),
+    openSuites: (repository, commit) => openSuites(of(repository), commit),
     issues: githubIssues({ of, wrote: identity.isOwnAuthor, apiUrl: baseUrl }),
     deployments: githubDeployments(of),
     channels: {

@@ -4,8 +4,11 @@ import { z } from 'zod';
 import { together } from '../../async/together.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { codedError, hasCode } from '../../errors/error.ts';
-import { type ReportedCheck, statusSeries } from '../../ports/code-host.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { actionsApp, type CiJob, type OpenSuite, type ReportedCheck, statusSeries } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
+
+const app = z.object({ slug: z.string().optional() }).nullish();
 
 /** https://docs.github.com/rest/checks/runs#list-check-runs-for-a-git-reference */
 const checkRun = z.object({
@@ -15,9 +18,20 @@ const checkRun = z.object({
   conclusion: z.string().nullish(),
   details_url: z.string().nullish(),
   check_suite: z.object({ id: z.int() }).nullish(),
-  app: z.object({ slug: z.string().optional() }).nullish(),
+  completed_at: z.string().nullish(),
+  app,
 });
 const checkRuns = z.object({ check_runs: z.array(checkRun) }).transform(({ check_runs }) => check_runs);
+
+/** https://docs.github.com/rest/checks/suites#list-check-suites-for-a-git-reference */
+const checkSuite = z.object({
+  id: z.int(),
+  status: z.string().nullish(),
+  latest_check_runs_count: z.int().optional(),
+  created_at: z.string().nullish(),
+  app,
+});
+const checkSuites = z.object({ check_suites: z.array(checkSuite) }).transform(({ check_suites }) => check_suites);
 
 /** The combined status would leave out who posted each. https://docs.github.com/rest/commits/statuses */
 const status = z.object({
@@ -40,8 +54,8 @@ const states: ReadonlyMap<unknown, ReportedCheck['state']> = new Map([
 export interface CheckReader {
   /** The next step if GitHub refuses. */
   readonly accessHint: string;
-  /** The GitHub Actions job that reads, and the id of its workflow run. */
-  readonly job?: { readonly name: string; readonly run: string };
+  /** The GitHub Actions job that reads. */
+  readonly job?: CiJob | undefined;
 }
 
 export const appReader: CheckReader = {
@@ -79,18 +93,47 @@ export async function commitChecks(
   }
 }
 
+/** Undefined without access. @throws LockkeeperError as `githubSend`. */
+export async function openSuites(api: RepositoryApi, commit: string): Promise<OpenSuite[] | undefined> {
+  try {
+    return (await collect(api.list('GET /commits/{commit}/check-suites', { commit }, checkSuites))).flatMap(ifOpen);
+  } catch (error) {
+    if (!hasCode(error, 'PROVIDER_AUTH', 'PROVIDER_NOT_FOUND')) throw error;
+    return undefined;
+  }
+}
+
+/**
+ * GitHub queues a suite for every App that may write checks, and most never add a run. A workflow run also has none
+ * in its first seconds, and while it is `pending` behind another run of its concurrency group.
+ */
+function ifOpen(suite: z.infer<typeof checkSuite>): OpenSuite[] {
+  const id = String(suite.id);
+  if (suite.status === 'completed') return [];
+  if (suite.latest_check_runs_count || suite.status === 'pending') return [{ id }];
+  return suite.app?.slug === actionsApp && suite.created_at ? [{ id, emptySince: Date.parse(suite.created_at) }] : [];
+}
+
 async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
   const all: T[] = [];
   for await (const item of items) all.push(item);
   return all;
 }
 
-function fromCheckRun(run: z.infer<typeof checkRun>, job: CheckReader['job']): ReportedCheck {
-  const { id, name, app } = run;
-  const isOwn = job?.name === name && run.details_url?.includes(`/actions/runs/${job.run}/`);
-  const unfinished = isOwn ? 'own-job' : 'pending';
-  const state = run.status === 'completed' ? (states.get(run.conclusion) ?? 'failed') : unfinished;
-  return { id, name, state, series: `suite ${run.check_suite?.id ?? app?.slug}`, ...(app?.slug && { app: app.slug }) };
+function fromCheckRun(check: z.infer<typeof checkRun>, job: CheckReader['job']): ReportedCheck {
+  const { id, name, status, completed_at: ended } = check;
+  const [app, suite] = [check.app?.slug, check.check_suite?.id.toString()];
+  const run = /\/actions\/runs\/(\d+)\//.exec(check.details_url ?? '')?.[1];
+  const unfinished = job?.name === name && job.run === run ? 'own-job' : 'pending';
+  return {
+    id,
+    name,
+    state: status === 'completed' ? (states.get(check.conclusion) ?? 'failed') : unfinished,
+    series: `suite ${suite ?? app}`,
+    ...definedFields({ app, suite, run, endedAt: ended ? Date.parse(ended) : undefined }),
+    // Its environment has reviewers or a wait timer.
+    ...(status === 'waiting' && { idle: true }),
+  };
 }
 
 /** An app posts as `<slug>[bot]`. No user's login has brackets. */

@@ -9,7 +9,7 @@ const defaultTimeout = '1h';
 const maxTimeout = '12h';
 
 /** Our checks on GitHub, and the jobs that `init --ci gitlab` writes. */
-const ownName = /^lockkeeper($|\s*\/|:)/i;
+export const ownName = /^lockkeeper($|\s*\/|:)/i;
 
 const name = patternString(
   /^[^\s\p{Cc}](?:[^\p{Cc}]{0,198}[^\s\p{Cc}])?$/u,

@@ -1,17 +1,31 @@
-/** Describes a wait for checks. Names come from the policy, never from CI. Escape the text for display. */
+/** Describes a wait for checks. Some names come from CI, so escape the text for display. */
 
 import { type CheckWait, checkStates, type UnmetCheck } from '../../model/run/check-wait.ts';
-import { quoted } from '../../text/quoted.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 
 /** For example "`test` failed; `image` from `github-actions` has not started". */
 export const unmetText = (unmet: readonly UnmetCheck[]): string =>
-  unmet
-    .map(({ name, app, state }) => `${quoted(name)}${app ? ` from ${quoted(app)}` : ''} ${checkStates[state].text}`)
-    .join('; ');
+  unmet.map((one) => `${quoted(one.name)}${one.app ? ` from ${quoted(one.app)}` : ''} ${stateText(one)}`).join('; ');
+
+const stateText = ({ state, running }: UnmetCheck): string =>
+  running
+    ? `has no final result while CI is running${running.length > 0 ? ` ${listed(running)}` : ''}`
+    : checkStates[state].text;
+
+/** A sentence to append to another, or nothing. */
+export const foundText = ({ found = [] }: Pick<CheckWait, 'found'>): string =>
+  found.length > 0 ? ` Checks found: ${listed(found)}.` : '';
 
 export const checkWaitTitle = ({ unmet }: CheckWait): string =>
   `Waiting for checks: ${[...new Set(unmet.map(({ name }) => name))].join(', ')}`;
 
-export const checkWaitText = ({ unmet, until }: CheckWait): string =>
-  `Waits for checks: ${unmetText(unmet)}. The wait times out at ${formatUtc(until)}.`;
+/** The title, with what may explain a long wait. */
+export function checkWaitProgress(wait: CheckWait): string {
+  const running = [...new Set(wait.unmet.flatMap((one) => one.running ?? []))];
+  const [label, names] = wait.found?.length ? ['found', wait.found] : ['CI is running', running];
+  return `${checkWaitTitle(wait)}${names.length > 0 ? ` (${label}: ${names.join(', ')})` : ''}`;
+}
+
+export const checkWaitText = (wait: CheckWait): string =>
+  `Waits for checks: ${unmetText(wait.unmet)}.${foundText(wait)} The wait times out at ${formatUtc(wait.until)}.`;

@@ -12,7 +12,7 @@ import { epochSeconds } from '../../time/timestamps.ts';
 /** How long after the start of its wait a successful re-run continues a stopped release, ms. */
 export const longestCheckWatch = 7 * 86_400_000;
 
-const members = (set: unknown): string[] => (set instanceof Set ? [...set] : []);
+export const members = (set: unknown): string[] => (set instanceof Set ? [...set] : []);
 
 /** Safe to repeat. */
 export async function watchChecks(
@@ -30,13 +30,13 @@ export async function watchChecks(
   await write(ports, key, { set: { format: 1, ttl }, add: { runs: [run.id], names } }, always);
 }
 
-/** The ids of the runs to wake when this check has finished. */
+/** The ids of the runs to wake when this check has finished or, without a name, a check suite. */
 export async function readCheckWatchers(
   table: Pick<Table, 'get'>,
   repository: string,
   commit: string,
-  name: string,
+  name?: string,
 ): Promise<string[]> {
   const item = await table.get(checkWatchKey(repository, commit));
-  return members(item?.['names']).includes(name.toLowerCase()) ? members(item?.['runs']) : [];
+  return name === undefined || members(item?.['names']).includes(name.toLowerCase()) ? members(item?.['runs']) : [];
 }

@@ -124,3 +124,71 @@ it('escapes a name on the check', async () => {
   expect(summary).toContain('has not started');
   expect(summary.replace(/(?<!\\)`[^`]+`/g, '')).not.toMatch(/(?<!\\)<img|@acme/);
 });
+
+const skippable = { wait_for: [{ name: 'test', allow_skipped: true }] };
+
+/** A merge queue's run has skipped `test`, and another suite runs `job`. */
+function reportSkip(job: string): void {
+  const inSuite = (suite: string) => ({ suite, series: suite, run: suite });
+  harness.code.reported.set(commitOf('a'), [
+    { name: 'build', id: 1, state: 'passed', ...inSuite('1') },
+    { name: 'test', id: 2, state: 'skipped', ...inSuite('1') },
+    { name: job, id: 3, state: 'pending', ...inSuite('2') },
+  ]);
+}
+
+it('times out, and does not start again, while the workflow that skipped the check is running', async () => {
+  reportSkip('build');
+  const id = await pushWaiting(harness, 'a', skippable);
+  for (const minutes of [61, 30, 30]) await harness.sweep(minutes);
+  expect(states()).toEqual(['failed']);
+  expect((await harness.run(id)).progress.problem?.message).toContain('while CI is running `build`');
+  reportTest(harness, 'passed');
+  await harness.sweep(60);
+  expect(states()).toEqual(['failed', 'awaiting']);
+});
+
+it('waits for another workflow only until the time-out, and not again after the approval', async () => {
+  reportSkip('nightly');
+  const id = await pushWaiting(harness, 'a', skippable);
+  expect(states()).toEqual(['preparing']);
+  await harness.sweep(61);
+  expect((await answer(harness, await harness.run(id))).outcome).toBe('complete');
+});
+
+it('waits after the approval if the workflow that skipped the check runs again', async () => {
+  reportTest(harness, 'skipped');
+  const run = await harness.run(await pushWaiting(harness, 'a', skippable));
+  reportSkip('build');
+  expect((await answer(harness, run)).phase).toBe('guarding');
+});
+
+it('applies an approved plan whose check has expired', async () => {
+  const run = await awaiting();
+  harness.code.reported.clear();
+  expect((await answer(harness, run)).outcome).toBe('complete');
+});
+
+it.each(['failed', 'pending', 'skipped'] as const)('forgets a pass once the check is %s', async (state) => {
+  const run = await awaiting();
+  reportTest(harness, state);
+  await answer(harness, run);
+  harness.code.reported.clear();
+  await harness.sweep(15);
+  expect(states()).toEqual([state === 'pending' ? 'guarding' : 'failed']);
+});
+
+it('does not take one commit’s pass for another’s', async () => {
+  await awaiting();
+  expect((await harness.run(await pushWaiting(harness, 'b'))).timers.checkWait?.unmet).toMatchObject([
+    { state: 'missing' },
+  ]);
+});
+
+it('escapes a name that CI has reported', async () => {
+  harness.code.reported.set(commitOf('a'), [{ name: '`<img src=x> @acme/all', series: '1', id: 1, state: 'passed' }]);
+  await pushWaiting(harness);
+  const { summary = '' } = harness.code.checks.get(`${commitOf('a')} lockkeeper / production`) ?? {};
+  expect(summary).toContain('Checks found');
+  expect(summary.replace(/(?<!\\)`[^`]+`/g, '')).not.toMatch(/(?<!\\)<img|@acme/);
+});

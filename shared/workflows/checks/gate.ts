@@ -2,14 +2,15 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
+import { type CheckQuery, type CheckVerdict, readChecks } from '../../lifecycle/control/read-checks.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { hasWritten } from '../../lifecycle/finish/has-written.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { RequiredCheck } from '../../model/config/policy.ts';
-import { checkWaitOf, type UnmetCheck } from '../../model/run/check-wait.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import { checkId, requiredChecks, unmetChecks } from '../../policy/wait-for.ts';
+import { checkId, requiredChecks } from '../../policy/wait-for.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { watchChecks } from '../../store/runs/check-watch.ts';
@@ -31,10 +32,19 @@ export async function passChecksGate<R extends Run>(ports: Ports, run: R, loaded
   // Break-glass relies on GitHub's last answer. Without one, the read below fails and the run waits for GitHub.
   if (ports.codeHost.unverified && required.checks.every((one) => run.progress.passedChecks?.includes(checkId(one))))
     return run;
-  const unmet = await readUnmet(ports, run, required.checks);
-  if (!Array.isArray(unmet)) return void (await stopRun(ports, run, unmet));
-  if (unmet.length === 0) return letThrough(ports, run, required.checks);
-  return void (await waitOrStop(ports, run, unmet, required.timeoutMs));
+  const { checks, timeoutMs } = required;
+  const environments = [
+    run.environment,
+    'preview',
+    'staging',
+    'production',
+    ...Object.keys(loaded.policy.environments),
+  ];
+  const overdue = ports.clock.now() >= (checkWaitOf(run)?.since ?? Number.POSITIVE_INFINITY) + timeoutMs;
+  const verdict = await readVerdict(ports, run, { checks, environments, overdue });
+  if ('code' in verdict) return void (await stopRun(ports, run, verdict));
+  if (verdict.unmet.length === 0) return letThrough(ports, run, checks, verdict.remembered);
+  return void (await waitOrStop(ports, run, verdict, timeoutMs, overdue));
 }
 
 /** A run that has begun to write finishes, so that no half release is left. */
@@ -46,13 +56,12 @@ async function isExempt(ports: Ports, run: Run): Promise<boolean> {
   return round > 1 && wasLetThrough && hasWritten(ports, run);
 }
 
-async function readUnmet(ports: Ports, run: Run, checks: readonly RequiredCheck[]): Promise<UnmetCheck[] | Problem> {
-  const { commitChecks } = ports.codeHost;
-  if (!commitChecks) return noHostProblem(run, checks);
+async function readVerdict(ports: Ports, run: Run, query: CheckQuery): Promise<CheckVerdict | Problem> {
+  if (!ports.codeHost.commitChecks) return noHostProblem(run, query.checks);
   try {
     // The watch comes first, so a check that finishes after the read wakes the run.
-    if (ports.mode !== 'local') await watchChecks(ports, run, checks);
-    return unmetChecks(checks, await commitChecks(run.repository, run.commit));
+    if (ports.mode !== 'local') await watchChecks(ports, run, query.checks);
+    return await readChecks(ports, run, query);
   } catch (error) {
     if (!hasCode(error, 'CHECKS_UNKNOWN')) throw error;
     return maskProblem(ports, problemOf(error));
@@ -63,11 +72,15 @@ async function letThrough<R extends Run>(
   ports: Ports,
   run: R,
   checks: readonly RequiredCheck[],
+  remembered: readonly RequiredCheck[] = [],
 ): Promise<R | undefined> {
   const passedChecks = checks.map(checkId);
   if (isDeepStrictEqual(passedChecks, run.progress.passedChecks)) return run;
   const saved = await saveRunOrRetry<Run>(ports, run, { progress: { passedChecks } }, ['timers.checkWait']);
-  const detail = ports.redactor.mask(checks.map(({ name }) => name).join(', '));
+  const names = checks.map((one) =>
+    remembered.includes(one) ? `${one.name} (passed earlier, since expired)` : one.name,
+  );
+  const detail = ports.redactor.mask(names.join(', '));
   if (checks.length > 0) await logEvent(ports, run, 'checks passed', { detail });
   if (!checkWaitOf(run) || !ports.codeHost.refresh) return { ...run, ...saved };
   // A CI job fetched the default branch and its policy before the wait, so the step starts again with the current ones.

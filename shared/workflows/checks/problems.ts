@@ -3,14 +3,14 @@ import { continuesAfterRerun } from '../../lifecycle/control/watch-checks.ts';
 import type { RequiredCheck } from '../../model/config/policy.ts';
 import { type CheckState, type CheckWait, checkStates } from '../../model/run/check-wait.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { unmetText } from '../../render/text/check-wait.ts';
+import { foundText, unmetText } from '../../render/text/check-wait.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 
 const remedies: Readonly<Record<CheckState, string>> = {
   missing:
-    'Check the name in `wait_for`, and that CI starts the check on this commit without waiting for this release.',
+    'Check the name in `wait_for`, and that CI starts the check on this commit without waiting for this release. A workflow or job that a path filter leaves out reports nothing.',
   'other-app': 'Check `app` in `wait_for`.',
   pending: 'If the check needs longer, raise `wait_for_timeout`. It must not wait for this release.',
   failed: 'Re-run the failed check, or push a fix.',
@@ -21,13 +21,15 @@ const remedies: Readonly<Record<CheckState, string>> = {
 
 /** Why the wait ends the run. Undefined while it may go on. */
 export function stopProblem(
-  ports: Pick<Ports, 'mode' | 'clock'>,
+  ports: Pick<Ports, 'mode'>,
   run: Run,
-  { unmet, since, until }: CheckWait,
+  wait: CheckWait,
+  overdue: boolean,
 ): Problem | undefined {
+  const { unmet, since, until } = wait;
   const stopping = unmet.filter(({ state }) => checkStates[state].stops);
   const hasFailed = stopping.length > 0;
-  if (!hasFailed && ports.clock.now() < until) return undefined;
+  if (!hasFailed && !overdue) return undefined;
   const causes = hasFailed ? stopping : unmet;
   // A failure is the usual reason why another job is skipped, which must not be allowed then.
   const states = causes.some(({ state }) => state === 'failed')
@@ -36,7 +38,7 @@ export function stopProblem(
   const within = hasFailed ? '' : ` within ${count((until - since) / 60_000, 'minute')}`;
   return {
     code: hasFailed ? 'CHECKS_FAILED' : 'CHECKS_TIMEOUT',
-    message: `Commit ${run.commit.slice(0, 7)} did not pass its checks${within}: ${unmetText(causes)}.`,
+    message: `Commit ${run.commit.slice(0, 7)} did not pass its checks${within}: ${unmetText(causes)}.${hasFailed ? '' : foundText(wait)}`,
     hint: [...new Set(states.map((state) => remedies[state])), `Once the checks pass, ${nextStep(ports, run)}.`].join(
       ' ',
     ),

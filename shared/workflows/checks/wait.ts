@@ -3,14 +3,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
-import { type CheckWait, checkWaitOf, type UnmetCheck } from '../../model/run/check-wait.ts';
+import { type CheckWait, checkWaitOf } from '../../model/run/check-wait.ts';
 import type { Run } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { unmetText } from '../../render/text/check-wait.ts';
+import { foundText, unmetText } from '../../render/text/check-wait.ts';
 import { publishCheckWait } from '../../reporting/publish/publish.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -27,26 +28,29 @@ import { stopProblem } from './problems.ts';
 export async function waitOrStop(
   ports: Ports,
   initial: Run,
-  unmet: readonly UnmetCheck[],
+  { unmet, found }: Pick<CheckWait, 'unmet' | 'found'>,
   timeoutMs: number,
+  overdue: boolean,
 ): Promise<void> {
   const earlier = checkWaitOf(initial);
   const since = earlier?.since ?? ports.clock.now();
-  const wait = { round: initial.round, phase: initial.phase, since, until: since + timeoutMs, unmet };
+  const details = definedFields({ found, job: ports.codeHost.job });
+  const wait = { round: initial.round, phase: initial.phase, since, until: since + timeoutMs, unmet, ...details };
   const run = await saveRunOrRetry(ports, initial, { timers: { checkWait: wait } }, [
     'progress.passedChecks',
     'timers.leaseWait',
     'timers.leaseRetryAt',
   ]);
-  const problem = stopProblem(ports, run, wait);
+  const problem = stopProblem(ports, run, wait, overdue);
   if (problem) return stopRun(ports, run, maskProblem(ports, problem));
   if (await endIfRejected(ports, run)) return;
   await releaseAndWake(ports, run);
   // A destroy leaves its tombstone only in a scope that has a head.
   await ensureHead(ports, runAddress(run), { fence: 0, deadline: 0 });
   await publishCheckWait(ports, run, wait);
-  if (!isDeepStrictEqual(earlier?.unmet, unmet)) {
-    await logEvent(ports, run, 'waiting for checks', { detail: ports.redactor.mask(unmetText(unmet)) });
+  if (!isDeepStrictEqual([earlier?.unmet, earlier?.found], [unmet, found])) {
+    const detail = found?.length ? `${unmetText(unmet)}.${foundText(wait)}` : unmetText(unmet);
+    await logEvent(ports, run, 'waiting for checks', { detail: ports.redactor.mask(detail) });
     if (run.pullRequest === undefined) await markDirtyIfExists(ports, run.repository.id);
   }
   if (ports.mode === 'local') return repeatStep(ports, run, pollSeconds(wait, ports.clock.now()));

@@ -42,6 +42,8 @@ export const unpublished: Readonly<Record<string, string>> = {
   'github GET /repos/:owner/:repo/commits 200': 'G23',
   'github GET /repos/:owner/:repo/commits/:ref/check-runs': 'G25',
   'github GET /repos/:owner/:repo/commits/:ref/check-runs 200': 'G25',
+  'github GET /repos/:owner/:repo/commits/:ref/check-suites': 'G25',
+  'github GET /repos/:owner/:repo/commits/:ref/check-suites 200': 'G25',
   'github GET /repos/:owner/:repo/commits/:ref/statuses': 'G25',
   'github GET /repos/:owner/:repo/commits/:ref/statuses 200': 'G25',
   'github GET /repos/:owner/:repo/contents/:path+ 200 raw': 'G3',

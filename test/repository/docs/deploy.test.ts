@@ -24,6 +24,7 @@ const withConsole = synthesizeTemplate({ timing: awsTiming, console: true });
 /** Required permission by route. docs.github.com/rest/authentication/permissions-required-for-github-apps */
 const needed: Readonly<Record<string, readonly [string, Access] | 'the app itself' | 'a person’s token'>> = {
   'GET /commits/{commit}/check-runs': ['checks', 'read'],
+  'GET /commits/{commit}/check-suites': ['checks', 'read'],
   'GET /commits/{commit}/statuses': ['statuses', 'read'],
   'GET /deployments': ['deployments', 'read'],
   'POST /deployments': ['deployments', 'write'],

@@ -33,6 +33,7 @@ export const quickGroups = {
     'wait-for/failed.yaml',
     'wait-for/no-permission.yaml',
     'wait-for/preview.yaml',
+    'wait-for/skipped.yaml',
     'wait-for/timeout.yaml',
     'rules/denied-before-merge.yaml',
     'rules/denied-recreate.yaml',

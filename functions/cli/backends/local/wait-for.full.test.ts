@@ -12,9 +12,10 @@ import { openTeam } from '../../state-copy/team.fixture.ts';
 import { planOf } from './project.fixture.ts';
 
 const policy = 'version: 1\nenvironments: { preview: { wait_for: [test] }, production: { wait_for: [test] } }';
+const skippable = policy.replaceAll('[test]', '[{ name: test, allow_skipped: true }]');
 
 /** A clone whose commit is the head of pull request 1 on the simulated GitHub. */
-async function project(more: Readonly<Record<string, string>> = {}) {
+async function project(more: Readonly<Record<string, string>> = {}, policyText = policy) {
   const sim = await startSim();
   const github = {
     GITHUB_API_URL: sim.urls.github,
@@ -23,7 +24,7 @@ async function project(more: Readonly<Record<string, string>> = {}) {
   };
   const clerk = { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' };
   const team = openTeam(
-    { 'release.plan.yaml': planOf('app'), 'lockkeeper.yaml': policy },
+    { 'release.plan.yaml': planOf('app'), 'lockkeeper.yaml': policyText },
     { ...github, ...clerk, ...more },
   );
   onTestFinished(() => sim.stop().then(team.remove));
@@ -35,18 +36,24 @@ async function project(more: Readonly<Record<string, string>> = {}) {
   function untilWaiting(
     line: string,
     signal = new AbortController().signal,
+    { variables = {}, says = 'Waiting for checks: test' } = {},
   ): Promise<{ result: Promise<CommandResult> }> {
     const { invocation } = parseCommandLine(line.split(' '), 'test') as { invocation: Invocation };
     return new Promise((resolve, reject) => {
-      const show = (text: string): void => (text === 'Waiting for checks: test' ? resolve({ result }) : undefined);
+      const show = (text: string): void => (text === says ? resolve({ result }) : undefined);
       const reporter = { note: () => undefined, progress: { show, clear: () => undefined } };
-      const result = execute(invocation.command as CommandName, invocation, { ...team.context(), reporter, signal });
+      const result = execute(invocation.command as CommandName, invocation, {
+        ...team.context(variables),
+        reporter,
+        signal,
+      });
       result.then(({ problem }) => reject(new Error(`it did not wait: ${problem?.message}`)), reject);
     });
   }
   return {
     ...team,
     sim,
+    sha,
     untilWaiting,
     report: (state: string) => sim.control.edit('github.check', { ref: sha, name: 'test', state }),
     isLive: () => JSON.stringify(sim.stateOf('clerk')).includes('app.example.test'),
@@ -71,14 +78,17 @@ it('cancels an interrupted wait, so that it does not hold up a destroy', async (
 });
 
 describe.skipIf(!isInstalled('postgres'))('a CI job on PostgreSQL', () => {
-  async function job(): ReturnType<typeof project> {
+  async function job(policyText = policy): ReturnType<typeof project> {
     const server = await startStateServer();
     onTestFinished(server.close);
-    return project({
-      CI: 'true',
-      LOCKKEEPER_STATE_URL: await server.createDatabase(),
-      LOCKKEEPER_STATE_KEY: Buffer.from('0123456789abcdefghijklmnopqrstuv').toString('base64'),
-    });
+    return project(
+      {
+        CI: 'true',
+        LOCKKEEPER_STATE_URL: await server.createDatabase(),
+        LOCKKEEPER_STATE_KEY: Buffer.from('0123456789abcdefghijklmnopqrstuv').toString('base64'),
+      },
+      policyText,
+    );
   }
 
   it('fails with its check, and waits for the re-run when it is repeated', async () => {
@@ -100,6 +110,23 @@ describe.skipIf(!isInstalled('postgres'))('a CI job on PostgreSQL', () => {
     const { result } = await untilWaiting(`approve ${digest} --env production`);
     report('success');
     expect([(await result).exit, isLive()]).toEqual([0, true]);
+  });
+
+  it('does not wait for a job of another workflow that waits for the same commit', async () => {
+    const { untilWaiting, sim, sha, report, run } = await job(skippable);
+    const start = (workflowRun: number, name: string, state = 'in_progress') =>
+      sim.control.edit('github.check', { ref: sha, workflowRun, name, state });
+    report('skipped');
+    start(2, 'Preview it');
+    start(3, 'Ship it');
+    const { result } = await untilWaiting('apply --pr 1', undefined, {
+      variables: { GITHUB_RUN_ID: '2', GITHUB_JOB: 'one' },
+      says: 'Waiting for checks: test (CI is running: Ship it)',
+    });
+    const other = await run('apply --env production', { GITHUB_RUN_ID: '3', GITHUB_JOB: 'two' });
+    expect(other.report?.status).toBe('awaiting');
+    start(3, 'Ship it', 'success');
+    expect((await result).exit).toBe(0);
   });
 
   it('stops waiting when its pull request is closed', async () => {
