@@ -224,7 +224,7 @@ export interface CheckRun {
   readonly by?: { readonly app: string; readonly suite: number };
 }
 
-export interface CheckSuite {
+interface CheckSuite {
   readonly id: number;
   readonly sha: string;
   /** The slug of another app. */

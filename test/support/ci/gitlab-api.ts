@@ -28,7 +28,7 @@ export interface GitlabStatus {
   downstream?: number | null;
 }
 
-export interface GitlabPipeline {
+interface GitlabPipeline {
   id: number;
   sha: string;
   status: string;
