@@ -88,6 +88,8 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
     reconcile: false,
     ...flags,
     ...given,
+    ...(flags.stateDir === '.lockkeeper' &&
+      command.getOptionValueSourceWithGlobals('stateDir') === 'cli' && { stateDirGiven: true }),
     ...(pr ? { pr } : pr !== undefined && { noPullRequest: true }),
     ...(installation === undefined ? {} : { installation }),
     command: name,

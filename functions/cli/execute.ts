@@ -2,6 +2,7 @@ import { pluginsVariable } from '../../shared/input/plugins-variable.ts';
 import type { Backend } from './backends/backend.ts';
 import { checkTarget } from './backends/check-target.ts';
 import { currentCommand } from './backends/current-command.ts';
+import { findLedger } from './backends/local/find-ledger.ts';
 import { withOtherRoleHint, withOtherStateHint } from './backends/other-state.ts';
 import { checkPullRequestUrl } from './checkout/pull-request-url.ts';
 import { registerStateSecrets } from './checkout/state-variables.ts';
@@ -33,12 +34,14 @@ export async function execute<Name extends CommandName>(
   given: Context,
 ): Promise<CommandResult> {
   const onlyReads = isReadingCommand(name, typed as Partial<Invocation>);
-  const context = onlyReads ? { ...given, readOnly: true } : given;
   const { access = 'write', selectors, load }: CommandSpec = commandTable[name];
-  registerStateSecrets(context);
+  registerStateSecrets(given);
+  const declared = selectorsFor(selectors, typed as Partial<Invocation>);
+  const located = await findLedger(name, declared, typed as Target & Partial<Invocation>, given);
+  const { cwd, stateDir, input: flags, notes = [] } = located;
+  for (const note of notes) given.reporter.note(note);
+  const context = { ...given, cwd, ...(onlyReads && { readOnly: true }) };
   currentCommand.set(context.environment, context);
-  const flags = typed as Partial<Invocation>;
-  const declared = selectorsFor(selectors, flags);
   const input = (await resolveSelectors(declared, flags, context)) as InputOf<Name>;
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   await checkPullRequestUrl(name, input as Partial<Invocation>, context);
@@ -46,7 +49,7 @@ export async function execute<Name extends CommandName>(
   if (kept) context.reporter.note(kept);
   const handler = (await load()) as CommandHandler<InputOf<Name>, FrontEndContext>;
   let usesState = false;
-  const backend = selectBackend(name, input, context, () => {
+  const backend = selectBackend(name, { ...input, stateDir }, context, () => {
     usesState = true;
   });
   if (declared.removes)
@@ -83,7 +86,11 @@ export async function execute<Name extends CommandName>(
       await notifyOfFailedJob(error, { command: name, input: input as Input, backend }, context);
     }
     const explained = await withOtherRoleHint(error, input, backend);
-    throw await withOtherStateHint(explained, input, selectBackend(name, { ...input, sim: !input.sim }, context));
+    throw await withOtherStateHint(
+      explained,
+      input,
+      selectBackend(name, { ...input, stateDir, sim: !input.sim }, context),
+    );
   }
 }
 

@@ -114,9 +114,10 @@ export interface CodeHost {
    * A checkout of the commit with its submodules: a gzipped tar below one folder, with a list of the paths that could not be included.
    *
    * @param only `committed` leaves out the working tree's edits, which a local checkout of HEAD otherwise has.
+   * @param worktree the local worktree to read, while it exists. Default: the one that this process started in.
    * @throws LockkeeperError SOURCE_TOO_LARGE beyond 64 MB, packed.
    */
-  archive(repository: Repository, commit: string, only?: 'committed'): Promise<Uint8Array>;
+  archive(repository: Repository, commit: string, only?: 'committed', worktree?: string): Promise<Uint8Array>;
   pullRequest(repository: Repository, number: number): Promise<PullRequest | undefined>;
   /** Open pull requests whose head is this commit. */
   pullRequestsAt(repository: Repository, commit: string): Promise<PullRequest[]>;

@@ -4,7 +4,8 @@ import { usageError } from '../../../shared/errors/error.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import type { Invocation } from '../model/input.ts';
 
-const defaults = { plan: 'release.plan.yaml', stateDir: '.lockkeeper' } as const;
+export const defaultStateDir = '.lockkeeper';
+const defaults = { plan: 'release.plan.yaml', stateDir: defaultStateDir } as const;
 
 type FileField = 'output' | 'ingest' | 'beside' | 'driftFile';
 
@@ -66,7 +67,7 @@ export function resolveStartFolder(cwd: string, { folder }: Pick<Invocation, 'fo
 }
 
 /** Makes file arguments absolute, except `-` for stdin. */
-function resolveFiles(named: Pick<Invocation, FileField>, startFolder: string): Pick<Invocation, FileField> {
+export function resolveFiles(named: Pick<Invocation, FileField>, startFolder: string): Pick<Invocation, FileField> {
   const { output, ingest, beside, driftFile } = named;
   const from = (path: string): string => (path === '-' ? path : resolve(startFolder, path));
   return {

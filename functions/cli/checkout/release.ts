@@ -82,10 +82,16 @@ export async function resolveCheckout(folder: string, environment: Environment =
   return toCheckout(git, folder, mergeFacts(ciFacts(environment), git?.facts ?? {}), environment);
 }
 
+/** Internal: the worktree whose path identifies a repository without a remote. */
+export const cloneVariable = 'LOCKKEEPER_LEDGER_WORKTREE';
+
 function toCheckout(git: LocalGit | undefined, folder: string, facts: Facts, environment: Environment): Checkout {
   const { defaultBranch } = facts;
   const root = git?.root ?? folder;
-  const repository = localRepository({ root, ...definedFields({ remote: git?.remote, defaultBranch }) });
+  const repository = localRepository({
+    root: environment[cloneVariable] ?? root,
+    ...definedFields({ remote: git?.remote, defaultBranch }),
+  });
   const id = stateUrlOf({}, environment) === undefined ? undefined : idInDatabase(git?.remote, environment);
   return { repository: { ...repository, ...definedFields({ id }) }, folder: root };
 }

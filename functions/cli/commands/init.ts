@@ -6,6 +6,7 @@ import type { LineReport, RunReport } from '../../../shared/model/run/report.ts'
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { checkTarget } from '../backends/check-target.ts';
+import { findLedger } from '../backends/local/find-ledger.ts';
 import { type PlanFile, readPlanFile } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
@@ -23,12 +24,13 @@ import { extendPlan, replacePlan } from '../init/extend-plan.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
 import { type Asking, askForStarter, checkAnswers } from '../init/questions.ts';
 import { stacksWithoutLines } from '../init/stack-lines.ts';
-import type { Context } from '../model/context.ts';
+import type { Context, FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { createPrompt } from '../output/prompt.ts';
+import { ofRelease } from '../selectors/declarations.ts';
 import type { CommandHandler } from './command.ts';
 import { runCommand } from './run.ts';
 
@@ -36,8 +38,11 @@ type InitInput = Input<never, 'adopt' | 'dryRun' | 'ci' | 'ciSource' | AnswerNam
 type InitContext = Asking & Partial<Pick<Context, 'reporter'>>;
 type RunPlan = () => Promise<CommandResult>;
 
-export const initCommand: CommandHandler<InitInput> = (input, context) =>
+export const initCommand: CommandHandler<InitInput, FrontEndContext> = (input, context) =>
   initialize(input, { ...context, prompt: promptFor(context) }, async () => {
+    // `init` writes into its own folder, but must not offer what the repository's ledger already manages.
+    const { cwd, stateDir } = await findLedger('plan', ofRelease, input, context);
+    if (cwd !== context.cwd || stateDir !== input.stateDir) return context.execute('plan', input, context);
     await checkTarget(input, context.cwd, 'write');
     return runCommand('plan')(input, context);
   });

@@ -146,7 +146,9 @@ async function plansOf(input: DriftInput, context: PlanContext): Promise<PlanSou
       ? [{ name: defaultPlanName, path: input.plan }]
       : plans.map(({ name, path }) => ({ name, path: relative(realpathSync(cwd), join(root, path)) }));
   const unlisted = (await appliedFiles(input, context)).filter((file) => !planWithPath(listed, file));
-  return [...listed, ...unlisted.map((path) => ({ name: path, path }))];
+  // Projects in subfolders need no plan at the root.
+  const hasNoDefault = plans.length === 0 && unlisted.length > 0 && !isFile(cwd, input.plan);
+  return [...(hasNoDefault ? [] : listed), ...unlisted.map((path) => ({ name: path, path }))];
 }
 
 /** A local run can apply a file that no policy lists. A state that cannot be read is reported for the listed plans. */

@@ -60,6 +60,8 @@ export interface Invocation extends SetupFlags {
   readonly plan: string;
   /** `plan` was chosen, although it may equal the default. */
   readonly planGiven?: true;
+  /** The command was typed in a subfolder's project, and runs at the root, where the ledger is. */
+  readonly fromSubfolder?: true;
   /** The value of `--plan` in suggested commands, by the path that `plan` would have. */
   readonly planWords?: ReadonlyMap<string, string>;
   /** For `move`: the receiving plan, given like `plan`, and the line's id there. For `rollback`: a commit or run. */
@@ -75,6 +77,8 @@ export interface Invocation extends SetupFlags {
   readonly sha?: string;
   readonly json: boolean;
   readonly stateDir: string;
+  /** `--state-dir .lockkeeper` was typed, which means the project folder's own. */
+  readonly stateDirGiven?: true;
   readonly sim: boolean;
   /** For `doctor`. */
   readonly sendTest?: boolean;
@@ -140,7 +144,10 @@ export const buildLineCommand = (
 export type Target = Pick<Invocation, 'installation' | 'local' | 'sim' | 'stateDir' | 'concurrency'>;
 
 /** Selects the plan file, environment and scope. Missing fields come from `LOCKKEEPER_CTX_*`, CI variables or git. */
-export type Selector = Pick<Invocation, 'plan' | 'planGiven' | 'env' | 'pr' | 'noPullRequest' | 'branch' | 'sha'>;
+export type Selector = Pick<
+  Invocation,
+  'plan' | 'planGiven' | 'fromSubfolder' | 'env' | 'pr' | 'noPullRequest' | 'branch' | 'sha'
+>;
 
 /** A command's input: the global flags, plus its own required and optional fields. */
 export type Input<Needed extends keyof Invocation = never, Optional extends keyof Invocation = never> = Target &

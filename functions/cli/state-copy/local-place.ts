@@ -7,6 +7,7 @@ import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import { newKey } from '../backends/key-secret.ts';
 import { databaseFile, hasState } from '../backends/local/migration/migrate.ts';
 import { lockFolder, unlockFolder } from '../backends/local/state/folder-lock.ts';
+import { identityVariables } from '../backends/local/state/ledger-folders.ts';
 import { createStateFolder } from '../backends/local/state/state-folder.ts';
 import { createLocalStore } from '../backends/local/state/store.ts';
 import { keyName, loadKeys, openSecretsFile } from '../backends/local/workers/key-file.ts';
@@ -18,7 +19,7 @@ import type { Place, PlaceUse } from './place.ts';
 /** @throws LockkeeperError NOT_FOUND for a source without state; STATE_FOLDER, KEY_CHANGED, KEY_INVALID */
 export async function openLocalPlace(stateDir: string, { role, access }: PlaceUse, context: Context): Promise<Place> {
   const folder = resolve(context.cwd, stateDir);
-  const { repository } = await resolveCheckout(context.cwd);
+  const { repository } = await resolveCheckout(context.cwd, await identityVariables(context.cwd, stateDir));
   if (role === 'source' && !hasState(folder))
     throw codedError('NOT_FOUND', `${folder} has no state.`, 'Name the state folder with `--from local:<folder>`.');
   const isOnDisk = access === 'write' || hasState(folder);

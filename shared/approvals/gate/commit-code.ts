@@ -5,6 +5,7 @@ import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
+import type { Run } from '../../model/run/run.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type WordsOfLines, wordsIn } from './file-words.ts';
@@ -19,7 +20,7 @@ interface Code {
 /** Empty if the files cannot be read. Makes no request for lines that run none. */
 export async function codeAt(
   ports: Ports,
-  run: PlanLocation,
+  run: PlanLocation & Partial<Pick<Run, 'request'>>,
   commit: string | undefined,
   lines: readonly ActiveLine[],
   only?: 'committed',
@@ -28,9 +29,11 @@ export async function codeAt(
   const archive =
     commit === undefined || running.length === 0
       ? undefined
-      : await ports.codeHost.archive(run.repository, commit, only).catch((error: unknown) => {
-          if (!hasCode(error, 'SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'GIT_FAILED')) throw error;
-        });
+      : await ports.codeHost
+          .archive(run.repository, commit, only, run.request?.options.worktree)
+          .catch((error: unknown) => {
+            if (!hasCode(error, 'SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'GIT_FAILED')) throw error;
+          });
   if (!archive) return { digests: [], words: new Map() };
   const { digestOf, contentsOf } = codeFilesIn(ports, run, archive);
   const words = running.flatMap((line) => {

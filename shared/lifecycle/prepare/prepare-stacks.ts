@@ -259,7 +259,7 @@ async function storeSource(
   only?: 'committed',
 ): Promise<StoredSource> {
   try {
-    const working = await ports.codeHost.archive(run.repository, commit, only);
+    const working = await ports.codeHost.archive(run.repository, commit, only, run.request.options.worktree);
     const users = (): string[] => linesWithUncommitted(ports, lines, working);
     const isAlone = run.settings.files === 'committed' || (await triesCommitFirst(ports, run, users));
     const archive = isAlone ? await ports.codeHost.archive(run.repository, commit, 'committed') : working;

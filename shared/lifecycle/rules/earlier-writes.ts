@@ -35,7 +35,9 @@ export function earlierWrites(ports: Ports, run: Run): EarlierWrites {
   const plans = remembered((commit) => unlessGone(readPlanLines(ports, { ...run, commit, plan: committed(run) })));
   const files = remembered((commit) =>
     unlessGone(
-      ports.codeHost.archive(run.repository, commit).then((archive) => codeFilesIn(ports, run, archive).digestOf),
+      ports.codeHost
+        .archive(run.repository, commit, undefined, run.request.options.worktree)
+        .then((archive) => codeFilesIn(ports, run, archive).digestOf),
     ),
   );
 

@@ -41,6 +41,8 @@ export interface RunOptions {
   readonly busy: 'wait' | 'fail';
   /** The installation that this run bypassed with `--local`. */
   readonly beside?: string;
+  /** Local runs only: the worktree that started the run, if the repository has several. Any of them may run its steps. */
+  readonly worktree?: string;
   /** The operating system user who started a local run. It is not a GitHub login, so approval rules ignore it. */
   readonly localUser?: string;
 }

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { maxBytes } from '../../input/limits.ts';
 import type { Ancestry, CodeHost, FileContent, NewerQuery, TipQuery } from '../../ports/code-host.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
@@ -28,7 +30,10 @@ export function gitCodeHost(
   return {
     repository: async (repository) => repository,
     file: (_repository, path, commit) => fileAt(git, path, commit),
-    archive: (_repository, commit, only) => archiveOf(git, folder, commit, only),
+    archive(_repository, commit, only, worktree) {
+      const from = worktree !== undefined && existsSync(join(worktree, '.git')) ? worktree : folder;
+      return archiveOf(gitIn(from), from, commit, only);
+    },
     pullRequest: async () => undefined,
     pullRequestsAt: async () => [],
     mergedPullRequest: async () => undefined,

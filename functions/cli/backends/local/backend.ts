@@ -27,9 +27,10 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
   const storage = createStorage(options, context);
   const { cwd } = context;
   // A simulation uses a folder, and so the repository's id in a folder.
-  const environment = options.sim
+  const variables = options.sim
     ? withoutStateVariables(context.environment)
     : withRepositoryId(context.environment, options.stored?.id);
+  const environment = { ...variables, ...options.identity };
   const local = { ...context, environment, storage, target: options };
   const project = { cwd, stateDir: options.stateDir };
   return {

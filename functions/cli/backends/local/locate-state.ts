@@ -6,6 +6,7 @@ import { stateHome } from '../../checkout/state-home.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
 import { databaseFile } from './migration/migrate.ts';
+import { identityVariables } from './state/ledger-folders.ts';
 import type { StorageOptions } from './state/local-storage.ts';
 import { assertUrlNotLost } from './storage.ts';
 
@@ -28,7 +29,7 @@ export async function locateState(options: StorageOptions, context: Context): Pr
   const url = stateUrlOf(options, context.environment);
   if (url === undefined) {
     if (!options.sim && !options.local) await checkFolderUse(options, context);
-    return options;
+    return { ...options, identity: await identityVariables(context.cwd, options.stateDir, options.sim) };
   }
   const stored = await (await import('./postgres/find-repository.ts')).findInDatabase(url, options.command, context);
   const { warning } = stored;

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
@@ -54,7 +54,7 @@ export async function localProject(files: Files, variables: Readonly<Record<stri
     const parsed = parseCommandLine([...line.split(' '), ...(/^(approve|status)/.test(line) ? [] : scope)], 'test') as {
       invocation: Invocation;
     };
-    const { cwd, invocation } = resolveProjectFolder(join(root, folder), parsed.invocation);
+    const { cwd, invocation } = resolveProjectFolder(resolve(root, folder), parsed.invocation);
     return execute(invocation.command as CommandName, invocation, {
       cwd,
       environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key', ...variables },
@@ -72,5 +72,5 @@ export async function localProject(files: Files, variables: Readonly<Record<stri
       .sort();
   const managed = async (flags = ''): Promise<string[]> =>
     ((await run(`show ${flags}`.trim())).document['managed'] as { line: string }[]).map(({ line }) => line);
-  return { run, write, commit, git, notes, live, managed, sim };
+  return { root, run, write, commit, git, notes, live, managed, sim };
 }

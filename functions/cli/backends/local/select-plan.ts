@@ -19,15 +19,21 @@ import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import type { MoveTarget } from '../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
+import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
+import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
+import { type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
 import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';
 import { readPlanBytes } from '../../checkout/plan-file.ts';
 import { isFile, isPlanName } from '../../checkout/plan-name.ts';
 import type { ResolvedScope } from '../../checkout/release.ts';
+import { planFolders } from '../../checkout/worktrees.ts';
 import { defaultPlanName } from '../../model/chosen-plan.ts';
 import type { Store } from '../../model/session.ts';
+import { listActiveRuns } from '../../runs/poll-run.ts';
 import type { PlanChoice, StartRequest } from '../backend.ts';
+import { placeOfState } from './state/ledger-folders.ts';
 
 /** What the policy and the state of one scope say about plans. */
 export interface KnownPlans {
@@ -38,6 +44,8 @@ export interface KnownPlans {
   readonly problem?: Problem;
   /** The state folder lies outside a project in a subfolder, so other projects may use it too. */
   readonly sharesFolder: boolean;
+  /** The command was started in a subfolder's project. */
+  readonly fromSubfolder?: boolean;
 }
 
 type Place = Pick<ResolvedScope, 'repository' | 'folder' | 'environment' | 'scope'>;
@@ -50,15 +58,30 @@ export async function findKnownPlans(
   const [cwd, root] = [realpathSync(project.cwd), realpathSync(place.folder)];
   const { plans, problem } = await listedPlans(place);
   const address = { repository: place.repository.id, environment: place.environment, scope: place.scope };
-  const stored = await storedPlans(store, address);
+  const stored = await Promise.all(
+    (await storedPlans(store, address)).map((plan) => withFirstRun(store, address, plan)),
+  );
   return {
     cwd,
     root,
     listed: plans.map(({ name, path }) => ({ name, path: spelled(cwd, pathFrom(cwd, join(root, path))) })),
     stored: stored.map((plan) => ({ ...plan, paths: plan.paths.map((path) => pathFrom(cwd, path)) })),
     ...(problem && { problem }),
-    sharesFolder: cwd !== root && pathFrom(project.cwd, project.stateDir).startsWith('../'),
+    sharesFolder:
+      cwd !== root &&
+      pathFrom(project.cwd, project.stateDir).startsWith('../') &&
+      placeOfState(root, resolve(cwd, project.stateDir))?.project !== relative(root, cwd),
   };
+}
+
+/** Before its first receipt, only an open run says which file has the ledger `main`. */
+async function withFirstRun(store: Store, address: Omit<ScopeAddress, 'plan'>, plan: StoredPlan): Promise<StoredPlan> {
+  if (plan.name !== defaultPlanName || plan.hasReceipt || !plan.active) return plan;
+  const pending = await listPendingApprovals(store, address.repository);
+  const applies = [...pending.map(({ run }) => run), ...(await listActiveRuns(store))].filter(
+    (run) => run.kind === 'apply' && runScope(run) === scopeKey({ ...address, plan: plan.name }),
+  );
+  return { ...plan, paths: applies.map((run) => run.plan.path) };
 }
 
 const pathFrom = (folder: string, path: string): string =>
@@ -118,6 +141,9 @@ function nameOfUnlisted(known: KnownPlans, path: string): string {
   const main = stored.find(({ name }) => name === defaultPlanName);
   if (sharesFolder && (!main || isFile(root, defaultPlanPath))) return own;
   if (isSameFile(path, defaultPlanPath)) return defaultPlanName;
+  // Projects in subfolders can start at the same time, before a run says whose file `main` is.
+  const isUnclaimed = !main || main.paths.length + main.lines.length === 0;
+  if (isUnclaimed && known.fromSubfolder && planFolders(root).length > 1) return own;
   const others = (main?.paths ?? []).filter((other) => isFile(cwd, other));
   const holder =
     others.find((other) => isSameFile(other, defaultPlanPath)) ?? others.find((other) => !hasOwnLedger(known, other));

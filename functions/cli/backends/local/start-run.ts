@@ -29,6 +29,7 @@ import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import { selectForJob } from '../../checkout/job-checkout.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { type Checkout, locateScope, type Release, releaseContext, resolveRelease } from '../../checkout/release.ts';
+import { worktreesOf } from '../../checkout/worktrees.ts';
 import type { Context } from '../../model/context.ts';
 import { type Selector, type Target, worksFromLedger } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
@@ -95,7 +96,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
         cwd,
         stateDir: target.stateDir,
       });
-      const selected = selectPlan(known, request.plan);
+      const selected = selectPlan({ ...known, fromSubfolder: request.fromSubfolder === true }, request.plan);
       const holder = holderOf(known, selected);
       const plan = intent === 'recover' ? { ...selected, name: holder } : selected;
       const scope = locateScope(release, plan.name).key;
@@ -113,6 +114,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
         reconcile,
         ...plans,
         ...runAuthor(sessions, context),
+        ...worktreeOption(release, target),
         busy,
         ...definedFields({ recreate, beside: bypassed }),
       };
@@ -172,6 +174,10 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   ).finally(endSpare);
 }
 
+/** Worktrees share a state folder, and so the workers of whichever command holds it. */
+const worktreeOption = ({ folder }: Checkout, { stored }: LocalContext['target']): Pick<RunOptions, 'worktree'> =>
+  !stored && worktreesOf(folder).length > 1 ? { worktree: folder } : {};
+
 function runsFiles({ adapter, op }: ActiveLine): boolean {
   const found = registry.find(adapter, op);
   return found !== undefined && lineTraitsOf(found).runsFiles;
@@ -206,7 +212,11 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
     const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });
     const plan = selectPlan(known, request.plan);
     const scan = { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } as const;
-    const options: RunOptions = { ...(await storePlans(store, known, [plan])), busy: 'fail' };
+    const options: RunOptions = {
+      ...(await storePlans(store, known, [plan])),
+      ...worktreeOption(release, context.target),
+      busy: 'fail',
+    };
     const source = await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file);
     const id = await createRun(store, slot, { ...source, purpose: { name: 'scan', scan }, options });
     const run = await followRun(sessions, id, polling);

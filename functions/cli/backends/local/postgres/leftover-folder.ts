@@ -10,6 +10,7 @@ import { readMoveMark } from '../../../../../shared/store/moves/move-mark.ts';
 import { scopeKey } from '../../../../../shared/table/keys.ts';
 import { resolveCheckout } from '../../../checkout/release.ts';
 import { databaseFile, hasState } from '../migration/migrate.ts';
+import { identityVariables } from '../state/ledger-folders.ts';
 
 /**
  * The error for a state folder that still manages resources of this repository, which the database would not know.
@@ -19,7 +20,7 @@ export async function leftoverFolderError(cwd: string, stateDir: string): Promis
   const folder = resolve(cwd, stateDir);
   if (!hasState(folder)) return undefined;
   if (existsSync(databaseFile(folder))) {
-    const { repository } = await resolveCheckout(cwd);
+    const { repository } = await resolveCheckout(cwd, await identityVariables(cwd, stateDir));
     const database = openDatabase(databaseFile(folder));
     if (!(await managesResources(sqliteTable(database), repository.id).finally(database.close))) return undefined;
   }

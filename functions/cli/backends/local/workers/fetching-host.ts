@@ -8,11 +8,11 @@ export function withFetchedCommits(host: CodeHost, folder: string, { note }: Rep
   const fetches = new Map<string, Promise<void>>();
   return {
     ...host,
-    async archive(repository, commit, only) {
+    async archive(repository, commit, ...rest) {
       const fetched = fetches.get(commit) ?? fetchCommit(folder, commit, note);
       fetches.set(commit, fetched);
       await fetched;
-      return host.archive(repository, commit, only);
+      return host.archive(repository, commit, ...rest);
     },
   };
 }
