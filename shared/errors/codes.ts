@@ -205,6 +205,10 @@ export const codes = {
     'a run that an `allow` rule covers uses the files of its commit, without the uncommitted ones',
     'To release these files, commit them. To silence this warning, add them to .gitignore.',
   ),
+  FILES_IGNORED: note(
+    'git ignores a file that a line would read, or the plan, the policy or a recipe',
+    'A job gets no ignored file. Commit it with `git add --force`, or move its values into the line, with secrets as references. If it is only for your own use of the tool, nothing is wrong.',
+  ),
   PLUGIN_INVALID: refused(
     'a plugin in LOCKKEEPER_PLUGINS is missing, fails to load or has invalid exports',
     'Correct the plugin or LOCKKEEPER_PLUGINS, as docs/guides/adapters.md#load-it-as-a-plugin describes.',

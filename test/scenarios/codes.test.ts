@@ -22,6 +22,7 @@ const exempt: readonly string[] = Object.values({
     'GIT_FAILED',
     'FILES_UNCOMMITTED',
     'FILES_LEFT_OUT',
+    'FILES_IGNORED',
     'INIT_INCOMPLETE',
     'RECIPE_NOT_MERGED',
     'PLUGIN_INVALID',

@@ -7,6 +7,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { findLedger } from '../backends/local/find-ledger.ts';
+import { uncommittableWarnings } from '../checkout/ignored-files.ts';
 import { type PlanFile, readPlanFile } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
@@ -61,12 +62,32 @@ const adoptedComment = 'Existing resources, adopted by `lockkeeper init`.';
 export async function initialize(input: InitInput, context: InitContext, runPlan: RunPlan): Promise<CommandResult> {
   const { cwd } = context;
   const ignore = missingIgnore(cwd, input.stateDir);
-  const result = await writeFiles(input, context, runPlan);
+  const result = withIgnoredFiles(await writeFiles(input, context, runPlan), cwd);
   if (ignore !== undefined && !input.dryRun) addIgnore(cwd, ignore);
   if (ignore === undefined) return result;
   const paragraph = input.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
   const document = { ...result.document, ignored: ignore };
   return { ...result, document, text: (screen) => `${result.text(screen)}${paragraph}\n` };
+}
+
+/** What the document of `init` says about its files. */
+interface Written {
+  readonly path?: string;
+  readonly policy?: string;
+  readonly schema?: string;
+  readonly ci?: { readonly files: readonly { readonly path: string }[] };
+  readonly warnings?: readonly Problem[];
+}
+
+function withIgnoredFiles(result: CommandResult, cwd: string): CommandResult {
+  const { path, policy, schema, ci, warnings = [] } = result.document as Written;
+  // An editor may take its schema from the installed package.
+  const copy = schema?.includes('node_modules') ? undefined : schema;
+  const paths = [path, policy, copy, ...(ci?.files ?? []).map((file) => file.path)].filter((one) => one !== undefined);
+  const ignored = uncommittableWarnings(cwd, paths);
+  if (ignored.length === 0) return result;
+  const document = { ...result.document, warnings: [...warnings, ...ignored] };
+  return { ...result, document, text: (screen) => result.text(screen) + findingsText(ignored, screen) };
 }
 
 async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPlan): Promise<CommandResult> {

@@ -22,6 +22,7 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { caFileWarnings } from '../checkout/ca-files.ts';
 import { guardWarnings } from '../checkout/guard-warnings.ts';
+import { ignoredFileWarnings } from '../checkout/ignored-files.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
@@ -71,6 +72,11 @@ export function validate(
   const others = [...(policy ? [{ path: policyPath, problems: policy.problems }] : []), ...recipes];
   const problems = [...planErrors, ...others.flatMap((file) => file.problems)];
   const warnings = [
+    ...ignoredFileWarnings(
+      cwd,
+      input.plan,
+      active.flatMap(({ lines }) => lines),
+    ),
     ...read.warnings.filter(({ at }) => !recipes.some(({ path }) => path === at?.file)),
     ...recipes.flatMap((file) => file.warnings ?? []),
     ...recipes.flatMap((file) => (file.recipe ? unmergedWarnings(cwd, file) : [])),

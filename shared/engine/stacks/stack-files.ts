@@ -26,7 +26,11 @@ export function filesOfStack(
   return 'paths' in found ? found.paths : undefined;
 }
 
-function usageOf(op: StackOp, spec: Pick<LineSpec, 'params' | 'stack'>): [Parameters<typeof watchFiles>[1], string[]] {
+/** A stack as its analysis needs it, and the patterns of its `when_changed`. */
+export function usageOf(
+  op: StackOp,
+  spec: Pick<LineSpec, 'params' | 'stack'>,
+): [Parameters<typeof watchFiles>[1], string[]] {
   const setting = spec.params['when_changed'];
   const { tool, root, variables, backend, setup, cluster } = op.of(resolveParams(spec.params, wildcards));
   const stack = { tool, root, variables, backendConfig: backend?.config ?? [], environment: spec.stack?.env ?? {} };

@@ -7,7 +7,7 @@ export interface TarFile {
   readonly path: string;
   readonly body: Uint8Array;
   readonly executable?: boolean;
-  readonly link?: string;
+  readonly link?: string | undefined;
 }
 
 export const maxUnpackedBytes = 512 * 1024 * 1024;

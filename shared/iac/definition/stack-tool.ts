@@ -4,6 +4,21 @@ import type { SourceTree } from '../checkout/tree.ts';
 import type { Walk } from '../checkout/walk.ts';
 import type { Program } from './program.ts';
 
+/** Files that a job's checkout lacks. The tree that goes with them has them. */
+export interface Missing {
+  readonly files: ReadonlySet<string>;
+  /** Those of them that are in a folder that is missing as a whole, such as a build's output. */
+  readonly inFolders: ReadonlySet<string>;
+}
+
+/** What a walk has found in such a tree. */
+export interface Found extends Pick<Walk, 'tree' | 'texts'> {
+  readonly root: StackRoot;
+  /** The files that the code names, and those in the folders that it names. */
+  readonly named: readonly string[];
+  readonly missing: Missing;
+}
+
 /** What code outside a job must know about a tool that plans and applies stacks. */
 export interface StackTool extends Program {
   /** The adapter whose lines use it. */
@@ -40,6 +55,8 @@ export interface StackTool extends Program {
     useRoot(walk: Walk, root: StackRoot): void;
     /** Adds what the files found so far may read in turn. */
     useIndirect?(walk: Walk): void;
+    /** The files that are inputs of this stack, without those that the tool writes itself. */
+    inputsAmong(found: Found): string[];
     /** Adds files that only `when_changed` needs. */
     addWatched?(tree: SourceTree, root: string, paths: Set<string>): void;
   };

@@ -4,7 +4,7 @@ const inCluster = {
   takesPolicyBackend: false,
   plansNameState: true,
   drift: { engine: 'kubernetes', reads: ['plan'], scanRead: 'plan', hasRoot: false },
-  source: { useRoot: () => {} },
+  source: { useRoot: () => {}, inputsAmong: () => [] },
 } as const satisfies Partial<StackTool>;
 
 export const helm: StackTool = {

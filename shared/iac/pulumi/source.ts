@@ -3,6 +3,7 @@ import { expand, packageFiles } from '../checkout/file-sets.ts';
 import { referencesInText, withoutComments } from '../checkout/text-references.ts';
 import { foldersUp, matchPaths, type SourceTree } from '../checkout/tree.ts';
 import { follow, namesIn, read, usePath, type Walk } from '../checkout/walk.ts';
+import type { Found } from '../definition/stack-tool.ts';
 
 const programFile =
   /\.(?:[cm]?[jt]s|py|go|cs|fs|java|csproj)$|(?:^|\/)(?:(?:Pulumi|Main)\.[^/]+|package\.json|go\.mod|requirements\.txt|pyproject\.toml)$/;
@@ -14,6 +15,20 @@ export function useProgram(walk: Walk): void {
     if (programFile.test(path) && !path.includes('node_modules/'))
       follow(walk, [read(walk, '.', path)], [posix.dirname(path), walk.root]);
   for (const name of namesIn(walk, walk.root, programFile)) read(walk, walk.root, name);
+}
+
+/** Leaves out the settings of other stacks, and what a compiler wrote. */
+export function inputsAmong({ tree, root, texts, named, missing }: Found): string[] {
+  const isOwn = (path: string): boolean => {
+    const stack = /(?:^|\/)Pulumi\.([^/]+)\.(?:ya?ml|json)$/.exec(path)?.[1];
+    return stack === undefined || stack === posix.basename(root.stack ?? '');
+  };
+  const isCompiled = (path: string): boolean =>
+    /\.d\.ts$|\.map$|(?:^|\/)(?:bin|obj|dist|build|target)(?:\/|$)/.test(posix.relative(root.path, path)) ||
+    (path.endsWith('.js') && tree.files.has(path.replace(/js$/, 'ts')));
+  const program = [...texts.keys()].filter((path) => !missing.inFolders.has(path) || /Pulumi\.[^/]+$/.test(path));
+  const imported = program.filter((path) => !missing.files.has(path)).flatMap((path) => importsOf(tree, path));
+  return [...program, ...imported, ...named].filter((path) => isOwn(path) && !isCompiled(path));
 }
 
 /** Follows relative imports. A program inside a larger package or workspace can also import any part of it by name, except other Pulumi projects. */

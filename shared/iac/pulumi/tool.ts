@@ -1,6 +1,6 @@
 import type { StackTool } from '../definition/stack-tool.ts';
 import { pulumiEnvironment, versionArgs } from './commands.ts';
-import { addProgramFiles, useProgram } from './source.ts';
+import { addProgramFiles, inputsAmong, useProgram } from './source.ts';
 
 export const pulumi: StackTool = {
   name: 'pulumi',
@@ -20,5 +20,5 @@ export const pulumi: StackTool = {
   plansNameState: false,
   address: { pattern: /^urn:pulumi:[^*]+$/, example: 'urn:pulumi:prod::shop::aws:s3/bucket:Bucket::assets' },
   drift: { engine: 'pulumi', reads: ['refresh'], scanRead: 'refresh', hasRoot: false },
-  source: { useRoot: useProgram, addWatched: addProgramFiles },
+  source: { useRoot: useProgram, inputsAmong, addWatched: addProgramFiles },
 };

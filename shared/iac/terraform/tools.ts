@@ -1,5 +1,5 @@
 import type { StackTool } from '../definition/stack-tool.ts';
-import { followTemplates, useRoot } from './source.ts';
+import { followTemplates, inputsAmong, useRoot } from './source.ts';
 
 /** A name with an optional instance key. */
 const step = String.raw`[\p{ID_Start}_][\p{ID_Continue}-]*(?:\[(?:\d+|"(?:[^"\\]|\\.)*")\])?`;
@@ -22,7 +22,7 @@ export const terraform: StackTool = {
   plansNameState: true,
   address: { pattern: new RegExp(`^${step}(?:\\.${step})+$`, 'u'), example: 'module.app.aws_instance.web["blue"]' },
   drift: { engine: 'terraform', reads: ['state', 'plan'], scanRead: 'plan', hasRoot: true },
-  source: { useRoot, useIndirect: followTemplates },
+  source: { useRoot, inputsAmong, useIndirect: followTemplates },
 };
 
 export const tofu: StackTool = {

@@ -24,6 +24,10 @@ export function analyzeAllUsage(tree: SourceTree, stack: Stack): Usage & { reado
   return { gaps, texts, doubts, used: [...modules, ...used] };
 }
 
+/** Like {@link analyzeAllUsage}, without the references that are uncertain. */
+export const analyzeCertainUsage = (tree: SourceTree, stack: Stack): Pick<Walk, 'texts' | 'modules' | 'used'> =>
+  walkStack(tree, stack, [], { exhaustive: true, speculative: false });
+
 function walkStack(
   tree: SourceTree,
   { tool, root: line, variables, backendConfig, environment, setup, cluster }: Stack,

@@ -1,3 +1,4 @@
+import type { Problem } from '../../errors/error.ts';
 import type { PlanSource } from './plan-source.ts';
 import type { Purpose } from './purpose.ts';
 import type { RunIntent } from './run-kind.ts';
@@ -43,6 +44,8 @@ export interface RunOptions {
   readonly beside?: string;
   /** Local runs only: the worktree that started the run, if the repository has several. Any of them may run its steps. */
   readonly worktree?: string;
+  /** Local runs only: what the CLI found in the working tree before it started the run. */
+  readonly warnings?: readonly Problem[];
   /** The operating system user who started a local run. It is not a GitHub login, so approval rules ignore it. */
   readonly localUser?: string;
 }

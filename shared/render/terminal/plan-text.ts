@@ -65,6 +65,9 @@ export function planText(
     ...overwriteRows(plan),
     ...(plan.shown ? rulingRows(plan.shown, paint, Number.POSITIVE_INFINITY, diffFollows) : []),
     ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
+    ...(plan.shown?.warnings ?? []).flatMap(({ code, message }) =>
+      code === 'FILES_IGNORED' ? ['', `${code}: ${plain(message, message.length)}`] : [],
+    ),
   ];
   return `${rows.join('\n')}\n`;
 }

@@ -10,6 +10,7 @@ type FinishedLine = RunLine & { readonly result: LineResult };
 export function collectWarnings(run: Run, lines: readonly FinishedLine[], head: RunReport['head']): Problem[] {
   return [
     ...bypassWarnings(run),
+    ...(run.request.options.warnings ?? []),
     ...(head ? [unverifiedHeadWarning(run)] : []),
     ...(run.progress.warnings ?? []),
     ...lines.flatMap(({ spec }) => spec.warnings ?? []),

@@ -26,6 +26,7 @@ import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
+import { ignoredFileWarnings, noteIgnoredFiles } from '../../checkout/ignored-files.ts';
 import { selectForJob } from '../../checkout/job-checkout.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { type Checkout, locateScope, type Release, releaseContext, resolveRelease } from '../../checkout/release.ts';
@@ -86,6 +87,10 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   // An old pipeline's checkout shows the default branch and its policy as they were.
   if (inCi(environment)) await fetchMissing(checkout, reporter.note, intent === 'plan' ? 'if-missing' : 'refresh');
 
+  const ignored = file ? ignoredFileWarnings(cwd, file.path, lines) : [];
+  // The report has them too, but comes after the writes.
+  if (!context.readOnly) for (const { code, message } of ignored) reporter.note(`${code}: ${message}`);
+
   const endSpare = lines.some(runsFiles) ? startSpareProcess(environment) : undefined;
   return withResumedState(
     { ...checkout, intent, ...leaseTimeout(request) },
@@ -115,6 +120,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
         ...plans,
         ...runAuthor(sessions, context),
         ...worktreeOption(release, target),
+        ...(ignored.length > 0 && { warnings: ignored }),
         busy,
         ...definedFields({ recreate, beside: bypassed }),
       };
@@ -205,6 +211,7 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
   const file = readPlanFile(context.cwd, request.plan);
   const release = await resolveRelease(request, context.environment, context.cwd);
   request.checkLines(activate(file, release, context));
+  noteIgnoredFiles(file.path, release, context);
   if (inCi(context.environment)) await fetchMissing(release, context.reporter.note);
   return withResumedState({ ...release, intent: 'drift' }, context, async (sessions, polling) => {
     const { store } = sessions.current();

@@ -4,6 +4,7 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
+import { noteIgnoredFiles } from '../../checkout/ignored-files.ts';
 import { namedCommit } from '../../checkout/named-commit.ts';
 import { committedPolicies, planReference } from '../../checkout/plan-name.ts';
 import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
@@ -99,6 +100,8 @@ export function createRemoteBackend(name: string, context: Context): Backend {
           ...(to === undefined ? {} : { to: planReference(remote.root, cwd, to) }),
           ...definedFields({ as, pullRequest }),
         };
+        if (needsCommit(request))
+          noteIgnoredFiles(request.plan, { ...release, ...definedFields({ pullRequest }) }, context);
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
         if (needsCommit(request)) await assertPushed(remote, source);
         const bounded = { ...polling, ...leaseTimeout(request) };
