@@ -1,4 +1,5 @@
 import { type DriftRecord, hasDrifted } from '../../../shared/drift/format/record.ts';
+import { managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import type { ComparedRefresh } from '../../../shared/iac/pulumi/known-edits.ts';
 import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/outputs.ts';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
@@ -145,5 +146,9 @@ export function pulumiDriver(job: StackContext): StackDriver {
     readState: () => readStateFacts(job),
     plan: (version) => plan(version).catch(maskAndRethrow),
     apply: (approved) => apply(approved).catch(maskAndRethrow),
+    async leaveAsIs({ outputs }) {
+      const state = await exportState(job);
+      return { changes: [], differs: [], outputs, resources: state ? managedUrns(state) : [] };
+    },
   };
 }

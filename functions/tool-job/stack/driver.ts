@@ -19,6 +19,8 @@ export interface StackContext extends JobScope<ToolWork> {
   readonly run: RunTool;
   /** The repository's own programs, such as Terragrunt hooks, write to the tool output too. */
   readonly runsScripts?: true;
+  /** Arguments with the variables that a wrapper gives to `plan`, but not to the apply of a saved plan. */
+  readonly droppedVariables?: () => Promise<readonly string[]>;
 }
 
 export interface ApplyResult {
@@ -63,6 +65,8 @@ export interface StackDriver {
    * @throws ToolFailed `state-moved`, `busy`; or `apply-failed`, `timed-out`, `stopped`, which list the completed and remaining changes.
    */
   apply(plan: PlanToApply): Promise<ApplyResult>;
+  /** Called instead of `apply` if this job's plan shows no write. Reports the stack as it is, and writes nothing. */
+  leaveAsIs(plan: StackPlan): Promise<ApplyResult>;
   /**
    * Returns to an earlier revision, for `rollback: restore`. Called instead of `plan` and `apply`, once the state is
    * known to be `work.restores.from`.

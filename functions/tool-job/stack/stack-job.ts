@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { stackTools } from '../../../shared/iac/stack-tools.ts';
-import { unapprovedAddresses, unownedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import { hasWrites, unapprovedAddresses, unownedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import { planSizeProblem } from '../../../shared/iac/values/plan-size.ts';
 import type { EncryptedObjectRef, StackPlan, StackResult, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { pathInSource } from '../checkout/source.ts';
@@ -11,7 +11,7 @@ import { createToolLog, type ToolLog } from '../diagnostics/tool-log.ts';
 import type { JobContext, JobDriver } from '../driver/driver.ts';
 import { checkSource, withGapNamed } from './check-source.ts';
 import { checkState, rejectExistingDeletions } from './check-state.ts';
-import type { ApplyResult, PlanToApply, StackDriver, StackSupport } from './driver.ts';
+import type { PlanToApply, StackDriver, StackSupport } from './driver.ts';
 import { inTurn, namesFixedArchive } from './fixed-archives.ts';
 import {
   type GeneratedFiles,
@@ -96,8 +96,12 @@ async function planOrApply(
   rejectRepair(work, plan);
   rejectBlockedPlan(work, limits, plan);
   rejectExistingDeletions(work, limits, plan);
-  showApply(log, plan);
-  return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan).finally(readBack)) };
+  // Tools write even without changes: a revision, a label or refreshed values. Nobody has seen that, and no hold stops it.
+  const isIdle = !work.destroys && !hasWrites(plan.changes);
+  if (!isIdle) showApply(log, plan);
+  const { changes, state } = plan;
+  const result = isIdle ? driver.leaveAsIs(plan) : driver.apply({ changes, ...(state && { state }) });
+  return { did: 'applied', plan, ...(await result.catch((error) => rethrowWithPlan(error, plan)).finally(readBack)) };
 }
 
 function showApply({ live }: ToolLog, { changes }: Pick<StackPlan, 'changes'>): void {
@@ -146,13 +150,8 @@ function rejectSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
   });
 }
 
-async function applyFreshPlan(driver: StackDriver, plan: StackPlan): Promise<ApplyResult> {
-  try {
-    return await driver.apply({ changes: plan.changes, ...(plan.state === undefined ? {} : { state: plan.state }) });
-  } catch (error) {
-    if (error instanceof ToolFailed) throw new ToolFailed({ ...error.failure, planned: plan });
-    throw error;
-  }
+function rethrowWithPlan(error: unknown, planned: StackPlan): never {
+  throw error instanceof ToolFailed ? new ToolFailed({ ...error.failure, planned }) : error;
 }
 
 /** Verifies the saved plan against its approved hash and writes those exact bytes to a file for the tool. */

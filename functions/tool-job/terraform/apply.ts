@@ -4,8 +4,13 @@ import { outputsOfState } from '../../../shared/iac/terraform/outputs.ts';
 import { parseStateFile } from '../../../shared/iac/terraform/state-file.ts';
 import { parseStateVersion, sameState } from '../../../shared/iac/terraform/state-version.ts';
 import { withVarFiles } from '../../../shared/iac/terraform/variables.ts';
-import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
-import type { StackChange, StateVersion, ToolFailure } from '../../../shared/model/iac/tool-work.ts';
+import { hasWrites, unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import {
+  hasUnsavedWrites,
+  type StackChange,
+  type StateVersion,
+  type ToolFailure,
+} from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess } from '../process/run-tool.ts';
 import type { ApplyResult, PlanToApply, StackContext } from '../stack/driver.ts';
@@ -14,7 +19,7 @@ import type { Calls } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
 import { pushErroredState, removeErroredState } from './errored-state.ts';
 import { showPlan } from './plan.ts';
-import { plannedState, stateLeftAsIs } from './planned-state.ts';
+import { plannedState } from './planned-state.ts';
 import { needsNoMarks, readOutline, type StateOutline } from './state-outline.ts';
 import { applyVariableFiles } from './variable-files.ts';
 
@@ -35,12 +40,16 @@ export async function applyPlan(
   const unapproved = unapprovedAddresses(changes, described);
   if (unapproved.length > 0) throw unapprovedPlanError(unapproved);
   removeErroredState(job);
-  const result = await runApply(calls, file, applyVariableFiles(job, json));
-  if (changes.length > 0) warnOfFailedChecks(job, result.diagnostics);
+  const result = await runApply(job, calls, file, applyVariableFiles(job, json));
+  if (hasWrites(changes)) warnOfFailedChecks(job, result.diagnostics);
   const unsaved = await pushErroredState(job, calls);
   const after = await calls.tryPullState();
+  // Approved changes carry names and fingerprints only; the saved plan also has the values to show.
+  const detailed = new Map(described.map((change) => [change.address, change]));
+  // The tool reports no step for what it only saves in the state.
+  const steps = changes.filter(({ address, actions }) => detailed.has(address) || actions.join() !== 'update');
   const progressIn = (read: StateOutline | undefined): ApplyProgress =>
-    applyProgress(changes, json, read?.json, result.finished);
+    applyProgress(steps, json, read?.json, result.finished);
   const isPlain = isSuccess(result.end) && needsNoMarks(job, result);
   const outline = isPlain ? readOutline(job, parseStateFile(await calls.pulledText())) : undefined;
   const outlined = outline && progressIn(outline);
@@ -49,20 +58,21 @@ export async function applyPlan(
   const done = isComplete ? outlined : progressIn(now);
   if (!isSuccess(result.end)) {
     const failed = callFailed(result.end, 'apply-failed', `${tool} apply`, result.diagnostics, job.log);
-    throw ['busy', 'state-moved'].includes(failed.failure.cause)
-      ? failed
-      : partialApplyError({ ...failed.failure, ...unsaved, ...(wasKilled(result) && { killed: true }) }, done, after);
+    if (['busy', 'state-moved'].includes(failed.failure.cause)) throw failed;
+    const failure = { ...failed.failure, ...unsaved, ...(wasKilled(result) && { killed: true as const }) };
+    const isAsBefore = (await calls.pulledText()) !== undefined && sameState(state, after);
+    if (result.hasBegun || !isAsBefore || hasUnsavedWrites(failure)) throw partialApplyError(failure, done, after);
+    const message = `${failure.message} Nothing was applied.`;
+    throw partialApplyError({ ...failure, message, unwritten: true }, done, after);
   }
   if (now === undefined) {
     const message = `${tool} apply succeeded, but the resulting state cannot be read.`;
     throw partialApplyError({ did: 'failed', cause: 'apply-failed', message, diagnostics: [] }, done, after);
   }
-  // Approved changes carry names and fingerprints only; the saved plan also has the values to show.
-  const detailed = new Map(described.map((change) => [change.address, change]));
-  const finished = new Set(done.done);
+  const notDone = new Set(done.notDone);
   return {
     changes: changes
-      .filter((change) => finished.has(change.address) || isNoWrite(change))
+      .filter(({ address }) => !notDone.has(address))
       .map((change) => detailed.get(change.address) ?? change),
     differs: [...done.notDone, ...unplannedAddresses(changes, result.finished)],
     outputs: outputsOfState(now.json),
@@ -71,17 +81,12 @@ export async function applyPlan(
   };
 }
 
-/**
- * The result of a plan without changes, if the tool would have nothing to save either.
- * @returns undefined if the plan must be applied.
- */
-export async function skipApply(job: StackContext, calls: Calls, file: string): Promise<ApplyResult | undefined> {
-  const pulled = await calls.pulledText();
-  const [saved, state] = [stateLeftAsIs(file, pulled), parseStateVersion(pulled ?? '')];
-  const now = saved && (readOutline(job, saved) ?? (await calls.showState()));
-  return (
-    now && state && { changes: [], differs: [], outputs: outputsOfState(now.json), state, resources: now.resources }
-  );
+/** The outputs and resources of a state that stays as it is. @throws ToolFailed `plan-failed` */
+export async function readUnchanged(job: StackContext, calls: Calls): Promise<ApplyResult> {
+  const now = readOutline(job, parseStateFile(await calls.pulledText())) ?? (await calls.showState());
+  if (!now)
+    throw new ToolFailed({ cause: 'plan-failed', message: `The state of ${job.work.root.path} cannot be read.` });
+  return { changes: [], differs: [], outputs: outputsOfState(now.json), resources: now.resources };
 }
 
 /** The tool refuses a plan file that was made from another state than the current one, so such a file needs no second `state pull`. */
@@ -95,12 +100,22 @@ async function rejectStaleState(calls: Calls, expected: StateVersion | undefined
   if (!sameState(expected, now)) throw staleStateError(now);
 }
 
-/** Older versions of OpenTofu reject `-var-file` next to a saved plan, before they do anything. */
-async function runApply({ stream }: Calls, file: string, varFiles: readonly string[]): Promise<StreamResult> {
-  const result = await stream(withVarFiles(applyArgs(file), varFiles));
-  return result.diagnostics.some(({ summary }) => summary === "Can't set variables when applying a saved plan")
-    ? stream(applyArgs(file))
-    : result;
+/** The tool checks variables before it does anything, so an apply that fails on them can be repeated. */
+async function runApply(
+  job: StackContext,
+  { stream }: Calls,
+  file: string,
+  varFiles: readonly string[],
+): Promise<StreamResult> {
+  const args = withVarFiles(applyArgs(file), varFiles);
+  const result = await stream(args);
+  const says = (text: string): boolean => result.diagnostics.some(({ summary }) => summary === text);
+  // Older versions of OpenTofu reject `-var-file` next to a saved plan.
+  if (says("Can't set variables when applying a saved plan")) return stream(applyArgs(file));
+  // The plan file holds no ephemeral value, and OpenTofu compares the others with what `inputs` or `terraform.tfvars` give.
+  const lacks = says('No value for required variable') || says('Mismatch between input and plan variable value');
+  const dropped = (lacks && !result.hasBegun && (await job.droppedVariables?.())) || [];
+  return dropped.length > 0 ? stream(args.toSpliced(1, 0, ...dropped)) : result;
 }
 
 /** Approvers saw the changes that the plan job reported, and that job ran untrusted code. The plan file itself must match those changes. */
@@ -123,9 +138,6 @@ const wasKilled = ({ end, diagnostics }: StreamResult): boolean =>
   end.end === 'exited'
     ? end.exit !== 1
     : diagnostics.every(({ severity, summary }) => severity !== 'error' || /operation cancel/i.test(summary));
-
-const isNoWrite = ({ type, actions }: StackChange): boolean =>
-  type === 'output' || actions.every((action) => action === 'read');
 
 /** Lists changes that the tool reported as finished but that are missing from the state, because they are recorded nowhere else. */
 function partialApplyError(

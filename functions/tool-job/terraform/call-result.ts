@@ -18,6 +18,8 @@ export interface StreamResult {
   readonly isQuiet: boolean;
   /** A plan reported a change or drift. */
   readonly hasChanges: boolean;
+  /** An apply has started on a resource. */
+  readonly hasBegun: boolean;
 }
 
 const maxDiagnostics = 1000;
@@ -30,7 +32,7 @@ export async function collectEvents(
 ): Promise<StreamResult> {
   const diagnostics: ToolDiagnostic[] = [];
   const finished = new Map<string, StackAction[]>();
-  let [isQuiet, hasChanges] = [true, false];
+  let [isQuiet, hasChanges, hasBegun] = [true, false, false];
   const provisioners = collectProvisionerOutput(log);
   const end = await run((line) => {
     const event = parseEvent(line);
@@ -48,6 +50,7 @@ export async function collectEvents(
       if (diagnostics.length < maxDiagnostics) diagnostics.push(event.diagnostic);
       return;
     }
+    hasBegun = true;
     provisioners.flush(event.address);
     if (event.event === 'provisioned') return log.append(event.message);
     log.append(`${event.address}: ${event.action} ${event.event}`);
@@ -55,7 +58,14 @@ export async function collectEvents(
   });
   provisioners.flush();
   if (end.end === 'exited') log.append(end.stderr);
-  return { end, diagnostics, finished, hasChanges, isQuiet: isQuiet && end.end === 'exited' && end.stderr === '' };
+  return {
+    end,
+    diagnostics,
+    finished,
+    hasChanges,
+    hasBegun,
+    isQuiet: isQuiet && end.end === 'exited' && end.stderr === '',
+  };
 }
 
 /** Builds the error for a failed command. @param what the command, such as `terraform plan`. */

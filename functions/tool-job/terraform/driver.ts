@@ -12,7 +12,7 @@ import { holdsInputSecret } from '../diagnostics/tool-log.ts';
 import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { type PlanBundle, unpackBundle } from '../stack/plan-bundle.ts';
 import { restoreFiles } from '../stack/plan-files.ts';
-import { applyPlan, skipApply } from './apply.ts';
+import { applyPlan, readUnchanged } from './apply.ts';
 import type { StreamResult } from './call-result.ts';
 import { type Calls, terraformCalls } from './calls.ts';
 import { rejectIgnoredFiles } from './ignored-files.ts';
@@ -124,15 +124,24 @@ export function terraformDriver(job: StackContext): StackDriver {
     const wanted = bundle?.plan.length === 0 ? await replan(approved) : approved;
     restoreFiles(job, bundle?.files ?? []);
     const isFresh = wanted.file === undefined;
-    const isIdle = isFresh && wanted.changes.length === 0 && !work.destroys;
     const planned = wanted.changes.map(({ address }) => address);
     valuesAfter = (state) => valuesAfterPartialApply(work, found, state, planned);
-    const applied =
-      (isIdle && (await skipApply(job, calls, planFile))) ||
-      (await applyPlan(job, calls, { file: planFile, isFresh, ...wanted }));
+    const applied = await applyPlan(job, calls, { file: planFile, isFresh, ...wanted }).catch(
+      async (error: unknown) => {
+        if (error instanceof ToolFailed && error.failure.unwritten) await discard();
+        throw error;
+      },
+    );
     if (!work.targeting?.target) valuesAfter = (state) => valuesOfState(work, state);
     if (work.destroys) await removeWorkspace();
     return applied;
+  }
+
+  /** A root without any state gets an empty one, because `terraform_remote_state` fails without it. */
+  async function leaveAsIs({ changes, state }: StackPlan): Promise<ApplyResult> {
+    if (state === undefined) return apply({ changes });
+    if (!work.targeting?.target) valuesAfter = (text) => valuesOfState(work, text);
+    return { ...(await readUnchanged(job, calls)), state };
   }
 
   /** An HCP workspace also holds variables, permissions and history, so it stays. */
@@ -155,5 +164,6 @@ export function terraformDriver(job: StackContext): StackDriver {
     discard,
     plan,
     apply,
+    leaveAsIs,
   };
 }

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { addressesOfPlan } from '../../../shared/iac/terraform/addresses.ts';
 import { planArgs, showArgs } from '../../../shared/iac/terraform/commands.ts';
 import { outputNamesOfPlan, outputsOfPlan } from '../../../shared/iac/terraform/outputs.ts';
+import { hasWrites } from '../../../shared/iac/values/compare-changes.ts';
 import { maxInputMiB } from '../../../shared/json/input-bytes.ts';
 import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/json/json-node.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
@@ -10,6 +11,7 @@ import { readAttributeUses } from '../../../shared/platform/terraform-modules.ts
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
+import { listStateOnly } from '../stack/list-state-only.ts';
 import { rejectMissingOutputs, rejectMissingTargets } from '../stack/validate.ts';
 import { adoptedEdits } from './adopted-edits.ts';
 import { callFailed, type StreamResult } from './call-result.ts';
@@ -18,6 +20,7 @@ import { warnOfFailedChecks } from './checks.ts';
 import { diffOf, jsonOf, type PlanDocument, readPlan } from './documents.ts';
 import { findEdits } from './find-edits.ts';
 import { withOutsideDrift } from './outside-drift.ts';
+import { stateOnlyIn } from './planned-state.ts';
 import type { SavePlan } from './saved-plan.ts';
 import { unchangedPlan } from './state-outline.ts';
 import { variableFiles } from './variable-files.ts';
@@ -58,17 +61,19 @@ export async function createPlan(
   if (unchanged) return { ...unchanged, ...(state === undefined ? {} : { state }), version };
   const refreshed = await withAdoptedEdits(job, calls, await showPlan(job, calls, file, 'plan-failed'));
   const shown = withOutsideDrift(job, refreshed, await calls.pulledText());
-  const { changes, drift, json } = shown;
+  const { drift, json } = shown;
+  const listed = listStateOnly(job, shown.changes, stateOnlyIn(file, await calls.pulledText(), shown.changes));
+  const { changes } = listed;
   if (work.destroys !== true) rejectUndeclaredVariables(work, json);
   rejectMissingOutputs(job, outputNamesOfPlan(json));
   rejectMissingTargets(job, changes, () => addressesOfPlan(json));
   // The apply of changes evaluates the checks again.
-  if (work.do === 'plan' || changes.length === 0) warnOfFailedChecks(job, result.diagnostics);
+  if (work.do === 'plan' || !hasWrites(changes)) warnOfFailedChecks(job, result.diagnostics);
   const bytes = changes.length === 0 ? undefined : save?.(readFileSync(file), json);
   return {
-    changes,
+    ...listed,
     ...diffOf(job, json, changes),
-    ...jsonOf(job, shown),
+    ...jsonOf(job, { ...shown, changes }),
     drift,
     ...(await findEdits(job, calls, refreshed)),
     ...(state === undefined ? {} : { state }),

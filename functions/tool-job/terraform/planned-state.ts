@@ -1,6 +1,8 @@
 /** Reads the copy of the state in a plan file, which saves tool processes. Where there is no readable copy, callers ask the tool. */
 import { readFileSync } from 'node:fs';
 import { isSameRecord, lastingPart, parseStateFile, type StateFile } from '../../../shared/iac/terraform/state-file.ts';
+import { stateOnlyChanges } from '../../../shared/iac/terraform/state-only.ts';
+import type { StackChange } from '../../../shared/model/iac/tool-work.ts';
 import { fingerprint } from '../../../shared/secrets/fingerprint.ts';
 import { fileInZip } from '../install/zip.ts';
 import type { StackContext } from '../stack/driver.ts';
@@ -26,6 +28,17 @@ export function stateLeftAsIs(planFile: string, pulled: string | undefined): Sta
   const saved = parseStateFile(pulled);
   const planned = saved && parseStateFile(plannedState(planFile));
   return planned && isSameRecord(saved, planned) ? saved : undefined;
+}
+
+/** Empty for a plan file without a readable copy of the state. */
+export function stateOnlyIn(
+  planFile: string,
+  pulled: string | undefined,
+  listed: readonly StackChange[],
+): StackChange[] {
+  const saved = parseStateFile(pulled);
+  const planned = saved && parseStateFile(plannedState(planFile));
+  return planned ? stateOnlyChanges(saved, planned, listed) : [];
 }
 
 /** See `StateFacts.content`. Undefined for a state that cannot be parsed. */

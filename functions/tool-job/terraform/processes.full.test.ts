@@ -108,7 +108,10 @@ describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
     const { observed = expect.fail() } = (await job(main, { ...applies, expects: 'none', asks: true })).outcome;
     const known = { ...applies, expects: stateId(observed), lastSeen: observed.content ?? expect.fail() };
     expect(await job(main, known)).toMatchObject({ calls: 'init plan', outcome: { did: 'applied', observed } });
-    const ordered = await job(main.replace('{}', '{ depends_on = [terraform_data.b] }'), known);
+    const ordered = await job(main.replace('{}', '{ depends_on = [terraform_data.b] }'), {
+      ...known,
+      listsStateOnly: true,
+    });
     expect([ordered.calls, saved()]).toEqual([
       'init plan state show apply state',
       expect.stringContaining('"dependencies"'),
@@ -119,12 +122,25 @@ describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
     expect(saved()).toBe(before);
   });
 
-  withTool('what changes no resource but belongs in the state is still saved', async () => {
+  withTool('what changes no resource but belongs in the state is saved only if the plan lists it', async () => {
     const { job, saved } = openRoot(tool);
     const main = (more: string) => `resource "terraform_data" "a" {}\nresource "terraform_data" "b" {\n${more}\n}\n`;
     await job(main(''), applies);
     const ordered = main('depends_on = [terraform_data.a]');
-    await job(ordered, applies);
+    const before = saved();
+    const left = await job(ordered, applies);
+    expect(left.outcome).toMatchObject({ changes: [], plan: { stateOnly: ['terraform_data.b (depends_on)'] } });
+    expect([left.calls, saved()]).toEqual(['init state plan show', before]);
+    expect((await job(ordered, { ...applies, listsStateOnly: true })).outcome).toMatchObject({
+      changes: [
+        {
+          address: 'terraform_data.b',
+          actions: ['update'],
+          shown: [{ path: 'depends_on', before: '', after: 'terraform_data.a' }],
+        },
+      ],
+      differs: [],
+    });
     expect(saved()).toContain('"dependencies"');
     await job(`${ordered}output "new" { value = 1 }`, applies);
     expect(saved()).toContain('"new"');

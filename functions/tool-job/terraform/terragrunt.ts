@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { byOwnBlock } from '../../../shared/iac/terraform/exclusion.ts';
 import {
@@ -5,8 +6,11 @@ import {
   terragruntArgs,
   terragruntEnvironment,
   terragruntVersionIn,
+  type Unit,
   unitIn,
 } from '../../../shared/iac/terraform/terragrunt.ts';
+import { hasWrites } from '../../../shared/iac/values/compare-changes.ts';
+import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
 import type { PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
@@ -15,13 +19,16 @@ import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
 import { terraformDriver } from './driver.ts';
 import { configurationFiles, removeMockOutputs } from './remove-mocks.ts';
+import { checkArguments, droppedVariables } from './terragrunt-arguments.ts';
 import { rejectExcludedUnit, unitExcluded } from './terragrunt-exclusion.ts';
 import { isUnit } from './terragrunt-units.ts';
 
 /** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
 export function terragruntDriver(job: StackContext): StackDriver {
   let engine: StackDriver;
+  let unit: Unit;
   let hadMocks = false;
+  let hasArguments = false;
   const explain = (error: unknown): Promise<never> =>
     Promise.reject(withTargetsRefused(hadMocks ? withMocksNamed(error, job) : error, job));
   async function prepare(approved?: PlanToApply): Promise<void> {
@@ -35,9 +42,21 @@ export function terragruntDriver(job: StackContext): StackDriver {
     // A destroy writes no input, and may need mocks once its dependency is gone.
     hadMocks = !job.work.destroys && removeMockOutputs(files);
     await rejectExcludedUnit(job, files);
-    engine = terraformDriver(await engineContext(job));
+    hasArguments = files.some((file) => readFileSync(file, 'utf8').includes('extra_arguments'));
+    unit = await readUnit(job);
+    engine = terraformDriver(engineContext(job, unit));
     await engine.version();
     await engine.prepare(approved);
+  }
+  async function plan(version: string): Promise<StackPlan> {
+    const created = await engine.plan(version).catch(explain);
+    const isScan = job.work.drift && !job.work.lock;
+    if (hasArguments && hasWrites(created.changes) && !isScan)
+      await checkArguments(job, unit).catch(async (error: unknown) => {
+        await engine.discard?.();
+        throw error;
+      });
+    return created;
   }
   return {
     async version() {
@@ -49,8 +68,9 @@ export function terragruntDriver(job: StackContext): StackDriver {
     prepare: (approved) => prepare(approved).catch(explain),
     readState: () => engine.readState(),
     discard: async () => engine.discard?.(),
-    plan: (version) => engine.plan(version).catch(explain),
+    plan,
     apply: (plan) => engine.apply(plan),
+    leaveAsIs: (plan) => engine.leaveAsIs(plan),
   };
 }
 
@@ -81,20 +101,25 @@ function withMocksNamed(error: unknown, { work, log }: StackContext): unknown {
   return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
 }
 
-async function engineContext(job: StackContext): Promise<StackContext> {
+async function readUnit(job: StackContext): Promise<Unit> {
   const { run, log } = job;
-  const { version: _ofTerragrunt, ...work } = job.work;
   const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: terragruntEnvironment });
   if (end.end === 'exited') log.append(end.stderr);
   const unit = isSuccess(end) ? unitIn(end.stdout.toString('utf8')) : undefined;
   if (unit === undefined) throw callFailed(end, 'init-failed', 'terragrunt info print');
   if (!unit.folder.includes('.terragrunt-cache')) await rejectUnevaluatedUnit(job, end);
+  return unit;
+}
+
+function engineContext(job: StackContext, unit: Unit): StackContext {
+  const { version: _ofTerragrunt, ...work } = job.work;
   return {
     ...job,
     root: unit.folder,
     work: { ...work, tool: unit.engine },
     run: throughTerragrunt(job, unit.folder),
     runsScripts: true,
+    droppedVariables: () => droppedVariables(job, unit),
   };
 }
 

@@ -4,6 +4,7 @@ import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
+import { notSavedNote } from '../../model/run/report.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { recordWaitEnded } from '../../store/approvals/stale-plans.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
@@ -64,7 +65,9 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const hasDependents = line.spec.dependants.length > 0;
   if (isDone && !hasDependents && isRecorded(job)) {
     await recordRelease(job);
-    return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
+    const { notSaved } = resolved.given;
+    const noted = notSaved === undefined ? {} : { notes: { [notSavedNote]: notSaved } };
+    return { result: { ...emptyResult, status: 'unchanged', ...noted, ...identityFields(job, false) } };
   }
   if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
     return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
@@ -130,7 +133,10 @@ async function applyIfAccepted(
   });
 }
 
-/** An unchanged stack still runs the tool once if its entry is missing, is an orphan, has another state, or lacks a current baseline for `when_changed`. */
+/**
+ * An unchanged stack still gets a job if its entry is missing, is an orphan, has another state, or lacks a current baseline for `when_changed`.
+ * That job plans again and only reads: a plan without changes is not applied, and one with changes was not approved.
+ */
 function isRecorded({ ledger, resolved, run }: StackApplyContext): boolean {
   const entry = entryOf(ledger, resolved.identity);
   const found = resolved.given.observed;

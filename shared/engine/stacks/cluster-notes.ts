@@ -1,14 +1,13 @@
+import { hasWrites } from '../../iac/values/compare-changes.ts';
 import type { KeptObject, TakenObject } from '../../model/iac/cluster-work.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
-import { clusterNotes } from '../../model/run/report.ts';
+import { clusterNotes, notSavedNote } from '../../model/run/report.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { listAddresses, mostAddresses } from './problem.ts';
 
-/**
- * What a plan in a cluster says besides its changes: which of them the server did not check, the hooks, and what stays.
- */
+/** What a plan says besides its changes: which of them the server did not check, the hooks, what only the state gets, and what stays. */
 export function planNotes(plan: Partial<StackPlan> & Pick<StackPlan, 'changes'>): Record<string, string> {
-  const { changes, unvalidated: why, hooks = [], notRun = [], kept = [], taken = [] } = plan;
+  const { changes, unvalidated: why, hooks = [], notRun = [], kept = [], taken = [], stateOnly = [] } = plan;
   const unchecked = changes.filter(({ unvalidated }) => unvalidated).map(({ address }) => address);
   const isAll = unchecked.length > mostRepeated && unchecked.length === changes.length;
   const reason = why === undefined ? '' : ` (${foreignText(why)})`;
@@ -22,6 +21,9 @@ export function planNotes(plan: Partial<StackPlan> & Pick<StackPlan, 'changes'>)
       notRun.length > 0 && {
         [clusterNotes.hooks]: `a rollback runs no hook or Job, and skips ${listAddresses(notRun)}`,
       }),
+    ...(stateOnly.length > 0 && {
+      [hasWrites(changes) ? 'also saved' : notSavedNote]: listAddresses(stateOnly),
+    }),
     ...(taken.length > 0 && { [clusterNotes.taken]: takenText(taken) }),
     ...(kept.length > 0 && { [clusterNotes.kept]: keptTexts(kept).join(', ') }),
   };

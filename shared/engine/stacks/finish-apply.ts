@@ -1,6 +1,6 @@
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { stackTools } from '../../iac/stack-tools.ts';
-import { createdAddresses, hasImports, unownedDeletions } from '../../iac/values/compare-changes.ts';
+import { createdAddresses, hasImports, hasWrites, unownedDeletions } from '../../iac/values/compare-changes.ts';
 import { stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import {
@@ -153,12 +153,6 @@ const planOf = ({ line }: StackApplyContext): string | undefined =>
 
 const serialBefore = ({ line, resolved }: StackApplyContext, plan: StackPlan | undefined): number | undefined =>
   (plan?.state ?? savedPlanOf(line.spec.approved ?? []) ?? resolved.given.observed)?.serial;
-
-const hasWrites = (changes: Applied['changes']): boolean =>
-  changes.some(
-    ({ actions, previousAddress }) =>
-      previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'),
-  );
 
 async function recordFailure(
   job: StackApplyContext,

@@ -226,6 +226,7 @@ async function buildToolWork(
   const { credentials, identities, tokens } = await accessOfRole(job, given, purpose);
   const secret = { ...secretVariables(job, given), ...credentials };
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
+  const isUnattended = !given.isProtected && !run.settings.gated && !isScan(run.kind);
   const others = [...nestedSecrets(stack), ...masks, ...(resolved.plannedCredentials ?? [])];
   return {
     format: 1,
@@ -248,6 +249,7 @@ async function buildToolWork(
     ...(given.releases && { releases: unwrapObjectKey(ports.keys, given.releases) }),
     ...(stack.backend ? { backendConfig: stack.backend.config } : {}),
     ...(purpose === 'plan' && !run.settings.gated ? { discardsPlan: true as const } : {}),
+    ...((isUnattended || given.targeting) && { listsStateOnly: true as const }),
     environment: { ...given.env, ...secret },
     ...(identities && { identities }),
     mask: [

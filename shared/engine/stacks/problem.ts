@@ -144,9 +144,10 @@ export const causesBeforeWrite: ReadonlySet<unknown> = new Set<ToolFailureCause>
 ]);
 
 /** Whether a failed job definitely wrote nothing. @param plansFirst the job was a combined plan and apply. */
-export function wroteNothing({ cause, done, planned }: ToolFailure, plansFirst: boolean): boolean {
+export function wroteNothing({ cause, done, planned, unwritten }: ToolFailure, plansFirst: boolean): boolean {
   if ((done ?? []).length > 0) return false;
   return (
+    unwritten === true ||
     causesBeforeWrite.has(cause) ||
     (plansFirst && causesInPlanOrApply.has(cause) && done === undefined && planned === undefined)
   );

@@ -108,6 +108,7 @@ const plan = z.object({
   outputs,
   version: text,
   unvalidated: text.optional(),
+  stateOnly: z.array(text).optional(),
   hooks: z.array(z.object({ address: text, events: z.array(text) })).optional(),
   taken: z.array(z.object({ address: text, from: text, removed: z.array(text) })).optional(),
   notRun: z.array(text).optional(),
@@ -162,6 +163,7 @@ const failure = z.object({
   notDone: z.array(text).optional(),
   unsavedState: z.string().optional(),
   killed: z.literal(true).optional(),
+  unwritten: z.literal(true).optional(),
   outputs: outputs.optional(),
   migrations: z
     .object({

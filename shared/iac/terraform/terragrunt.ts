@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
+import { tryParseJson } from '../../json/try-parse.ts';
 
 /** Retries are off because a saved plan is stale after a partial apply. The log level keeps the warning about mock outputs visible. */
 export const terragruntEnvironment: Readonly<Record<string, string>> = {
@@ -24,6 +25,8 @@ const unit = z.object({ terraform_binary: z.string(), working_dir: z.string() })
 
 export interface Unit {
   readonly engine: 'terraform' | 'tofu';
+  /** The engine's name or path. */
+  readonly binary: string;
   /** Where the engine runs, usually inside `.terragrunt-cache`. */
   readonly folder: string;
 }
@@ -34,10 +37,30 @@ export function unitIn(printed: string): Unit | undefined {
   return (
     data && {
       engine: basename(data.terraform_binary).includes('tofu') ? 'tofu' : 'terraform',
+      binary: data.terraform_binary,
       folder: data.working_dir,
     }
   );
 }
+
+const texts = z.array(z.string()).nullish();
+const extraArguments = z.object({
+  name: z.string(),
+  commands: z.array(z.string()),
+  arguments: texts,
+  required_var_files: texts,
+  optional_var_files: texts,
+  env_vars: z.record(z.string(), z.string()).nullish(),
+});
+const rendered = z.object({ terraform: z.object({ extra_arguments: z.record(z.string(), extraArguments) }) });
+
+export type ExtraArguments = z.infer<typeof extraArguments>;
+
+/** @param printed by `terragrunt render --json`, which sorts the blocks by name. `run_cmd` may print before it. */
+export const extraArgumentsIn = (printed: string): ExtraArguments[] =>
+  Object.values(
+    rendered.safeParse(tryParseJson(printed.trimEnd().split('\n').at(-1) ?? '')).data?.terraform.extra_arguments ?? {},
+  );
 
 /** The engine's own output of a command that prints JSON. Hooks, `run_cmd` and auto-init write to the same stream. */
 export function engineOutput(args: readonly string[], printed: Buffer): Buffer {

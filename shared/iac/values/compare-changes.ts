@@ -38,6 +38,12 @@ export function unapprovedAddresses(approved: readonly StackChange[], fresh: rea
 const isOnlyRead = ({ actions, previousAddress }: StackChange): boolean =>
   previousAddress === undefined && actions.every((action) => action === 'read');
 
+export const hasWrites = (changes: readonly StackChange[]): boolean =>
+  changes.some(
+    ({ actions, previousAddress }) =>
+      previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'),
+  );
+
 /** Addresses of newly created resources, excluding replacements. */
 export const createdAddresses = (changes: readonly StackChange[]): string[] =>
   changes.filter(({ type, actions }) => type !== 'output' && actions.join() === 'create').map(({ address }) => address);

@@ -14,6 +14,7 @@ import { reachable } from '../../model/config/reachable.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { notSavedNote } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import { type EncryptedArtifact, type LineSpec, type StackSpec, usesToolJob } from '../../model/run/run-line.ts';
@@ -94,12 +95,15 @@ export async function withStacks(
   const sharesBuilds =
     environmentPolicy(policy, run.environment).stacks?.shareBuilds !== false &&
     lines.filter(({ spec }) => isStackLine(spec)).length > 1;
-  const settings = { ...stackSpec(policy, run), ...(sharesBuilds && { sharesBuilds }) };
+  const settings = {
+    ...stackSpec(policy, run),
+    ...(sharesBuilds && { sharesBuilds }),
+    ...(isProtected(policy, run.environment) && ({ isProtected: true } as const)),
+  };
   const [earlier] = await together([readRunLines(ports.table, run.id), listEarlierStacks(ports, run.repository.id)]);
   const isInCluster = ({ adapter, op }: LineSpec): boolean =>
     stackOpOf(ports.registry.find(adapter, op))?.inCluster === true;
   const inCluster = lines.some(({ spec }) => isInCluster(spec)) && {
-    ...(isProtected(policy, run.environment) && ({ isProtected: true } as const)),
     ...(!environmentPolicy(policy, run.environment).drift.hidesWorkloads && ({ showsWorkloads: true } as const)),
     limits: await clusterLimits(ports.table, policy, run),
   };
@@ -115,6 +119,7 @@ export async function withStacks(
       (one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted),
     );
     const observed = spec.approved && states.get(spec.id);
+    const notSaved = spec.approved && before.get(spec.id)?.result?.notes?.[notSavedNote];
     const targeting = targetingOf(run, spec.id, before.get(spec.id));
     const inexact = traitsOf(run).hasReadOnlyAccess
       ? inexactInputs(policy, run.environment, secretsIn(spec.params))
@@ -126,7 +131,7 @@ export async function withStacks(
           ...settings,
           ...(inexact.length > 0 && { inexact }),
           ...(isInCluster(spec) && inCluster),
-          ...definedFields({ saved, observed, targeting, rollsBack: spec.rollsBack }),
+          ...definedFields({ saved, observed, notSaved, targeting, rollsBack: spec.rollsBack }),
         },
       },
       after,

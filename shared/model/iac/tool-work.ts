@@ -115,6 +115,8 @@ export interface ToolWork extends JobWork {
   readonly outputs?: { readonly named: readonly string[]; readonly used: readonly string[] };
   /** No later job will apply this plan, so it need not be saved. */
   readonly discardsPlan?: true;
+  /** A plan without other changes lists what it would save only in the state. Off where that would make the run wait. */
+  readonly listsStateOnly?: true;
   /** Whether to lock the state. Drift scans do not. */
   readonly lock: boolean;
   /** Whether to check for drift. Pulumi needs a separate refresh; a Terraform plan always includes it. */
@@ -283,6 +285,8 @@ export interface ToolFailure {
   readonly unsavedState?: string;
   /** The tool was killed during its apply, and had no chance to save its state. */
   readonly killed?: true;
+  /** The apply failed before its first step, and left the state as it was. */
+  readonly unwritten?: true;
   /** For a command: the declared outputs that it wrote before it ended. Unmasked. */
   readonly outputs?: Readonly<Record<string, StackOutput>>;
   /** For a command with `migrations`: how far each got. Absent if that is unknown. */
@@ -330,6 +334,8 @@ export interface StackPlan {
   readonly version: string;
   /** Why the changes marked `unvalidated` are, such as "the namespace does not exist yet". */
   readonly unvalidated?: string;
+  /** What the state lacks besides `changes`, such as "aws_instance.web (depends_on)". It is saved only together with a change. */
+  readonly stateOnly?: readonly string[];
   readonly hooks?: readonly Hook[];
   /** The addresses of the hooks and Jobs that a rollback skips. */
   readonly notRun?: readonly string[];

@@ -332,6 +332,9 @@ export const clusterNotes = {
 /** The note on a stack that its own configuration excludes. */
 export const excludedStackNote = 'excluded';
 
+/** The note on an unchanged stack whose state lacks an edit such as `depends_on`. */
+export const notSavedNote = 'not saved until the next change';
+
 /** The note that lists the outside edits which a line's apply has left in place. */
 export const notRevertedNote = 'not reverted';
 

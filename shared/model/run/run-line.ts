@@ -132,6 +132,8 @@ export interface StackSpec extends ToolMachine {
   readonly targeting?: Targeting;
   /** The state that the line's plan job found, carried over to the apply. */
   readonly observed?: StateFacts;
+  /** That job's note on what the state lacks. An unchanged stack may get no other job. */
+  readonly notSaved?: string;
   /** Environment → id of the backend that its `TF_CLI_ARGS_init` selects. Absent if no environment selects one. */
   readonly backends?: Readonly<Record<string, string>>;
   /** Plain-text environment variables. */
@@ -146,7 +148,7 @@ export interface StackSpec extends ToolMachine {
   /** The policy uses Conftest, so a plan for a protected environment keeps its JSON. */
   readonly keepsJson?: true;
   readonly clouds?: CloudAccess;
-  /** Set for a line in a cluster, if the policy protects the run's environment. */
+  /** The policy protects the run's environment. */
   readonly isProtected?: true;
   /** Images and replica counts are shown, besides what `show` lists. */
   readonly showsWorkloads?: true;

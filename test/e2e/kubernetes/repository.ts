@@ -50,7 +50,7 @@ export async function openRepository(policy: object = {}) {
   }
 
   return {
-    ...{ cluster, namespace, commit, run, path },
+    ...{ cluster, namespace, commit, run, path, team },
     get: (resource: string, group?: string) => cluster.api.get(path(resource, group)),
     kubectl: (args: string, ...objects: object[]) =>
       cluster.kubectl([...args.split(' '), `--namespace=${namespace}`], {

@@ -224,6 +224,7 @@ function driverOf(work: ToolWork, cluster: FakeCluster, newLineage: () => string
         throw new ToolFailed({ cause: 'state-moved', message: 'The release has a newer revision.' });
       return write(file === undefined ? wanted : JSON.parse(readFileSync(file, 'utf8'))[1]);
     },
+    leaveAsIs: async () => ({ changes: [], differs: [], resources: resources(), kept, ...current() }),
     restore: async ({ serial }) => write(cluster.releases.get(key)?.revisions[serial - 1] ?? {}),
   };
 }

@@ -66,8 +66,13 @@ export function helmDriver(job: NeighbourJob, openNeighbours: OpenNeighbours): S
 
   async function apply({ file, changes }: PlanToApply): Promise<ApplyResult> {
     const { saved, compared } = own ?? (await verified(unpackSaved(readFileSync(file ?? '')), changes));
-    if (!saved.next) return uninstallRelease(release, compared, changes);
-    if (changes.length > 0) return upgradeRelease(release, saved.next, compared, changes);
+    return saved.next
+      ? upgradeRelease(release, saved.next, compared, changes)
+      : uninstallRelease(release, compared, changes);
+  }
+
+  async function leaveAsIs(): Promise<ApplyResult> {
+    const { compared } = own as ReleasePlan;
     const { objects } = compared.contents;
     // An unchanged release waits only for the addresses that other lines use.
     const unchanged = { ...release, cluster: { ...release.cluster, waits: false } };
@@ -132,6 +137,7 @@ export function helmDriver(job: NeighbourJob, openNeighbours: OpenNeighbours): S
     readState: () => readState().catch(() => undefined),
     plan,
     apply: (approved) => apply(approved).finally(release.labelNamespaces),
+    leaveAsIs,
     restore: (to) => restoreRelease(release, to),
   };
 }

@@ -1,5 +1,6 @@
 import { importedAddresses } from '../../../../shared/iac/kubernetes/blocking.ts';
 import { manifestsOf } from '../../../../shared/iac/kubernetes/manifests/revisions.ts';
+import { addressOf } from '../../../../shared/iac/kubernetes/object.ts';
 import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StateVersion } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
@@ -34,6 +35,14 @@ export function manifestsDriver(job: NeighbourJob, openNeighbours: OpenNeighbour
       return planOf(session, own, version);
     },
     apply: async (plan) => applyCompared(session, own ?? (await compareApproved(session, plan)), plan.changes),
+    leaveAsIs: async ({ outputs, kept }) => ({
+      changes: [],
+      differs: [],
+      outputs,
+      resources: (own as Compared).applied.map(addressOf),
+      ...stateOf(session.records),
+      ...(kept && { kept }),
+    }),
     restore: (to) => restore(session, to),
   };
 }

@@ -3,10 +3,12 @@ import { importedAddresses, outsideEdits } from '../../../../shared/iac/kubernet
 import { inventoryRef } from '../../../../shared/iac/kubernetes/manifests/inventory.ts';
 import { addressOf, byAddress, type KubeObject, serializeObjects } from '../../../../shared/iac/kubernetes/object.ts';
 import { parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
+import { differences } from '../../../../shared/json/attribute-path.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { type StackChange, type StackPlan, stackKey } from '../../../../shared/model/iac/tool-work.ts';
 import type { PlanToApply } from '../../stack/driver.ts';
 import { rejectBlockedPlan } from '../../stack/in-cluster.ts';
+import { listStateOnly } from '../../stack/list-state-only.ts';
 import { changedSincePlan, type TakenContent } from '../objects/taken-content.ts';
 import { type Outputs, readOutputs } from '../rollout/outputs.ts';
 import { keptObject } from '../rollout/removal.ts';
@@ -41,7 +43,9 @@ export function planOf(session: Session, compared: Compared, version: string): S
   const { job, access, records } = session;
   const { plan, declared, live, removal, seesDrift } = compared;
   if (!seesDrift && !job.work.destroys) job.warn({ code: 'TOOL_WARNING', message: blindMessage(session) });
-  const changes = plan.changes.length > 0 ? plan.changes : inventoryChange(session, compared);
+  const shown = plan.changes.length > 0 ? plan.changes : inventoryChange(session, compared);
+  const listed = listStateOnly(job, shown, ownershipChanges(compared));
+  const { changes } = listed;
   const saved: SavedPlan = {
     location: access.location,
     manifests: serializeObjects(declared),
@@ -54,7 +58,7 @@ export function planOf(session: Session, compared: Compared, version: string): S
   const existing = declared.flatMap((one) => live.get(addressOf(one)) ?? []);
   return {
     ...plan,
-    changes,
+    ...listed,
     ...stateOf(records),
     saved: { bytes: Buffer.from(text).toString('base64'), sha256: sha256(text) },
     outputs: changes.length === 0 ? withRevision(session, readOutputs(session, existing)) : readOutputs(session, []),
@@ -67,6 +71,19 @@ const blindMessage = ({ records }: Session): string =>
   records.areSecretsForbidden
     ? 'This plan cannot see drift, because the Secret with the last revision cannot be read. Allow the credentials `get` on `secrets`.'
     : 'This plan cannot see drift or restore the last revision, because its Secret is missing or damaged. The next change that is applied writes a new one.';
+
+/** An object that stays as it is, although the files add or drop a field, changes its field managers. */
+function ownershipChanges({ written, declared, previous }: Compared): StackChange[] {
+  // `written` has the manifests without the fields that are left to controllers.
+  const [last, next] = [byAddress(previous), byAddress(declared)];
+  return written.flatMap(({ address, actions, live }): StackChange[] => {
+    if (actions.length > 0 || !last.has(address) || !live) return [];
+    const moved = differences(last.get(address), next.get(address)).some(
+      ({ before, after }) => before === undefined || after === undefined,
+    );
+    return moved ? [{ address, type: live.kind, actions: ['update'], paths: ['metadata.managedFields'] }] : [];
+  });
+}
 
 /**
  * A plan without changes is not applied. So the inventory is shown as the change when only it has to be written, as
