@@ -8,8 +8,9 @@ import { touchedAreas } from './touched.ts';
 test.each([
   ['functions/tool-job/terraform/apply.ts', ['stacks', 'released']],
   ['functions/tool-job/kubernetes/helm/rendering.ts', ['kubernetes', 'released']],
-  ['functions/tool-job/process/new.ts', ['kubernetes', 'stacks', 'released']],
-  ['functions/tool-job/run-job.ts', ['kubernetes', 'stacks', 'released']],
+  ['functions/tool-job/pulumi/plan.ts', ['pulumi', 'stacks', 'released']],
+  ['functions/tool-job/process/new.ts', ['kubernetes', 'pulumi', 'stacks', 'released']],
+  ['functions/tool-job/run-job.ts', ['kubernetes', 'pulumi', 'stacks', 'released']],
   ['functions/cli/init/ci/gitlab.ts', ['workflows', 'cli', 'released']],
   ['functions/github-webhook/handler.ts', ['installation', 'released']],
   ['infra/constructs/functions.ts', ['package', 'installation', 'released']],

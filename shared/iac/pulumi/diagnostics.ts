@@ -33,7 +33,7 @@ const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
 ];
 
 /** Unrecognized messages map to `failed`. */
-export const kindOf = (text: string): string => kinds.find(([, pattern]) => pattern.test(text))?.[0] ?? 'failed';
+const kindOf = (text: string): string => kinds.find(([, pattern]) => pattern.test(text))?.[0] ?? 'failed';
 
 const maxReported = 50;
 
