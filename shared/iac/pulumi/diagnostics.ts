@@ -20,7 +20,6 @@ const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
   ['pending-operations', /\bpending operations\b/i],
   ['protected', /\bcannot be deleted\sbecause it is protected\b|\bmarked for protection\b/],
   ['no-plugin', /\bno (?:resource|language|analyzer) plugin\b/],
-  ['unknown-flag', /\bunknown (?:shorthand )?flag\b/],
   ['missing-configuration', /\bmissing required configuration (?:variable|key)\b/i],
   ['runtime-missing', /\bexecutable file not found\b|\bcould not find \S+ on the \$PATH/],
   [
