@@ -96,7 +96,11 @@ export const exportArgs = (stack: string, { secrets }: { readonly secrets: boole
   ...(secrets ? ['--show-secrets'] : []),
 ];
 
-export const pulumiEnvironment: Readonly<Record<string, string>> = { PULUMI_SKIP_UPDATE_CHECK: 'true' };
+export const pulumiEnvironment: Readonly<Record<string, string>> = {
+  PULUMI_SKIP_UPDATE_CHECK: 'true',
+  // If the stack's settings name no key, each job would make its own, and could not read the secrets in another job's saved plan.
+  PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: 'true',
+};
 
 /** Makes a preview's `--json` emit events. The default single document does not identify drifted resources. */
 export const streamingEnvironment: Readonly<Record<string, string>> = {

@@ -19,10 +19,10 @@ const histories: Readonly<Record<string, readonly Step[]>> = {
   'protect and retainOnDelete': [
     { program: one(''), shows: ['Resource::a'] },
     { program: `// Only the source positions move.\n${one('')}` },
-    { program: one('protect: true'), shows: ['resourceOptions.protect: false → true'] },
+    { program: one('protect: true'), shows: ['resourceOptions.protect: "false" → "true"'] },
     {
       program: one('retainOnDelete: true', "text: 'two'"),
-      shows: ['resourceOptions.protect: true → false', 'resourceOptions.retainOnDelete: false → true', 'text'],
+      shows: ['resourceOptions.protect: "true" → "false"', 'resourceOptions.retainOnDelete: "false" → "true"', 'text'],
     },
     { program: '', shows: [/forget|not destroyed/] },
   ],
@@ -83,7 +83,7 @@ const histories: Readonly<Record<string, readonly Step[]>> = {
   ],
 };
 
-describe.skipIf(!hasPulumi()).concurrent('Lockkeeper writes what `pulumi up` writes, after an approval', () => {
+describe.skipIf(!hasPulumi())('Lockkeeper writes what `pulumi up` writes, after an approval', () => {
   it.for(Object.entries(histories))('%s', async ([, steps], context) => {
     const { expect } = context;
     const [team, alone] = [await openTeam(context), await openStack(scratchFolder(context.onTestFinished))];

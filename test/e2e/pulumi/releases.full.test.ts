@@ -9,7 +9,7 @@ const files = (a: string, b = 'one', options = ''): { program: string } => ({
 });
 const urn = (name: string): string => `urn:pulumi:prod::shop::pulumi-nodejs:dynamic:Resource::${name}`;
 
-describe.skipIf(!hasPulumi()).concurrent('with the real Pulumi', () => {
+describe.skipIf(!hasPulumi())('with the real Pulumi', () => {
   it('a resource is not deleted once its protection is released', async (context) => {
     const { stack, commit, release, run } = await openTeam(context);
     await stack.up(files('one'));
@@ -118,6 +118,6 @@ describe.skipIf(!hasPulumi()).concurrent('with the real Pulumi', () => {
     commit({ program: program('protect: true', 'refused') });
     const { text } = await approve(await run(2, 'apply'), 1);
     expect((await stack.state())['a']).toMatchObject({ protect: true });
-    expect(text).toMatch(/1 of 2 changes/);
+    expect(text).toContain(`failed done: ${urn('a')} not done: ${urn('b')}`);
   });
 });
