@@ -42,8 +42,8 @@ test('a missing resource is not offered to absorb or accept', () => {
 });
 
 test('a receiver gets every step, however many resources have drifted', () => {
-  const kinds = ['repair', 'apply', 'reconcile', 'refresh'] as const;
-  const remedies = Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`l${at}`, kinds[at % 4] as Remedy]));
+  const kinds = ['repair', 'apply', 'reconcile'] as const;
+  const remedies = Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`l${at}`, kinds[at % 3] as Remedy]));
   const { rows } = driftNotice(
     noticeOf(
       Object.keys(remedies).map((id) => lineOf(id)),
@@ -51,14 +51,11 @@ test('a receiver gets every step, however many resources have drifted', () => {
       { inCi: true },
     ),
   );
-  expect(rows.slice(6)).toEqual([
-    'and 15 more resources',
-    'To revert the drift in `l0`, `l4`, `l8` and others, select Repair on the dashboard.',
+  expect(rows.slice(7)).toEqual([
+    'and 14 more resources',
+    'To revert the drift in `l0`, `l3`, `l6` and others, select Repair on the dashboard.',
     expect.stringContaining('select Apply on the dashboard'),
     expect.stringContaining('run `lockkeeper drift reconcile l2 --env production --branch main`'),
-    expect.stringContaining(
-      '`pulumi refresh` on the stack, and then `lockkeeper apply --env production --branch main`',
-    ),
     expect.stringContaining('Run workflow'),
   ]);
 });

@@ -21,6 +21,8 @@ import { pulumiDriver } from './driver.ts';
 export interface PulumiFixture {
   /** The command lines of all jobs so far. */
   readonly calls: string[];
+  /** The warnings of all jobs so far. */
+  readonly warnings: string[];
   readonly backend: () => Backend;
   /** Sets the project's `resources` and `outputs`. */
   program(written: object): void;
@@ -46,6 +48,7 @@ export function openPulumiFixture(): PulumiFixture {
   const backend = () => openBackend(states);
   backend().write('dev', { resources: [], outputs: {}, pending: [] });
   const calls: string[] = [];
+  const warnings: string[] = [];
   let jobs = 0;
 
   let log = createToolLog(usual);
@@ -64,7 +67,7 @@ export function openPulumiFixture(): PulumiFixture {
       folder: own,
       began: '2026-11-30T20:00:00.000Z',
       log,
-      warn: () => undefined,
+      warn: ({ message }) => void warnings.push(message),
       run: inThisProcess({ folder: source, environment: work.environment, calls }),
     };
     return pulumiDriver(place);
@@ -72,6 +75,7 @@ export function openPulumiFixture(): PulumiFixture {
 
   const fixture: PulumiFixture = {
     calls,
+    warnings,
     backend,
     program: (written) =>
       writeFileSync(join(source, 'Pulumi.yaml'), JSON.stringify({ name: 'shop', runtime: 'yaml', ...written })),

@@ -7,6 +7,7 @@ const three = {
   resources: { a: bucket({ key: 'a', size: 1 }), 'b.v2': bucket({ key: 'b', of: '${a.id}' }), c: bucket({ key: 'c' }) },
   outputs: { url: '${a.id}', said: 'hello' },
 };
+const resized = { ...three, resources: { ...three.resources, a: bucket({ key: 'a', size: 2 }) } };
 
 describe('the Pulumi driver', () => {
   it('plans, applies the saved plan, and then finds no changes', async () => {
@@ -106,15 +107,16 @@ describe('the Pulumi driver', () => {
     expect(fixture.log()).not.toContain('CANARY-rotated-2');
   });
 
-  it('reports drift without values after the preview, and does not revert it', async () => {
+  it('reports drift without values for a recheck, and does not revert it', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
+    fixture.program(resized);
     fixture.edit('a', { size: 7 });
     fixture.edit('c', undefined);
     fixture.calls.length = 0;
     const plan = await fixture.plan({ drift: true });
-    expect(plan.changes).toEqual([]);
+    expect(plan.changes).toMatchObject([{ address: demo('a'), actions: ['update'] }]);
     expect(plan.drift.map(({ status, address }) => `${status} ${address}`).sort()).toEqual([
       `drifted ${demo('a')}`,
       `in-sync ${demo('b.v2')}`,
@@ -128,9 +130,30 @@ describe('the Pulumi driver', () => {
     });
     expect(JSON.stringify(plan.drift)).not.toContain('7,');
     expect(fixture.calls.slice(2, 4)).toEqual([
-      'preview --json --non-interactive --color never --stack dev --save-plan',
+      'preview --json --non-interactive --color never --stack dev --save-plan --event-log --show-sames --show-replacement-steps',
       'refresh --preview-only --json --non-interactive --color never --stack dev',
     ]);
+  });
+
+  it('reads nothing for a recheck if the plan changes no existing resource', async () => {
+    const fixture = openPulumiFixture();
+    fixture.program(three);
+    expect((await fixture.plan({ drift: true })).changes).not.toEqual([]);
+    expect(fixture.calls.filter((call) => call.startsWith('refresh'))).toEqual([]);
+  });
+
+  it('retries only the changed resources for a recheck, and warns if one stays unread', async () => {
+    const fixture = openPulumiFixture();
+    fixture.program(three);
+    await fixture.planAndApply();
+    fixture.program(resized);
+    fixture.mischief({ unreadable: ['c'], unreached: ['a', 'b.v2'] });
+    await fixture.plan({ drift: true });
+    expect(fixture.calls.flatMap((call) => call.split('--target ').slice(1))).toEqual([demo('a')]);
+    expect(fixture.warnings).toEqual([]);
+    fixture.mischief({ unreadable: ['a'] });
+    await fixture.plan({ drift: true });
+    expect(fixture.warnings).toEqual([expect.stringContaining('may have missed an outside edit')]);
   });
 
   it('refreshes for a repair only if the check finds drift', async () => {
@@ -165,7 +188,7 @@ describe('the Pulumi driver', () => {
     await fixture.apply(plan, repair);
     const knownEdits = afterApply(plan.edits ?? [], plan.changes);
     const drifted = async (more: object) =>
-      (await fixture.plan({ drift: true, ...more })).drift
+      (await fixture.plan({ ...repair, ...more })).drift
         .filter(({ status }) => status !== 'in-sync')
         .map(({ address, attributes }) => [address, attributes?.map(({ path }) => path)]);
 
@@ -194,7 +217,7 @@ describe('the Pulumi driver', () => {
     await fixture.planAndApply();
     fixture.edit('c', { key: 'other' });
     fixture.mischief({ unreadable: ['a'], unreached: ['b.v2', 'c'] });
-    const { drift } = await fixture.plan({ drift: true });
+    const { drift } = await fixture.plan({ drift: true, refresh: true });
     expect(
       Object.fromEntries(drift.map(({ address, status, unobserved }) => [address, unobserved?.reason ?? status])),
     ).toEqual({
@@ -221,8 +244,8 @@ describe('the Pulumi driver', () => {
     fixture.program(three);
     await fixture.planAndApply();
     fixture.mischief({ plays: { refresh } });
-    for (const more of [{ drift: true }, { drift: true, refresh: true }, { drift: true, lock: false }] as const) {
-      const failed = await fixture.failure(fixture.plan(more));
+    for (const lock of [true, false]) {
+      const failed = await fixture.failure(fixture.plan({ drift: true, refresh: true, lock }));
       expect(failed).toMatchObject({
         cause: 'plan-failed',
         message: 'Cannot check for drift: Pulumi could not read the live resources.',
@@ -232,6 +255,10 @@ describe('the Pulumi driver', () => {
         Array(3).fill(['recorded', 'state', 'refresh']),
       );
     }
+    // A recheck goes on, with a warning.
+    fixture.program(resized);
+    expect(await fixture.plan({ drift: true })).toMatchObject({ changes: [{ address: demo('a') }], drift: [] });
+    expect(fixture.warnings).toEqual([expect.stringContaining('may have missed an outside edit')]);
   });
 
   it('skips the drift check after a failed preview and reports the recorded state', async () => {
@@ -394,16 +421,6 @@ describe('the Pulumi driver', () => {
       plays: { up: { stderr: 'error: [409] Conflict: Another update is currently in progress.\n', exit: 255 } },
     });
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({ cause: 'busy', lock: {} });
-  });
-
-  it('relies on a fresh preview if Pulumi cannot save plans', async () => {
-    const fixture = openPulumiFixture();
-    fixture.program(three);
-    fixture.mischief({ unknownFlags: ['--save-plan'] });
-    const plan = await fixture.plan();
-    expect(plan.saved).toBeUndefined();
-    expect(await fixture.apply(plan)).toMatchObject({ differs: [] });
-    expect(fixture.calls.find((call) => call.startsWith('up'))).not.toContain('--plan');
   });
 
   it.each([

@@ -38,6 +38,7 @@ test('without approval, one job previews and updates the stack and returns its o
   self.program('two', 'net', program(1));
   const again = await self.harness.release(7, 'two', lines);
   expect(await self.harness.statuses(again.id)).toMatchObject({ net: 'unchanged' });
+  expect(self.calls.filter((call) => call.startsWith('up'))).toHaveLength(1);
 });
 
 test('an approved update follows its saved plan after a fresh preview', async () => {
@@ -50,7 +51,9 @@ test('an approved update follows its saved plan after a fresh preview', async ()
   expect(await answer(self.harness, run)).toMatchObject({ phase: 'done', outcome: 'complete' });
   expect(self.backend().world()).toMatchObject({ a: { size: 1 }, b: {} });
   const last = self.calls.filter((call) => /^(preview|up)/.test(call));
-  expect(last.at(-2)).toBe('preview --json --non-interactive --color never --stack dev');
+  expect(last.at(-2)).toBe(
+    'preview --json --non-interactive --color never --stack dev --save-plan --event-log --show-sames --show-replacement-steps',
+  );
   expect(last.at(-1)).toBe('up --yes --json --non-interactive --color never --stack dev --plan');
 });
 
@@ -64,8 +67,9 @@ test('a change after approval stops the update and needs a new approval', async 
   other.backend().write('dev', self.backend().read('dev') ?? { resources: [], outputs: {}, pending: [] });
   const state = await answer(other.harness, run);
   expect(state).toMatchObject({ round: 2 });
-  // An update without changes records the existing stack.
+  // The new plan has no changes, so the existing stack is recorded without an update.
   expect(other.backend().world()).toEqual({});
+  expect(other.calls.filter((call) => call.startsWith('up'))).toEqual([]);
 });
 
 test('I1: no stack value is stored, including an old secret quoted in a plan violation', async () => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { parsePreviewOutput } from './preview.ts';
 import { event, line, preview, recording, root, stream, summary, urn } from './pulumi.fixture.ts';
 
-const lines = (output: Uint8Array, saved?: Uint8Array): string[] => preview(output, {}, saved).changes.map(line);
+const lines = (output: Uint8Array): string[] => preview(output).changes.map(line);
 
 describe('a Pulumi preview', () => {
   it.each([
@@ -37,33 +38,9 @@ describe('a Pulumi preview', () => {
     expect(lines(recording(name))).toEqual(expected);
   });
 
-  it('in document form needs the saved plan for the replacement order', () => {
-    const document = JSON.parse(recording('preview-replace.json').toString());
-    document.steps = document.steps.filter(
-      (step: { urn: string; op: string }) => step.op !== 'replace' || step.urn.endsWith('::alpha'),
-    );
-    document.changeSummary.replace = 1;
-    const alone = Buffer.from(JSON.stringify(document));
-    expect(() => lines(alone)).toThrow('has no create and delete steps');
-    const saved = {
-      manifest: {},
-      resourcePlans: {
-        'urn:pulumi:dev::drift-demo::pulumi-nodejs:dynamic:Obj::alpha': {
-          steps: ['delete-replaced', 'replace', 'create-replacement'],
-        },
-      },
-    };
-    expect(lines(alone, Buffer.from(JSON.stringify(saved)))[0]).toBe(
-      'delete+create pulumi-nodejs:dynamic:Obj::alpha id!',
-    );
-  });
-
-  it('yields the same changes and fingerprints from a stream and a document', () => {
-    const [streamed, whole] = [
-      preview(recording('preview-replace.ndjson')),
-      preview(recording('preview-replace.json'), {}, recordedPlan()),
-    ];
-    expect(whole.changes).toEqual(streamed.changes);
+  it('refuses a document that lacks a change of the events', () => {
+    const [events, document] = [recording('preview-replace.ndjson'), recording('preview-noop.json')];
+    expect(() => preview(events, {}, { document: parsePreviewOutput(document) })).toThrow('counts more');
   });
 
   it('keeps both orders of a replacement apart', () => {
@@ -250,12 +227,3 @@ describe('a Pulumi preview', () => {
     }
   });
 });
-
-/** Builds a saved plan for this preview, because the recorded one belongs to another. */
-function recordedPlan(): Buffer {
-  const steps = ['delete-replaced', 'replace', 'create-replacement'];
-  const names = ['alpha', 'secretive'].map((name) => `urn:pulumi:dev::drift-demo::pulumi-nodejs:dynamic:Obj::${name}`);
-  return Buffer.from(
-    JSON.stringify({ manifest: {}, resourcePlans: Object.fromEntries(names.map((name) => [name, { steps }])) }),
-  );
-}
