@@ -423,6 +423,34 @@ describe('the Pulumi driver', () => {
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({ cause: 'busy', lock: {} });
   });
 
+  it('previews again as events if the document crashes Pulumi, and warns of the options that it cannot show', async () => {
+    const fixture = openPulumiFixture();
+    fixture.program({ resources: { a: bucket({ size: 1 }) } });
+    await fixture.planAndApply();
+    fixture.program({ resources: { a: bucket({ size: 1 }, { protect: true }) } });
+    const usual = await fixture.plan();
+    expect(fixture.warnings).toEqual([]);
+    fixture.mischief({ documentCrashes: true });
+
+    const plan = await fixture.plan();
+    expect(plan.changes).toMatchObject([{ address: demo('a'), paths: ['resourceOptions.protect'] }]);
+    expect(plan.changes).toEqual(usual.changes);
+    expect(fixture.warnings).toEqual([expect.stringContaining('Pulumi crashed while it listed the resource options')]);
+    expect(await fixture.apply(plan)).toMatchObject({ changes: plan.changes, differs: [] });
+    expect(fixture.backend().read('dev')?.resources).toMatchObject([{ protect: true }]);
+  });
+
+  it('reports the error of a preview that fails again after its document crashed', async () => {
+    const fixture = openPulumiFixture();
+    fixture.program(three);
+    fixture.mischief({ documentCrashes: true, fails: { 'preview:c': 'it fails' } });
+    expect(await fixture.failure(fixture.plan())).toMatchObject({
+      cause: 'plan-failed',
+      diagnostics: [{ kind: 'failed', address: demo('c') }],
+    });
+    expect(fixture.warnings).toEqual([]);
+  });
+
   it.each([
     ['up-violates-plan.json', 'violates-plan'],
     ['up-plan-already-applied.json', 'expected-change-not-seen'],

@@ -33,7 +33,8 @@ class CliError extends Error {
 /**
  * A fake Pulumi CLI. It keeps state and live resources in a folder (`PULUMI_BACKEND_URL=file://…`), runs small YAML programs, and imitates the
  * recorded output of Pulumi 3.259.0 (checked by `fake.test.ts`). The backend's `mischief` configures failures.
- * Its only resource option in the state is `retainOnDelete`. The night's area `pulumi` tests the rest with Pulumi itself.
+ * Its only resource options in the state are `retainOnDelete` and `protect`, which it does not enforce.
+ * The night's area `pulumi` tests the rest with Pulumi itself.
  * @returns the exit status.
  */
 export async function fakePulumi(call: FakeCall): Promise<number> {
@@ -83,7 +84,7 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
       stdout,
       `${JSON.stringify(second === 'export' ? exported(state, args) : outputs(state, args), null, 4)}\n`,
     );
-  const project = projectIn(call.folder, stack);
+  const project = projectIn(call.folder, stack, backend.world());
   if (project === undefined) throw new CliError('no Pulumi.yaml project file found');
   if (name === 'config') return configured(call, project, stack);
   const run: Run = { call, backend, project, stack, state };
@@ -203,6 +204,10 @@ function previewed(run: Run, destroys: boolean): number {
     if (call.environment['PULUMI_DEBUG_COMMANDS'] !== 'true') throw new CliError('unknown flag: --event-log');
     const logging = { ...run, call: { ...call, stdout: (text: string) => appendFileSync(log, text) } };
     reportPreview(run, tellerOf(logging, 'stream', true), steps, state, { destroys });
+  }
+  if (run.backend.mischief.documentCrashes && streams(call) === 'document') {
+    call.stderr('panic: attempt to encrypt a secret with the panic crypter\n');
+    return 1;
   }
   const fault = reportPreview(run, tellerOf(run, streams(call), true), steps, state, { destroys });
   const file = flagValue(call.args, '--save-plan');
@@ -351,29 +356,32 @@ function done(
   const name = nameOf(step.urn);
   if (step.op === 'replace') return { next: state };
   if (step.op === 'same') {
-    const withOption = ({ retainOnDelete: _, ...one }: Recorded): Recorded =>
-      step.retains === true ? { ...one, retainOnDelete: true } : one;
-    const resources = state.resources.map((one) => (one.urn === step.urn && !one.delete ? withOption(one) : one));
+    const withOptions = ({ retainOnDelete: _, protect: __, ...one }: Recorded): Recorded => ({
+      ...one,
+      ...step.options,
+    });
+    const resources = state.resources.map((one) => (one.urn === step.urn && !one.delete ? withOptions(one) : one));
     return { next: { ...state, resources } };
   }
-  if (step.op === 'delete' || step.op === 'delete-replaced') {
+  if (['delete', 'delete-replaced', 'discard'].includes(step.op)) {
     const { [name]: _, ...rest } = world;
     const gone = state.resources.filter((one) => !(one.urn === step.urn && one.id === step.old?.id));
-    if (step.retains !== true && step.custom && !gone.some(({ urn }) => urn === step.urn)) backend.setWorld(rest);
+    const isKept = step.old?.retainOnDelete || step.old?.external;
+    if (!isKept && step.custom && !gone.some(({ urn }) => urn === step.urn)) backend.setWorld(rest);
     return { next: { ...state, resources: gone } };
   }
   const inputs = step.inputs ?? {};
-  const id = step.op === 'update' ? (step.old?.id ?? name) : `${name}-${state.resources.length + 1}`;
+  const id = step.op === 'update' || step.read ? (step.old?.id ?? name) : `${name}-${state.resources.length + 1}`;
   const recorded = {
     urn: step.urn,
     type: step.type,
     custom: step.custom,
     id: step.custom ? id : '',
     inputs,
-    outputs: inputs,
+    outputs: step.read ?? inputs,
   };
-  const made: Recorded = { ...recorded, ...(step.retains === true ? { retainOnDelete: true } : {}) };
-  if (step.custom) backend.setWorld({ ...world, [name]: inputs });
+  const made: Recorded = { ...recorded, ...step.options, ...(step.read && { external: true }) };
+  if (step.custom && !step.read) backend.setWorld({ ...world, [name]: inputs });
   const others = state.resources.map((one) =>
     one.urn === step.urn && step.op === 'create-replacement' ? { ...one, delete: true } : one,
   );

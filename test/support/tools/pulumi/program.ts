@@ -2,13 +2,16 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { type Property, secret } from './property.ts';
+import type { Options, Properties } from './stack.ts';
 
 /** A resource as the program asks for it. */
 export interface Wanted {
   readonly name: string;
   readonly type: string;
   readonly inputs: Readonly<Record<string, Property>>;
-  readonly retains: boolean;
+  readonly options: Options;
+  /** The live values, if the program only reads the resource. */
+  readonly read?: Properties;
   readonly deletesFirst: boolean;
   readonly component: boolean;
 }
@@ -23,7 +26,10 @@ export interface Project {
 interface Written {
   readonly name: string;
   readonly resources?: Readonly<
-    Record<string, { type: string; properties?: Record<string, unknown>; options?: Record<string, boolean> }>
+    Record<
+      string,
+      { type: string; get?: object; properties?: Record<string, unknown>; options?: Record<string, boolean> }
+    >
   >;
   readonly outputs?: Readonly<Record<string, unknown>>;
 }
@@ -31,18 +37,26 @@ interface Written {
 /** `acme/shop/dev` has the settings file of `dev`. */
 const settingsFile = (folder: string, stack: string): string => join(folder, `Pulumi.${stack.split('/').at(-1)}.yaml`);
 
-/** The project in a folder, in the manner of Pulumi's own YAML: `${config.<name>}`, `${<resource>.<property>}` and `fn::secret`. */
-export function projectIn(folder: string, stack: string): Project | undefined {
+/** The project in a folder, in the manner of Pulumi's own YAML: `${config.<name>}`, `${<resource>.<property>}`, `fn::secret` and `get`. */
+export function projectIn(
+  folder: string,
+  stack: string,
+  live: Readonly<Record<string, Properties>>,
+): Project | undefined {
   const file = join(folder, 'Pulumi.yaml');
   if (!existsSync(file)) return undefined;
   const written = parse(readFileSync(file, 'utf8')) as Written;
   const config = configIn(folder, stack, written.name);
   const resources = Object.entries(written.resources ?? {}).map(
-    ([name, { type, properties = {}, options = {} }]): Wanted => ({
+    ([name, { type, get, properties = {}, options = {} }]): Wanted => ({
       name,
       type,
       inputs: filled(properties, config) as Record<string, Property>,
-      retains: options['retainOnDelete'] === true,
+      options: {
+        ...(options['retainOnDelete'] && { retainOnDelete: true }),
+        ...(options['protect'] && { protect: true }),
+      },
+      ...(get && { read: live[name] ?? {} }),
       deletesFirst: options['deleteBeforeReplace'] === true,
       component: options['component'] === true,
     }),

@@ -127,7 +127,7 @@ function metadata(step: Step, made?: Recorded): object {
         id: made?.id ?? '',
         inputs: made?.inputs ?? step.inputs ?? {},
         outputs: made?.outputs ?? {},
-        ...(step.retains === true && { retainOnDelete: true }),
+        ...step.options,
       });
   return {
     op: step.op,
@@ -141,16 +141,17 @@ function metadata(step: Step, made?: Recorded): object {
   };
 }
 
-const removes = (op: string): boolean => op === 'delete' || op === 'delete-replaced';
+const removes = (op: string): boolean => ['delete', 'delete-replaced', 'discard'].includes(op);
 
 function stateAt(urn: string, state: Partial<Recorded>): object {
-  const { custom, id = '', inputs = {}, outputs = {}, retainOnDelete, delete: left } = state;
+  const { custom, id = '', inputs = {}, outputs = {}, retainOnDelete, protect, delete: left } = state;
   return {
     type: urn.split('::')[2]?.split('$').at(-1),
     urn,
     ...(custom === true ? { custom } : {}),
     ...(left === true ? { delete: left } : {}),
     ...(retainOnDelete === true ? { retainOnDelete } : {}),
+    ...(protect && { protect }),
     id,
     parent: '',
     inputs: wrapped(inputs as Property),
@@ -160,12 +161,22 @@ function stateAt(urn: string, state: Partial<Recorded>): object {
 }
 
 function documentStep(step: Step): object {
-  const state = ({ urn, id = '', inputs = {}, outputs, retainOnDelete }: Partial<Recorded>): object => ({
+  const state = ({
+    urn,
+    id = '',
+    inputs = {},
+    outputs,
+    retainOnDelete,
+    protect,
+    external,
+  }: Partial<Recorded>): object => ({
     urn,
     custom: step.custom,
     ...(id === '' ? {} : { id }),
     type: step.type,
     ...(retainOnDelete === true && { retainOnDelete }),
+    ...(protect && { protect }),
+    ...(external && { external }),
     inputs: blinded(inputs as Property),
     ...(outputs === undefined ? {} : { outputs: blinded(outputs as Property) }),
   });
@@ -176,7 +187,7 @@ function documentStep(step: Step): object {
     ...(removes(step.op)
       ? {}
       : {
-          newState: state({ urn: step.urn, inputs: step.inputs ?? {}, ...(step.retains && { retainOnDelete: true }) }),
+          newState: state({ urn: step.urn, inputs: step.inputs ?? {}, ...step.options, external: step.op === 'read' }),
         }),
     ...(step.keys === undefined ? {} : { replaceReasons: step.keys }),
     detailedDiff: null,

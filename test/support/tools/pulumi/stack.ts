@@ -4,8 +4,14 @@ import type { Property } from './property.ts';
 
 export type Properties = Readonly<Record<string, Property>>;
 
+/** The resource options that the fake keeps in the state. */
+export interface Options {
+  readonly retainOnDelete?: boolean;
+  readonly protect?: boolean;
+}
+
 /** A resource as the state records it. */
-export interface Recorded {
+export interface Recorded extends Options {
   readonly urn: string;
   readonly type: string;
   readonly custom: boolean;
@@ -13,7 +19,8 @@ export interface Recorded {
   readonly inputs: Properties;
   readonly outputs: Properties;
   readonly delete?: boolean;
-  readonly retainOnDelete?: boolean;
+  /** The program only reads the resource. */
+  readonly external?: boolean;
 }
 
 export interface StackState {
@@ -45,6 +52,8 @@ export interface PulumiFaults {
   readonly meanwhile?: { readonly before: string; readonly name: string; readonly outputs: Properties };
   /** A resource to omit from update events. */
   readonly omits?: string;
+  /** A preview crashes while it prints its document. */
+  readonly documentCrashes?: boolean;
   readonly passphrase?: string;
 }
 

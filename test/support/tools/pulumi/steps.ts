@@ -1,6 +1,6 @@
 import type { Project, Wanted } from './program.ts';
 import { isSecret, type Property, unknown } from './property.ts';
-import type { Properties, Recorded, StackState } from './stack.ts';
+import type { Options, Properties, Recorded, StackState } from './stack.ts';
 
 /** One step, as the engine of Pulumi takes it. */
 export interface Step {
@@ -10,7 +10,9 @@ export interface Step {
   readonly custom: boolean;
   readonly old?: Recorded;
   readonly inputs?: Properties;
-  readonly retains?: boolean;
+  readonly options?: Options;
+  /** What a read returns. */
+  readonly read?: Properties;
   readonly keys?: readonly string[];
 }
 
@@ -48,12 +50,11 @@ function allSteps(project: Project, stack: string, state: StackState, destroys: 
   );
   const gone = [...left].reverse().map(
     (old): Step => ({
-      op: old.delete === true ? 'delete-replaced' : 'delete',
+      op: old.delete === true ? 'delete-replaced' : old.external ? 'discard' : 'delete',
       urn: old.urn,
       type: old.type,
       custom: old.custom,
       old,
-      ...(old.retainOnDelete === undefined ? {} : { retains: old.retainOnDelete }),
     }),
   );
   return [...made, ...made.flatMap(deletedLater), ...gone];
@@ -65,7 +66,8 @@ function stepsOf(one: Wanted, stack: string, project: Project, state: StackState
   const urn = urnOf(stack, project.name, one.type, one.name);
   const old = state.resources.find((recorded) => recorded.urn === urn && recorded.delete !== true);
   const inputs = linked(one.inputs, project, stack, state) as Properties;
-  const step = { urn, type: one.type, custom: !one.component, inputs, retains: one.retains };
+  const step = { urn, type: one.type, custom: !one.component, inputs, options: one.options };
+  if (one.read) return [{ op: 'read', ...step, read: one.read, ...(old && { old }) }];
   if (old === undefined) return [{ op: 'create', ...step }];
   const keys = Object.keys({ ...old.inputs, ...inputs }).filter(
     (key) => JSON.stringify(old.outputs[key] ?? old.inputs[key]) !== JSON.stringify(inputs[key]),
@@ -91,6 +93,7 @@ export function linked(value: Property, project: Project, stack: string, state: 
     const [, name, property] = /^\$\{([^.}]+)\.([^}]+)\}$/.exec(value) ?? [];
     const one = project.resources.find((resource) => resource.name === name);
     if (name === undefined || property === undefined || one === undefined) return value;
+    if (one.read) return one.read[property] ?? null;
     const recorded = state.resources.find(
       ({ urn, delete: old }) => urn === urnOf(stack, project.name, one.type, one.name) && old !== true,
     );
