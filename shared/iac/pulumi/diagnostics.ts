@@ -77,7 +77,7 @@ const addressIn = (urn: string | undefined, message: string): string | undefined
 
 /** Extracts only the first property of a plan violation, because the text after it contains values. */
 const pathIn = (message: string): string | undefined =>
-  /\bviolates plan: properties changed: (?:~~|\+\+|--)([\w$./:-]{1,200})\[/.exec(message)?.[1];
+  /\bviolates plan: properties changed: [=+~-]{2}([\w$./:-]{1,200})\[/.exec(message)?.[1];
 
 export function causeOf(diagnostics: readonly Diagnostic[], defaultCause: ToolFailureCause): ToolFailureCause {
   const has = (kind: string): boolean => diagnostics.some((one) => one.severity === 'error' && one.kind === kind);
