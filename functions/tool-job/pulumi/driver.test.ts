@@ -231,7 +231,7 @@ describe('the Pulumi driver', () => {
   it.each([
     [
       'a stream with missing events',
-      { stdout: recording('refresh-drift.ndjson').replace(/^.*"sequence":13.*\n/m, ''), exit: 0 },
+      { stdout: recording('refresh-drift.ndjson').replace(/^.*"op":"update".*\n/m, ''), exit: 0 },
     ],
     [
       'a stream without a summary',
@@ -299,9 +299,7 @@ describe('the Pulumi driver', () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     const plan = await fixture.plan();
-    const up = recording('up.json')
-      .replaceAll('drift-demo', 'shop')
-      .replace(/^\{[\s\S]*?^\}\n/m, '');
+    const up = recording('up.ndjson').replaceAll('drift-demo', 'shop');
     fixture.mischief({ plays: { up: { stdout: up, exit: 0 } } });
     const applied = await fixture.apply(plan);
     expect(applied.differs).toEqual([demo('secretive', 'pulumi-nodejs:dynamic:Obj')]);
@@ -452,9 +450,9 @@ describe('the Pulumi driver', () => {
   });
 
   it.each([
-    ['up-violates-plan.json', 'violates-plan'],
-    ['up-plan-already-applied.json', 'expected-change-not-seen'],
-    ['up-secret-moved.json', 'violates-plan'],
+    ['up-violates-plan.ndjson', 'violates-plan'],
+    ['up-plan-already-applied.ndjson', 'expected-change-not-seen'],
+    ['up-secret-moved.ndjson', 'violates-plan'],
   ])('treats the rejection recorded in %s as a stale plan', async (name, kind) => {
     const fixture = openPulumiFixture();
     fixture.program(three);

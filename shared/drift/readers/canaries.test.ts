@@ -96,6 +96,7 @@ const holders = new Set([
   'value',
   'outputs',
   'inputs',
+  'state',
   'config',
   'default',
   'constant_value',

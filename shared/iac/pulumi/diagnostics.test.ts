@@ -8,8 +8,8 @@ const demo = 'urn:pulumi:dev::drift-demo::';
 
 describe('Pulumi diagnostics', () => {
   it('expose only kind, resource and path, because plan violations print old secrets (I1)', () => {
-    expect(recording('up-secret-moved.json').toString()).toContain('CANARY-rotated-1-aaa');
-    expect(diagnosticsIn('up-secret-moved.json')).toEqual([
+    expect(recording('up-secret-moved.ndjson').toString()).toContain('CANARY-rotated-1-aaa');
+    expect(diagnosticsIn('up-secret-moved.ndjson')).toEqual([
       {
         severity: 'error',
         kind: 'violates-plan',
@@ -21,12 +21,21 @@ describe('Pulumi diagnostics', () => {
 
   it.each([
     [
-      'up-violates-plan.json',
+      'up-violates-plan.ndjson',
       { severity: 'error', kind: 'violates-plan', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2`, path: 'size' },
     ],
     [
-      'up-plan-already-applied.json',
-      { severity: 'error', kind: 'expected-change-not-seen', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2` },
+      'up-plan-already-applied.ndjson',
+      { severity: 'error', kind: 'expected-change-not-seen', address: `${demo}pulumi-nodejs:dynamic:Obj::alpha` },
+    ],
+    [
+      'up-secret-unplanned.ndjson',
+      {
+        severity: 'error',
+        kind: 'violates-plan',
+        address: `${demo}pulumi:providers:pulumi-nodejs::default`,
+        path: 'drift-demo:password',
+      },
     ],
   ])('are extracted from %s', (name, expected) => {
     expect(diagnosticsIn(name)).toEqual([expected]);

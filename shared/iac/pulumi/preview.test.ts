@@ -1,42 +1,42 @@
 import { describe, expect, it } from 'vitest';
 import { parsePreviewOutput } from './preview.ts';
-import { event, line, preview, recording, root, stream, summary, urn } from './pulumi.fixture.ts';
+import { event, line, preview, recordedPreview, recording, root, stream, summary, urn } from './pulumi.fixture.ts';
 
 const lines = (output: Uint8Array): string[] => preview(output).changes.map(line);
 
 describe('a Pulumi preview', () => {
+  it.each(['preview-noop.json', 'preview-over-drift.json'])('has no changes in %s', (name) => {
+    expect(lines(recording(name))).toEqual([]);
+  });
+
   it.each([
-    ['preview-noop.json', []],
-    ['preview-over-drift.json', []],
     [
-      'preview-refresh.json',
+      'preview-refresh',
       [
-        'update demo:index:Group$pulumi-nodejs:dynamic:Obj::grp-child kind',
+        'update demo:index:Group$pulumi-nodejs:dynamic:Obj::grp-child title',
         'update pulumi-nodejs:dynamic:Obj::alpha name',
         'create pulumi-nodejs:dynamic:Obj::beta.v2',
         'update pulumi-nodejs:dynamic:Obj::secretive',
       ],
     ],
     [
-      'preview-drift-and-change.json',
+      'preview-replace',
       [
-        'update demo:index:Group$pulumi-nodejs:dynamic:Obj::grp-child kind',
-        'update pulumi-nodejs:dynamic:Obj::alpha name',
-        'create pulumi-nodejs:dynamic:Obj::beta.v2',
-        'update pulumi-nodejs:dynamic:Obj::secretive title',
-      ],
-    ],
-    [
-      'preview-replace.ndjson',
-      [
-        'delete+create pulumi-nodejs:dynamic:Obj::alpha id!',
+        'delete+create pulumi-nodejs:dynamic:Obj::alpha key!',
         'update pulumi-nodejs:dynamic:Obj::beta.v2 size',
-        'delete+create pulumi-nodejs:dynamic:Obj::secretive id!',
+        'create+delete pulumi-nodejs:dynamic:Obj::secretive key!',
       ],
     ],
   ] as const)('as recorded in %s', (name, expected) => {
-    expect(lines(recording(name))).toEqual(expected);
+    expect(recordedPreview(name).changes.map(line)).toEqual(expected);
   });
+
+  it.each(['preview-refresh', 'preview-replace'])(
+    'yields the same changes and fingerprints without the document: %s',
+    (name) => {
+      expect(preview(recording(`${name}.ndjson`)).changes).toEqual(recordedPreview(name).changes);
+    },
+  );
 
   it('refuses a document that lacks a change of the events', () => {
     const [events, document] = [recording('preview-replace.ndjson'), recording('preview-noop.json')];
@@ -220,8 +220,8 @@ describe('a Pulumi preview', () => {
   });
 
   it('exposes recorded values only as fingerprints', () => {
-    for (const name of ['preview-replace.ndjson', 'preview-drift-and-change.json', 'preview-refresh.json']) {
-      const text = JSON.stringify(preview(recording(name)).changes);
+    for (const name of ['preview-replace', 'preview-refresh']) {
+      const text = JSON.stringify(recordedPreview(name).changes);
       for (const value of ['edited-by-hand', '"first"', '"two"', 'CANARY', 'program text'])
         expect(text).not.toContain(value);
     }

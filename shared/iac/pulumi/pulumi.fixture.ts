@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { parseJson } from '../../json/parse-json.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import type { DisplayOptions } from './change.ts';
@@ -69,6 +70,13 @@ export const stream = (...events: readonly object[]): Buffer =>
 
 export const preview = (output: Uint8Array, more: Partial<DisplayOptions> = {}, details: PreviewDetails = {}) =>
   buildPreview(parsePreviewOutput(output), { ...display, ...more }, details);
+
+/** A recorded preview, from its event log, its document and its saved plan. */
+export const recordedPreview = (name: string, more: Partial<DisplayOptions> = {}) =>
+  preview(recording(`${name}.ndjson`), more, {
+    document: parsePreviewOutput(recording(`${name}.json`)),
+    savedPlan: parseJson(recording(`${name}.plan.json`)),
+  });
 
 /** Formats a change as actions, short address and paths (`!` if they force a replacement). */
 export function line({ address, actions, previousAddress, paths, replacePaths = [] }: StackChange): string {

@@ -23,8 +23,11 @@ const begunOf = (ended: object): object => ({
 const unknown = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
 
 describe('the update reader', () => {
-  it('parses a recorded preview document and multi-line events', () => {
-    const output = read(recording('up.json'));
+  it.each([
+    ['a stream of events', 'up.ndjson'],
+    ['a preview document and multi-line events', 'up.json'],
+  ])('parses %s', (_, name) => {
+    const output = read(recording(name));
     expect(output).toMatchObject({ wrote: true, unread: false, summary: { failed: false } });
     expect(
       output.done.filter(({ op }) => op !== 'same').map(({ op, urn: of }) => `${op} ${of.split('::').at(-1)}`),
@@ -32,7 +35,7 @@ describe('the update reader', () => {
     expect([...output.failed]).toEqual([]);
   });
 
-  it.each(['up-violates-plan.json', 'up-secret-moved.json', 'up-plan-already-applied.json'])(
+  it.each(['up-violates-plan.ndjson', 'up-secret-moved.ndjson', 'up-plan-already-applied.ndjson'])(
     'reports no writes for an update rejected in its preview: %s',
     (name) => {
       expect(read(recording(name))).toMatchObject({ wrote: false, done: [], messages: [{ severity: 'error' }] });
@@ -252,7 +255,7 @@ describe('the progress of an interrupted update', () => {
 
 describe('truncated Pulumi output', () => {
   it('never throws anything but UnreadableError', () => {
-    for (const name of ['preview-replace.ndjson', 'preview-replace.json', 'up.json']) {
+    for (const name of ['preview-replace.ndjson', 'preview-replace.json', 'up.json', 'up.ndjson']) {
       const bytes = recording(name);
       for (let end = 1; end < bytes.length; end += 997) {
         const cut = bytes.subarray(0, end);

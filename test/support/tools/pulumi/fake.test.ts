@@ -9,11 +9,17 @@ import { isMap, type Json } from '../../../../shared/json/json-value.ts';
 import { inThisProcess } from './in-this-process.ts';
 import { openBackend } from './stack.ts';
 
-/** All key paths in the output, such as `resourcePreEvent.metadata.old.urn`, excluding user-defined keys. */
+/**
+ * All key paths in the output, such as `resourcePreEvent.metadata.new.urn`, excluding user-defined keys. An old state counts as a new one,
+ * since both have one type.
+ */
 function placesIn(value: Json, at = '', found = new Set<string>()): Set<string> {
   if (Array.isArray(value)) for (const one of value) placesIn(one, `${at}[]`, found);
   else if (isMap(value) && !/\.(?:inputs|outputs|config|resourceChanges|changeSummary|resourcePlans|state)$/.test(at))
-    for (const [key, held] of Object.entries(value)) placesIn(held, `${at}.${key}`, found.add(`${at}.${key}`));
+    for (const [key, held] of Object.entries(value)) {
+      const place = `${at}.${key.replace(/^old(?=State$|$)/, 'new')}`;
+      placesIn(held, place, found.add(place));
+    }
   return found;
 }
 
@@ -24,7 +30,12 @@ const recorded = new Set(
     'refresh-provider-down.ndjson',
     'preview-replace.json',
     'up.json',
-    'up-violates-plan.json',
+    'up.ndjson',
+    'state-options.json',
+    'state-options.ndjson',
+    'state-reference.json',
+    'state-reference.ndjson',
+    'up-violates-plan.ndjson',
   ].flatMap((name) => splitJsonValues(recording(name)).flatMap((value) => [...placesIn(value)])),
 );
 
@@ -39,7 +50,11 @@ describe('the fake Pulumi', () => {
       JSON.stringify({
         name: 'shop',
         runtime: 'yaml',
-        resources: { a: { type: 'aws:s3/bucket:Bucket', properties: { key: size, size } } },
+        resources: {
+          a: { type: 'aws:s3/bucket:Bucket', properties: { key: size, size } },
+          b: { type: 'aws:s3/bucket:Bucket', options: { protect: size > 1, retainOnDelete: size > 1 } },
+          c: { type: 'aws:s3/bucket:Bucket', get: { id: 'c' } },
+        },
         outputs: { size },
       });
     const run = inThisProcess({ folder, environment: { PULUMI_BACKEND_URL: pathToFileURL(states).href }, calls: [] });
@@ -49,8 +64,8 @@ describe('the fake Pulumi', () => {
       writeFileSync(join(folder, 'Pulumi.yaml'), program(size));
       for (const [args, environment] of [
         [['preview', '--json', '--stack', 'dev'], streaming],
-        [['preview', '--json', '--stack', 'dev'], {}],
-        [['up', '--yes', '--json', '--stack', 'dev'], {}],
+        [['preview', '--json', '--stack', 'dev', '--show-sames', '--show-replacement-steps'], {}],
+        [['up', '--yes', '--json', '--stack', 'dev'], size === 1 ? {} : streaming],
         [['refresh', '--preview-only', '--json', '--stack', 'dev'], streaming],
       ] as const) {
         const end = await run({ program: 'pulumi', args, environment });

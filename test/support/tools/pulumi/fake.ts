@@ -288,7 +288,7 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
     reportPreview(run, tellerOf(run, streams(call), true), steps, state, { destroys, plan }) !== undefined
   )
     return 255;
-  const reporter = tellerOf(run, 'wide', false);
+  const reporter = tellerOf(run, streams(call) === 'stream' ? 'stream' : 'wide', false);
   if (refreshes)
     for (const old of run.state.resources) {
       const step: Step = { op: 'refresh', urn: old.urn, type: old.type, custom: old.custom, old, inputs: old.inputs };
