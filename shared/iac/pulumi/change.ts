@@ -139,9 +139,11 @@ function changedPaths(
   const secrets = rotated.filter((name) => !paths.some(([first]) => first === name)).map((name) => [name]);
   if (paths.length > 0 || isUnreported) return [...paths, ...secrets];
   const inputChanges = [...differences(before.inputs, after.inputs).map(({ segments }) => segments), ...secrets];
-  // If the inputs are unchanged, this is a drift repair, so compare them with the live values.
-  if (inputChanges.length > 0) return inputChanges;
-  return driftedInputs(after.inputs, before.outputs).map(({ segments }) => segments);
+  // The update also reverts the live values of inputs that the program did not change.
+  const reverted = driftedInputs(after.inputs, before.outputs)
+    .map(({ segments }) => segments)
+    .filter(([name]) => !inputChanges.some(([first]) => first === name));
+  return [...inputChanges, ...reverted];
 }
 
 function outputsOf({

@@ -13,7 +13,7 @@ describe('a Pulumi preview', () => {
     [
       'preview-refresh',
       [
-        'update demo:index:Group$pulumi-nodejs:dynamic:Obj::grp-child title',
+        'update demo:index:Group$pulumi-nodejs:dynamic:Obj::grp-child kind title',
         'update pulumi-nodejs:dynamic:Obj::alpha name',
         'create pulumi-nodejs:dynamic:Obj::beta.v2',
         'update pulumi-nodejs:dynamic:Obj::secretive',

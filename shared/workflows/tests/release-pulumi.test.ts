@@ -126,6 +126,18 @@ test('a release leaves drift, and a reconcile refreshes to revert it after an ap
   expect(live()).toEqual({ assets: { size: 1 }, logs: { size: 1 } });
 });
 
+test('a reconcile names the edit that it reverts beside a pending change of the same resource', async () => {
+  const { start, request, approve, edit } = openProduction();
+  await approve(await request('one', { assets: bucket({ size: 1 }) }));
+  edit('assets', { size: 7 });
+  await request('two', { assets: bucket({ size: 1, tier: 'cold' }) });
+
+  expect(await start('two', { options: { busy: 'fail', reconcile: ['net'] } })).toMatchObject({
+    lines: [{ changes: [{ fields: [{ path: 'size' }, { path: 'tier' }] }] }],
+    overwrites: [{ label: urn('assets'), paths: ['size'] }],
+  });
+});
+
 describe('a recheck', () => {
   async function requested() {
     const self = openProduction({ recheck: true });
