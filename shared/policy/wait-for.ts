@@ -27,25 +27,45 @@ export function requiredChecks(policy: Policy, environments: readonly string[]):
 
 /** The required checks that have not passed, by the results that exist now. */
 export function unmetChecks(required: readonly RequiredCheck[], reported: readonly ReportedCheck[]): UnmetCheck[] {
-  return required.flatMap((check) => {
+  return required.flatMap((check): UnmetCheck[] => {
     const state = stateOf(check, reported);
+    const after = state === 'skipped' ? failuresBefore(resultsOf(check, reported), reported) : [];
+    if (after.length > 0) return [{ ...check, state: 'skipped', after }];
     return state === 'passed' || (state === 'skipped' && check.allowSkipped) ? [] : [{ ...check, state }];
   });
 }
 
+/** CI also skips a job because one that it needs has failed. No host says why, so every earlier failure of the same run counts. */
+function failuresBefore(skips: readonly ReportedCheck[], reported: readonly ReportedCheck[]): string[] {
+  const precedes = (failure: ReportedCheck, skip: ReportedCheck): boolean =>
+    failure.run !== undefined &&
+    failure.run === skip.run &&
+    failure.id < skip.id &&
+    (failure.endedAt ?? 0) <= (skip.endedAt ?? Number.POSITIVE_INFINITY) + clockSkewMs;
+  const failures = current(reported).filter(
+    ({ state, mayFail }) => ['failed', 'cancelled'].includes(state) && !mayFail,
+  );
+  return [...new Set(failures.filter((one) => skips.some((skip) => precedes(one, skip))).map(({ name }) => name))];
+}
+
+/** A runner and the host report their times to the second, each by its own clock. */
+const clockSkewMs = 2000;
+
 /** Whether the check's result counts only once CI has finished. */
 export function isProvisional(check: RequiredCheck, reported: readonly ReportedCheck[]): boolean {
   const state = stateOf(check, reported);
-  return state === 'skipped' || (state === 'passed' && resultsOf(check, reported).every(({ partial }) => partial));
+  return didNotRun(state) || (state === 'passed' && resultsOf(check, reported).every(({ partial }) => partial));
 }
 
-/** The suites that keep a provisional result open. Those in `repeating` run the very workflow that skipped the check. */
+const didNotRun = (state: string): boolean => state === 'skipped' || state === 'cancelled';
+
+/** The suites that keep a provisional result open. Those in `repeating` run the very workflow that skipped or cancelled the check. */
 export function suitesToAwait(
   check: RequiredCheck,
   reported: readonly ReportedCheck[],
   running: readonly RunningSuite[],
 ): Readonly<Record<'repeating' | 'others', RunningSuite[]>> {
-  const skips = resultsOf(check, reported).filter(({ state }) => state === 'skipped');
+  const skips = resultsOf(check, reported).filter(({ state }) => didNotRun(state));
   const trusted = running.filter(({ id }) => {
     const all = reported.filter(({ suite }) => suite === id);
     return all.length === 0 || all.some((one) => isTrusted(check, one));
@@ -54,7 +74,10 @@ export function suitesToAwait(
   const repeating = trusted.filter(
     ({ id, idle, jobs }) => repeats(id, skips, reported) && (!idle || jobs[0]?.app === actionsApp),
   );
-  return { repeating, others: trusted.filter((one) => !one.idle && !repeating.includes(one)) };
+  const others = trusted.filter((one) => !one.idle && !repeating.includes(one));
+  if (stateOf(check, reported) !== 'cancelled') return { repeating, others };
+  // Only a run of the same workflow replaces a cancelled job, and one without jobs may be that run.
+  return { repeating, others: others.filter(({ id }) => !reported.some(({ suite }) => suite === id)) };
 }
 
 /** Whether the suite has been re-run since its own skip or, if it has none, shares a job with a suite that has one. */

@@ -237,6 +237,8 @@ export interface ReportedCheck {
   readonly run?: string;
   /** It is pending, but waits for a person, a timer or another job. */
   readonly idle?: true;
+  /** Its failure does not keep later jobs from running. */
+  readonly mayFail?: true;
   /** Epoch ms. */
   readonly endedAt?: number;
   /** It is a job of a child pipeline. One that has not started may have a job of the same name. */

@@ -9,7 +9,14 @@ import { readOnlyGuard } from '../../../shared/runtime/deadline.ts';
 import type { CheckContext } from './check-context.ts';
 
 const user = z.object({ username: z.string() }).nullish();
-const job = z.object({ id: z.int(), name: z.string(), status: z.string(), finished_at: z.string().nullish(), user });
+const job = z.object({
+  id: z.int(),
+  name: z.string(),
+  status: z.string(),
+  finished_at: z.string().nullish(),
+  allow_failure: z.boolean().nullish(),
+  user,
+});
 const status = job.extend({ ref: z.string().nullish(), pipeline_id: z.int().nullish(), author: user });
 type Status = z.infer<typeof status>;
 
@@ -91,6 +98,7 @@ function toCheck(one: Status, series: string): ReportedCheck {
     ...{ id, name, series, state: states.get(status) ?? 'pending' },
     ...definedFields({ app, suite, run: suite, endedAt: ended ? Date.parse(ended) : undefined }),
     ...(idle.has(status) && { idle: true }),
+    ...(one.allow_failure && { mayFail: true }),
   };
 }
 

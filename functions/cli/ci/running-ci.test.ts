@@ -42,6 +42,8 @@ async function judge(environment: Record<string, string>, commit: string, asking
 
 const waits = (jobs = ''): string => `\`e2e\` has no final result while CI is running${jobs && ` ${jobs}`}`;
 
+const skippedAfter = (job: string): string => `\`e2e\` was skipped after \`${job}\` did not pass`;
+
 describe('on GitHub', () => {
   const environment = {
     GITHUB_API_URL: sim.urls.github,
@@ -60,6 +62,7 @@ describe('on GitHub', () => {
     () =>
       sim.control.edit('github.suite', { workflowRun, status, app });
   const queue = [job(1, 'test', 'success'), job(1, 'e2e', 'skipped')];
+  const cancelled = [job(1, 'test', 'success'), job(1, 'e2e', 'cancelled')];
   const justNow = { afterMs: -600_000 };
   const overdue = { overdue: true };
   const matrixJob = { check: { name: 'test (22)', allowSkipped: true } } as const;
@@ -150,6 +153,20 @@ describe('on GitHub', () => {
       matrix,
     ],
     ['a similar name beside the skip', [job(1, 'test', 'skipped'), job(1, 'test (lint)', 'failure')], 'goes', matrix],
+    ['a skip after a failure', [job(1, 'build', 'failure'), job(1, 'e2e', 'skipped')], skippedAfter('build')],
+    ['a skip after a cancelled job', [job(1, 'build', 'cancelled'), job(1, 'e2e', 'skipped')], skippedAfter('build')],
+    [
+      'such a skip beside a merge queue’s',
+      [...queue, job(2, 'x canary-job-token', 'failure'), job(2, 'e2e', 'skipped')],
+      skippedAfter('x [REDACTED]'),
+    ],
+    ['a failure after the skip', [...queue, job(1, 'lint', 'failure')], 'goes'],
+    ['a failure in another workflow', [job(2, 'lint', 'failure'), ...queue], 'goes'],
+    ['a failure that a re-run has replaced', [job(1, 'test', 'failure'), ...queue], 'goes'],
+    ['a cancelled run’s skip', [job(2, 'test', 'cancelled'), job(2, 'e2e', 'skipped'), ...queue], 'goes'],
+    ['a cancelled run whose successor is running', [...cancelled, job(2, 'test')], waits('`test`')],
+    ['a cancelled run whose successor has no job', [...cancelled, suite(2, 'pending')], waits()],
+    ['a cancelled run beside another workflow', [...cancelled, job(2, 'nightly')], '`e2e` was cancelled'],
     ['a workflow that paths leave out', [job(1, 'docs', 'success')], '`e2e` has not started Checks found: `docs`.'],
     ['a secret in a name', [job(1, 'x canary-job-token')], '`e2e` has not started Checks found: `x [REDACTED]`.'],
   ])('judges %s', async (layout, reports, expected, asking) => {
@@ -186,7 +203,8 @@ describe('on GitLab', () => {
     const statuses = jobs.map(([pipeline, name, status, child], index): GitlabStatus => {
       const downstream = child === undefined ? {} : { downstream: child === null ? null : base + child };
       const ref = pipelines[pipeline]?.[2] ?? 'main';
-      return { id: base + index, sha, name, status, ref, pipeline_id: base + pipeline, ...downstream };
+      const allow_failure = name === 'optional';
+      return { id: base + index, sha, name, status, ref, allow_failure, pipeline_id: base + pipeline, ...downstream };
     });
     gitlab.statuses.push(...statuses);
     const environment = {
@@ -211,6 +229,8 @@ describe('on GitLab', () => {
       [skip, ours, [1, 'lockkeeper:plan:eu', 'running'], [1, 'b', 'waiting_for_resource']],
       'goes',
     ],
+    ['a skip after a failed stage', one, [[1, 'build', 'failed'], skip, ours], skippedAfter('build')],
+    ['a skip after an allowed failure', one, [[1, 'optional', 'failed'], skip, ours], 'goes'],
     ['a running job', one, [skip, ours, [1, 'test', 'running']], waits('`test`')],
     ['a pending external status', one, [skip, ours, [1, 'jenkins', 'pending']], waits('`jenkins`')],
     ['a retried job', one, [[1, 'test', 'failed'], skip, ours, [1, 'test', 'pending']], waits('`test`')],

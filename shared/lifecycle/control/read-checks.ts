@@ -39,9 +39,9 @@ export async function readChecks(ports: Ports, run: Run, query: CheckQuery): Pro
   const provisional = checks.filter((check) => remembered.includes(check) || isProvisional(check, reported));
   const own = { waiting: ports.codeHost.job ? [ports.codeHost.job] : [], environments };
   const undecided = await undecidedChecks(ports, run, reported, { ...query, checks: provisional }, own);
-  const unmet = checks.flatMap(
-    (check) => undecided.get(check) ?? (remembered.includes(check) ? [] : unmetChecks([check], reported)),
-  );
+  const unmet = checks
+    .flatMap((check) => undecided.get(check) ?? (remembered.includes(check) ? [] : unmetChecks([check], reported)))
+    .map((one) => (one.after ? { ...one, after: maskedNames(ports, one.after) } : one));
   const revoked = known.filter((id) => !['passed', 'missing'].includes(stateOf(checkOfId(id))));
   const isNew = (id: string): boolean => !stored?.includes(id) && !unmet.some((one) => checkId(one) === id);
   await changePassedChecks(ports, run, 'drop', revoked);
@@ -63,10 +63,14 @@ function likelyFirst(
   return [...others.filter((one) => missing.map(start).includes(start(one))), ...others];
 }
 
-const namesOf = ({ redactor }: Ports, checks: readonly ReportedCheck[]): string[] =>
-  [...new Set(checks.map(({ name }) => name))]
-    .slice(0, maxNames)
-    .map((name) => redactor.mask(name).slice(0, 200).toWellFormed());
+const namesOf = (ports: Ports, checks: readonly ReportedCheck[]): string[] =>
+  maskedNames(
+    ports,
+    checks.map(({ name }) => name),
+  );
+
+const maskedNames = ({ redactor }: Ports, names: readonly string[]): string[] =>
+  [...new Set(names)].slice(0, maxNames).map((name) => redactor.mask(name).slice(0, 200).toWellFormed());
 
 /** Those of the checks that running CI may still change. Makes no request without checks. */
 async function undecidedChecks(

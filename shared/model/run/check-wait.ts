@@ -12,6 +12,8 @@ export interface UnmetCheck extends RequiredCheck {
   readonly state: CheckState;
   /** Set if it is `pending` only because CI is still running. Holds the masked names of the unfinished jobs. */
   readonly running?: readonly string[];
+  /** Set if it was skipped after jobs of its run had failed or were cancelled. Holds their masked names. */
+  readonly after?: readonly string[];
 }
 
 /** `stops`: waiting cannot help. `text` follows the check's name in a message. */

@@ -8,10 +8,10 @@ import { formatUtc } from '../../time/timestamps.ts';
 export const unmetText = (unmet: readonly UnmetCheck[]): string =>
   unmet.map((one) => `${quoted(one.name)}${one.app ? ` from ${quoted(one.app)}` : ''} ${stateText(one)}`).join('; ');
 
-const stateText = ({ state, running }: UnmetCheck): string =>
-  running
-    ? `has no final result while CI is running${running.length > 0 ? ` ${listed(running)}` : ''}`
-    : checkStates[state].text;
+function stateText({ state, running, after }: UnmetCheck): string {
+  if (running) return `has no final result while CI is running${running.length > 0 ? ` ${listed(running)}` : ''}`;
+  return after ? `was skipped after ${listed(after, 'and')} did not pass` : checkStates[state].text;
+}
 
 /** A sentence to append to another, or nothing. */
 export const foundText = ({ found = [] }: Pick<CheckWait, 'found'>): string =>

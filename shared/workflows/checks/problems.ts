@@ -32,7 +32,7 @@ export function stopProblem(
   if (!hasFailed && !overdue) return undefined;
   const causes = hasFailed ? stopping : unmet;
   // A failure is the usual reason why another job is skipped, which must not be allowed then.
-  const states = causes.some(({ state }) => state === 'failed')
+  const states = causes.some(({ state, after }) => state === 'failed' || after)
     ? (['failed'] as const)
     : causes.map(({ state }) => state);
   const within = hasFailed ? '' : ` within ${count((until - since) / 60_000, 'minute')}`;

@@ -19,6 +19,7 @@ interface Note {
 /** A job, a trigger job or an external status. */
 export interface GitlabStatus {
   id: number;
+  allow_failure?: boolean;
   sha: string;
   name: string;
   status: string;
