@@ -72,7 +72,7 @@ const ops: Readonly<Record<string, string>> = {
   'manual.step':
     'A task for a user. An apply prints the instructions, continues with independent lines and ends as `partial` (exit 2). Run `lockkeeper run confirm <line>`, or comment `/lockkeeper confirm <line>`, to resume. Steps are never rolled back. Other lines wait for one with `depends_on`.',
   'pulumi.stack':
-    'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later. Tests use recordings of 3.259.0, not the real program.',
+    'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later.',
   'terraform.root':
     'A Terraform or OpenTofu root module, using the backend it declares. Lockkeeper applies exactly the saved plan, after approval if required. Stacks are not rolled back. A destroy removes the stack, unless it had state before Lockkeeper first applied it.',
 };

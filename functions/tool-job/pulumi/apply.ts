@@ -1,17 +1,19 @@
 import { destroyArgs, outputArgs, streamingEnvironment, upArgs } from '../../../shared/iac/pulumi/commands.ts';
-import { findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
+import { createdThenDeleted, findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
 import { diagnosticsOf } from '../../../shared/iac/pulumi/diagnostics.ts';
-import { managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
+import { goneUrns, managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
 import { outputsIn } from '../../../shared/iac/pulumi/outputs.ts';
 import { createUpdateReader, type OnStep, type UpdateOutput } from '../../../shared/iac/pulumi/update.ts';
 import { targetingArgs } from '../../../shared/iac/values/targeting.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StackOutput } from '../../../shared/model/iac/tool-work.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ToolExit } from '../process/run-tool.ts';
 import type { ApplyResult, StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi, requireSuccess } from './call.ts';
+import { liveDrift } from './drift.ts';
 import type { SavedPreview } from './plan.ts';
 import { stackOf } from './prepare.ts';
 import { exportState } from './state.ts';
@@ -48,6 +50,7 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
   if (!succeededCleanly) throw await updateFailed(job, planned, end, output);
   const state = await exportState(job);
   const done = new Set(updateProgress(planned.steps, output.done, state, true).done);
+  await rejectLostResources(job, output, [...done]);
   return {
     changes: planned.changes.filter(
       ({ address, type, actions }) =>
@@ -58,6 +61,26 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
     resources: state === undefined ? [] : managedUrns(state),
   };
 }
+
+/** After a rename without an alias, Pulumi creates and then deletes. If both name the same object, the update succeeds and leaves nothing. */
+async function rejectLostResources(job: StackContext, output: UpdateOutput, done: readonly string[]): Promise<void> {
+  const doubtful = new Set(createdThenDeleted(output.done));
+  if (doubtful.size === 0) return;
+  const records = (await liveDrift(job, doubtful))?.records ?? [];
+  const lost = records.flatMap(({ address, status }) => (status === 'missing' && doubtful.has(address) ? address : []));
+  if (lost.length === 0) return;
+  throw new ToolFailed({
+    cause: 'apply-failed',
+    message: `Pulumi created ${named(job, lost)}, and then deleted it along with an old resource of the same id. The state still lists it, so reconcile this line’s drift to create it again.`,
+    done: done.filter((address) => !lost.includes(address)),
+    notDone: lost,
+  });
+}
+
+const named = ({ log }: StackContext, urns: readonly string[]): string => log.mask(listed(urns, 'and', 3));
+
+const outsidePlan =
+  'It stopped at a step that its preview did not show, as for a resource that is made inside `apply()`. Apply again to plan the rest.';
 
 /** Steps hold no value. A program's messages can hold one that only the stack's outputs later mark as secret. */
 const showStep =
@@ -86,7 +109,8 @@ async function updateFailed(
       message: 'Pulumi rejected the saved plan as out of date. Nothing was applied.',
       diagnostics,
     });
-  const more = updateProgress(steps, output.done, await exportState(job));
+  const state = await exportState(job);
+  const more = updateProgress(steps, output.done, state);
   if (end.end === 'exited' && end.exit === 0)
     return new ToolFailed({
       cause: 'not-understood',
@@ -97,7 +121,19 @@ async function updateFailed(
   // Pulumi reports a summary once it has saved its state.
   const killed = output.summary === undefined &&
     (end.end !== 'exited' || end.exit === null) && { killed: true as const };
-  return callFailed(job, end, { what, cause: 'apply-failed', messages: output.messages, more: { ...more, ...killed } });
+  const { failure } = callFailed(job, end, {
+    what,
+    cause: 'apply-failed',
+    messages: output.messages,
+    more: { ...more, ...killed },
+  });
+  const gone = goneUrns(state);
+  const sentences = [
+    failure.message,
+    ...(refused ? [outsidePlan] : []),
+    ...(gone.length > 0 ? [`Deleted for a replacement, and not created again: ${named(job, gone)}.`] : []),
+  ];
+  return new ToolFailed({ ...failure, message: sentences.join(' ') });
 }
 
 /** @throws ToolFailed `apply-failed`, `not-understood` */

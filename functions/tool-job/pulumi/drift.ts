@@ -4,7 +4,7 @@ import { urnParts } from '../../../shared/drift/format/urn.ts';
 import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
-import { type ExportedState, isManaged, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
+import { type ExportedState, goneUrns, isManaged, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import { type ComparedRefresh, withKnownEdits } from '../../../shared/iac/pulumi/known-edits.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
@@ -14,6 +14,7 @@ import { maskDrift } from '../stack/mask-drift.ts';
 import { readerContext } from '../stack/reader-context.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
+import { exportState } from './state.ts';
 
 /** Limit on single-resource refreshes, which are slow. Further resources stay `not-observed`. */
 const maxTargets = 25;
@@ -41,6 +42,8 @@ export async function liveDrift(
     if (one !== undefined) records.set(address, one);
     edits.push(...(again?.edits ?? []).filter((edit) => edit.address === address));
   }
+  for (const record of recordsOfState(job, goneUrns(await exportState(job)), { status: 'missing' }))
+    records.set(record.address, record);
   return { records: [...records.values()], edits };
 }
 
@@ -92,12 +95,17 @@ const contextOf = (job: StackContext): ReaderContext => ({
 });
 
 /** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
-export function recordedDrift(job: StackContext, state: ExportedState): readonly DriftRecord[] {
-  const findings = managedUrns(state).flatMap((urn): Finding[] => {
+export const recordedDrift = (job: StackContext, state: ExportedState): readonly DriftRecord[] =>
+  recordsOfState(job, managedUrns(state), { status: 'recorded', fellBackFrom: 'refresh' });
+
+function recordsOfState(
+  job: StackContext,
+  urns: readonly string[],
+  found: Pick<Finding, 'status' | 'fellBackFrom'>,
+): readonly DriftRecord[] {
+  const findings = urns.flatMap((urn): Finding[] => {
     const type = urnParts(urn)?.type;
-    return type === undefined
-      ? []
-      : [{ address: urn, resourceType: type, status: 'recorded', fellBackFrom: 'refresh' }];
+    return type === undefined ? [] : [{ address: urn, resourceType: type, ...found }];
   });
   const source = {
     engine: 'pulumi',

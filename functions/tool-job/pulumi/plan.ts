@@ -23,7 +23,7 @@ import { parseJson } from '../../../shared/json/parse-json.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
+import { listed, quoted } from '../../../shared/text/quoted.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess, type ToolExit } from '../process/run-tool.ts';
 import { type DescribedValues, describeValues } from '../stack/describe-values.ts';
@@ -69,8 +69,19 @@ export async function preview(job: StackContext, { refresh }: { readonly refresh
   job.log.addSecret(replacedSecrets(values.values(), job.log.mask));
   // Now with every secret masked.
   const found = writes ? build() : first;
+  if (!refresh && !job.work.refresh) warnOfOverwrites(job, found, output);
   const diff = job.work.diff ? describeValues(job, found.changes, values) : {};
   return { ...found, ...diff, ...definedFields({ file }) };
+}
+
+/** With `options.refresh: always` in `Pulumi.yaml`, every update reverts drift. */
+function warnOfOverwrites(job: StackContext, { changes }: Preview, { drifted }: PreviewOutput): void {
+  const overwritten = changes.flatMap(({ address, previousAddress = address }) =>
+    drifted.has(previousAddress) ? address : [],
+  );
+  if (overwritten.length === 0) return;
+  const message = `This project refreshes before each update, so the plan overwrites outside edits of ${listed(overwritten, 'and', 10)}.`;
+  job.warn({ code: 'TOOL_WARNING', message: job.log.mask(message) });
 }
 
 /** @returns `events` if Pulumi wrote them to a file and printed a document. Otherwise it printed the events. */

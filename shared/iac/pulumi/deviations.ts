@@ -1,6 +1,6 @@
 import { rootType } from './change.ts';
 import type { PulumiStep } from './event.ts';
-import { foldSteps } from './fold.ts';
+import { deleteOps, foldSteps } from './fold.ts';
 import { matchesPlanned } from './state.ts';
 
 /** Returns the addresses where an update deviated from its preview. Unknown values match anything, and steps that never ran are ignored. */
@@ -19,4 +19,13 @@ export function findDeviations(planned: readonly PulumiStep[], done: readonly Pu
       );
     })
     .map(({ address }) => address);
+}
+
+/** The new resources whose type and id a later step deleted. Some providers give every resource the same id, so they may still exist. */
+export function createdThenDeleted(done: readonly PulumiStep[]): string[] {
+  const created = new Map<string, string>();
+  return done.flatMap(({ op, urn, type, old, now }) => {
+    if (now?.id && ['create', 'create-replacement'].includes(op)) created.set(`${type} ${now.id}`, urn);
+    return deleteOps.has(op) && !old?.retained ? (created.get(`${type} ${old?.id}`) ?? []) : [];
+  });
 }

@@ -9,7 +9,7 @@ import type { PulumiMessage } from './event.ts';
  * violation prints values, including old secrets that Lockkeeper no longer knows.
  */
 const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
-  ['violates-plan', /\bviolates plan\b/],
+  ['violates-plan', /\bviolates plan\b|\bis not allowed by the plan\b/],
   ['expected-change-not-seen', /\bexpected resource operations for .+ but none were seen/s],
   ['wrong-passphrase', /\bincorrect passphrase\b/],
   ['no-passphrase', /\bpassphrase must be set with\b/],

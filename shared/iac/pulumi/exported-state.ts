@@ -33,6 +33,10 @@ export const managedUrns = ({ resources }: ExportedState): string[] => [
   ...new Set(resources.filter(({ urn, deposed }) => !deposed && isManaged(urn)).map(({ urn }) => urn)),
 ];
 
+/** Those that a failed replacement has deleted. They stay in the state, and a refresh calls them unchanged. */
+export const goneUrns = (state: ExportedState | undefined): string[] =>
+  state?.resources.filter(({ isGone }) => isGone).map(({ urn }) => urn) ?? [];
+
 export function isManaged(urn: string): boolean {
   const type = urnParts(urn)?.type;
   return type !== undefined && type !== rootType && !type.startsWith('pulumi:providers:');

@@ -19,6 +19,8 @@ export interface Preview {
 export interface PreviewOutput {
   readonly steps: readonly PulumiStep[];
   readonly rootEnd: PulumiStep | undefined;
+  /** The resources that the preview's own refresh found edited or deleted. */
+  readonly drifted: ReadonlySet<string>;
   readonly messages: readonly PulumiMessage[];
   readonly summary: Summary | undefined;
 }
@@ -30,7 +32,7 @@ export interface PreviewOutput {
 export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
   const begun: PulumiStep[] = [];
   const messages: PulumiMessage[] = [];
-  const refreshing = new Set<string>();
+  const [refreshing, drifted] = [new Set<string>(), new Set<string>()];
   let rootEnd: PulumiStep | undefined;
   let summary: Summary | undefined;
   for (const value of splitJsonValues(inputBytes(output))) take(value);
@@ -46,6 +48,7 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
       else begun.push(event.step);
     } else if (event?.kind === 'ended') {
       const refreshed = refreshing.delete(event.step.urn);
+      if (refreshed && ['update', 'delete'].includes(event.step.op)) drifted.add(event.step.urn);
       if (!refreshed && event.step.type === rootType) rootEnd = event.step;
     } else if (event?.kind === 'message') messages.push(event.message);
     else if (event?.kind === 'summary') {
@@ -54,7 +57,7 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
     }
   }
 
-  return { steps: begun, rootEnd, messages, summary };
+  return { steps: begun, rootEnd, drifted, messages, summary };
 }
 
 /** What a preview of an update writes beside its events. */

@@ -17,6 +17,8 @@ export interface PulumiState {
   readonly outputs: JsonMap;
   /** A copy that a replacement left behind, to be deleted. */
   readonly deposed: boolean;
+  /** A replacement has deleted it, and has not created it again. Events do not say so. */
+  readonly isGone: boolean;
   /** `retainOnDelete`: a delete only removes the resource from the state. */
   readonly retained: boolean;
   /** The program only reads the resource. Events do not say so. */
@@ -36,6 +38,7 @@ export function stateAt(node: JsonNode): PulumiState | undefined {
     inputs: propertiesAt(optionalChild(node, 'inputs')),
     outputs: propertiesAt(optionalChild(node, 'outputs')),
     deposed: memberOf(state, 'delete') === true,
+    isGone: memberOf(state, 'pendingReplacement') === true,
     retained: memberOf(state, 'retainOnDelete') === true,
     external: memberOf(state, 'external') === true,
     options: withoutSecrets(optionsOf(state)) as JsonMap,

@@ -120,4 +120,52 @@ describe.skipIf(!hasPulumi())('with the real Pulumi', () => {
     expect((await stack.state())['a']).toMatchObject({ protect: true });
     expect(text).toContain(`failed done: ${urn('a')} not done: ${urn('b')}`);
   });
+
+  it('a replacement that fails after its delete is reported, and scanned, as missing', async (context) => {
+    const { expect } = context;
+    const { stack, commit, release, run, approve } = await openTeam(context);
+    const replaced = "replaceOnChanges: ['text'], deleteBeforeReplace: true";
+    await release(files('one', 'one', replaced));
+    commit(files('refused', 'one', replaced));
+    const { text } = await approve(await run(2, 'apply'), 1);
+    expect(Object.keys(stack.files())).toEqual(['b']);
+    expect(text).toMatch(/not created again:\s+`urn:\S+::a`/);
+    expect((await run(1, 'drift', '--fail-on-drift', '--text')).text).toMatch(/::a +missing/);
+    await release(files('one', 'one', replaced));
+    await run(0, 'drift', '--fail-on-drift');
+  });
+
+  it('a rename without an alias fails if its delete takes the new resource', async (context) => {
+    const { expect } = context;
+    const { stack, commit, release, run, approve } = await openTeam(context);
+    await release({ program: "new File('a', { text: 'one' });" });
+    commit({ program: "new File('c', { name: 'a', text: 'one' });" });
+    const { text } = await approve(await run(2, 'apply'), 1);
+    expect(stack.files()).toEqual({});
+    expect(text).toContain(`not done: ${urn('c')}`);
+    await approve(await run(2, 'drift', 'reconcile', 'app'));
+    expect(Object.keys(stack.files())).toEqual(['a']);
+  });
+
+  it('a resource that the preview cannot show is created by the next release', async (context) => {
+    const { expect } = context;
+    const { stack, commit, run, approve } = await openTeam(context);
+    commit({ program: "new File('a', { text: 'one' }).id.apply((text) => { new File('b', { text }); });" });
+    expect((await approve(await run(2, 'apply'), 1)).text).toContain('Apply again to plan the rest');
+    expect(Object.keys(stack.files())).toEqual(['a']);
+    await approve(await run(2, 'apply'));
+    expect(Object.keys(stack.files())).toEqual(['a', 'b']);
+  });
+
+  it('a project that always refreshes names the edits that it overwrites', async (context) => {
+    const { expect } = context;
+    const { stack, commit, release, run, approve } = await openTeam(context);
+    await release(files('one'));
+    stack.edit('b', { text: 'edited' });
+    commit({ ...files('two'), settings: 'options: { refresh: always }' });
+    const request = await run(2, 'apply');
+    expect(request.text).toMatch(/overwrites\s+outside\s+edits\s+of\s+`urn:\S+::b`\./);
+    await approve(request);
+    expect([stack.files()['a']?.text, stack.files()['b']?.text]).toEqual(['two', 'one']);
+  });
 });

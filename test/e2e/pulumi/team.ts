@@ -10,6 +10,8 @@ import { type Backend, openBackend, passphrase, programFiles, stackSettings } fr
 
 export interface Commit {
   readonly program: string;
+  /** More lines of `Pulumi.yaml`. */
+  readonly settings?: string;
   /** Plain config values of the line. */
   readonly config?: Readonly<Record<string, string>>;
 }
@@ -95,10 +97,12 @@ export async function openTeam({ onTestFinished }: TestContext, settings: object
   const team: Team = {
     stack,
     variables: user.environment,
-    commit({ program, config }, line) {
+    commit({ program, config, settings = '' }, line) {
+      const files = programFiles(program);
       const changes = [{ id: 'app', adapter: 'pulumi', op: 'stack', path: 'app', stack: 'prod', config, ...line }];
       commitFiles(user.folder, {
-        ...programFiles(program),
+        ...files,
+        'app/Pulumi.yaml': `${files['app/Pulumi.yaml']}${settings}`,
         'release.plan.yaml': JSON.stringify({ version: 1, changes }),
       });
     },
