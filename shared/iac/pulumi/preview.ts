@@ -1,5 +1,5 @@
 import { inputBytes } from '../../json/input-bytes.ts';
-import type { Json } from '../../json/json-value.ts';
+import { type Json, jsonEquals } from '../../json/json-value.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { changesOf, type DisplayOptions, rootType } from './change.ts';
@@ -48,7 +48,7 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
       else begun.push(event.step);
     } else if (event?.kind === 'ended') {
       const refreshed = refreshing.delete(event.step.urn);
-      if (refreshed && ['update', 'delete'].includes(event.step.op)) drifted.add(event.step.urn);
+      if (refreshed && wasEdited(event.step)) drifted.add(event.step.urn);
       if (!refreshed && event.step.type === rootType) rootEnd = event.step;
     } else if (event?.kind === 'message') messages.push(event.message);
     else if (event?.kind === 'summary') {
@@ -59,6 +59,11 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
 
   return { steps: begun, rootEnd, drifted, messages, summary };
 }
+
+/** For the end of a refresh step. An output that is no input is computed, and may change by itself. */
+const wasEdited = ({ old, now }: PulumiStep): boolean =>
+  !now ||
+  Object.keys({ ...old?.inputs, ...now.inputs }).some((name) => !jsonEquals(old?.outputs[name], now.outputs[name]));
 
 /** What a preview of an update writes beside its events. */
 export interface PreviewDetails {

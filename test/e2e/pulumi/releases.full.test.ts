@@ -124,14 +124,14 @@ describe.skipIf(!hasPulumi())('with the real Pulumi', () => {
   it('a replacement that fails after its delete is reported, and scanned, as missing', async (context) => {
     const { expect } = context;
     const { stack, commit, release, run, approve } = await openTeam(context);
-    const replaced = "replaceOnChanges: ['text'], deleteBeforeReplace: true";
-    await release(files('one', 'one', replaced));
-    commit(files('refused', 'one', replaced));
+    const replaced = (text: string) => files(text, 'one', `replacementTrigger: '${text}', deleteBeforeReplace: true`);
+    await release(replaced('one'));
+    commit(replaced('refused'));
     const { text } = await approve(await run(2, 'apply'), 1);
     expect(Object.keys(stack.files())).toEqual(['b']);
     expect(text).toMatch(/not created again:\s+`urn:\S+::a`/);
     expect((await run(1, 'drift', '--fail-on-drift', '--text')).text).toMatch(/::a +missing/);
-    await release(files('one', 'one', replaced));
+    await release(replaced('one'));
     await run(0, 'drift', '--fail-on-drift');
   });
 
