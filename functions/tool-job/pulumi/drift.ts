@@ -42,7 +42,7 @@ export async function liveDrift(
     if (one !== undefined) records.set(address, one);
     edits.push(...(again?.edits ?? []).filter((edit) => edit.address === address));
   }
-  for (const record of recordsOfState(job, goneUrns(await exportState(job)), { status: 'missing' }))
+  for (const record of recordsOfState(job, goneUrns(await exportState(job)), 'refresh', { status: 'missing' }))
     records.set(record.address, record);
   return { records: [...records.values()], edits };
 }
@@ -96,11 +96,12 @@ const contextOf = (job: StackContext): ReaderContext => ({
 
 /** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
 export const recordedDrift = (job: StackContext, state: ExportedState): readonly DriftRecord[] =>
-  recordsOfState(job, managedUrns(state), { status: 'recorded', fellBackFrom: 'refresh' });
+  recordsOfState(job, managedUrns(state), 'state', { status: 'recorded', fellBackFrom: 'refresh' });
 
 function recordsOfState(
   job: StackContext,
   urns: readonly string[],
+  read: DriftRecord['read'],
   found: Pick<Finding, 'status' | 'fellBackFrom'>,
 ): readonly DriftRecord[] {
   const findings = urns.flatMap((urn): Finding[] => {
@@ -109,7 +110,7 @@ function recordsOfState(
   });
   const source = {
     engine: 'pulumi',
-    read: 'state',
+    read,
     evidence: { tool: 'pulumi', command: 'pulumi stack export' },
     masking: createMasking(),
   } as const;
