@@ -66,7 +66,7 @@ export async function createPlan(
   const { changes } = listed;
   if (work.destroys !== true) rejectUndeclaredVariables(work, json);
   rejectMissingOutputs(job, outputNamesOfPlan(json));
-  rejectMissingTargets(job, changes, () => addressesOfPlan(json));
+  rejectMissingTargets(job, changes, () => [...addressesOfPlan(json), ...changes.map(({ address }) => address)]);
   // The apply of changes evaluates the checks again.
   if (work.do === 'plan' || !hasWrites(changes)) warnOfFailedChecks(job, result.diagnostics);
   const bytes = changes.length === 0 ? undefined : save?.(readFileSync(file), json);

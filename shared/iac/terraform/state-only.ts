@@ -22,14 +22,26 @@ function differenceIn(saved: Resource, planned: Resource, key: string): { before
 }
 
 /**
- * One update for each resource whose settings an apply would save, unless the plan lists that resource.
+ * One update for each resource whose settings or absence an apply would save, unless the plan lists that resource.
  * @param planned the copy of the state in the plan file.
  */
 export function stateOnlyChanges(saved: StateFile, planned: StateFile, listed: readonly StackChange[]): StackChange[] {
   const managed = ({ resources }: StateFile): Resource[] => resources.filter(({ mode }) => mode === 'managed');
   const before = new Map(managed(saved).map((one) => [addressOf(one), one]));
-  const changed = new Set(listed.map(({ address }) => address.replace(/\[(?:\d+|"(?:[^"\\]|\\.)*")\]$/, '')));
-  return managed(planned).flatMap((resource): StackChange[] => {
+  const after = new Map(managed(planned).map((one) => [addressOf(one), one]));
+  const changed = new Set(
+    listed
+      .flatMap(({ address, previousAddress = address }) => [address, previousAddress])
+      .map((address) => address.replace(/\[(?:\d+|"(?:[^"\\]|\\.)*")\]$/, '')),
+  );
+  // The refresh drops what was deleted outside. Until that is saved, the root would delete a new object of the same name.
+  const dropped = [...before].flatMap(([address, { type, instances }]): StackChange[] => {
+    const left = after.get(address)?.instances.length ?? 0;
+    if (changed.has(address) || left >= instances.length) return [];
+    const shown = [{ path: 'instances', before: String(instances.length), after: String(left) }];
+    return [{ address, type, actions: ['update'], paths: ['instances'], shown }];
+  });
+  const edited = managed(planned).flatMap((resource): StackChange[] => {
     const address = addressOf(resource);
     const earlier = before.get(address);
     if (earlier === undefined || changed.has(address)) return [];
@@ -41,4 +53,5 @@ export function stateOnlyChanges(saved: StateFile, planned: StateFile, listed: r
     const paths = shown.map(({ path }) => path);
     return paths.length === 0 ? [] : [{ address, type: resource.type, actions: ['update'], paths, shown }];
   });
+  return [...dropped, ...edited];
 }

@@ -164,7 +164,12 @@ describe.skipIf(missingForRoots().length > 0).each(['terraform', 'tofu', 'terrag
     rmSync(join(base, 'b'));
     commitFiles(trial.clone, { 'app/b.tf': '' });
     const before = statesIn(base);
-    expect(changedIn(await linesOf(trial, 0, 'apply', '--env', 'production'))).toEqual([]);
+    expect(await linesOf(trial, 0, 'apply', '--env', 'production')).toMatchObject([
+      { status: 'unchanged', notes: { 'not saved until the next change': 'local_file.b (instances)' } },
+    ]);
     expect(statesIn(base)).toEqual(before);
+    await approve(trial, '--only', 'app', '--target', 'local_file.b');
+    const saved = Object.entries(statesIn(base)).filter(([name]) => name.endsWith('.tfstate'));
+    expect(saved.map(([, text]) => JSON.parse(text).resources)).toMatchObject([[{ name: 'a' }]]);
   });
 });
