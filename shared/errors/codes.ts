@@ -55,7 +55,10 @@ export const codes = {
     'a reference points to a line that is excluded from this environment',
     'Give both lines the same `environments`, or drop the reference. In `depends_on`, write `"<id>?"` to wait only where that line runs.',
   ),
-  REF_OUTPUT_UNKNOWN: refused('the op does not have that output', 'Use one of the listed outputs.'),
+  REF_OUTPUT_UNKNOWN: refused(
+    'the op does not have that output',
+    'Correct the reference, or declare the output on its line.',
+  ),
   CTX_NULL: refused(
     'a ${…} variable is unknown or has no value in this run',
     'Use one of the listed variables, or set the missing value with --branch, --sha or --pr.',

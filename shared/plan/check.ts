@@ -137,9 +137,17 @@ function validateOutputs(plan: Plan, ops: readonly (Op | undefined)[], add: AddP
 
 function unknownOutput(op: Op, valid: readonly string[], line: string, output: string): string {
   const full = valid.map((name) => `${line}.${name}`);
-  const use = valid.length === 0 ? 'this op has no outputs' : `use ${listed(full, 'or')}`;
+  const uses = [
+    ...(valid.length > 0 ? [`use ${listed(full, 'or')}`] : []),
+    ...(listsOutputs(op, output) ? [`add it to the \`outputs\` of line ${quoted(line)}`] : []),
+  ];
+  const use = uses.join(', or ') || 'this op has no outputs';
   return `${quoted(`${op.adapter}.${op.name}`)} has no output ${quoted(output)}${didYouMean(output, valid)}: ${use}`;
 }
+
+/** Whether the op would have the output if its line listed it. */
+const listsOutputs = (op: Op, output: string): boolean =>
+  Object.hasOwn(declaredOutputs(op, { outputs: [output] }), output);
 
 function detectCycles(plan: Plan, add: AddProblem): void {
   const { circles } = orderLines(new Map(plan.lines.map((line) => [line.id, needsOf(line)])));
