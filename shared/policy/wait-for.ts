@@ -8,13 +8,18 @@ import { environmentPolicy } from './policy.ts';
 import type { RunningSuite } from './running-ci.ts';
 
 /** Equal for entries that ask the same. */
-export const checkId = ({ name, app = '', allowSkipped }: RequiredCheck): string =>
-  `${app}/${allowSkipped ? 'skippable' : ''}/${name}`.toLowerCase();
+export const checkId = ({ name, app = '', allowSkipped, afterCi }: RequiredCheck): string =>
+  `${app}/${allowSkipped ? 'skippable' : ''}${afterCi ? '+ci' : ''}/${name}`.toLowerCase();
 
 /** The inverse of {@link checkId}, in lower case. */
 export function checkOfId(id: string): RequiredCheck {
-  const [app, skippable, ...name] = id.split('/');
-  return { name: name.join('/'), ...(app && { app }), ...(skippable && { allowSkipped: true }) };
+  const [app, flags = '', ...name] = id.split('/');
+  return {
+    name: name.join('/'),
+    ...(app && { app }),
+    ...(flags.startsWith('skippable') && { allowSkipped: true }),
+    ...(flags.endsWith('+ci') && { afterCi: true }),
+  };
 }
 
 /** The checks of all these environments, with the longest time-out. Undefined if they have none. */
@@ -54,7 +59,8 @@ const clockSkewMs = 2000;
 /** Whether the check's result counts only once CI has finished. */
 export function isProvisional(check: RequiredCheck, reported: readonly ReportedCheck[]): boolean {
   const state = stateOf(check, reported);
-  return didNotRun(state) || (state === 'passed' && resultsOf(check, reported).every(({ partial }) => partial));
+  if (state !== 'passed') return didNotRun(state);
+  return check.afterCi ?? resultsOf(check, reported).every(({ partial }) => partial);
 }
 
 const didNotRun = (state: string): boolean => state === 'skipped' || state === 'cancelled';

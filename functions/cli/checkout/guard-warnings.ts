@@ -21,6 +21,7 @@ import { readPlanBytes } from './plan-file.ts';
 import { repositoryRoot } from './project-folder.ts';
 import { proposedRecipes } from './recipe-files.ts';
 import { placeholderRelease } from './release.ts';
+import { sharedNameDoubts } from './shared-job-names.ts';
 
 /** @param given the plan that is being validated, which a policy without a list of plans may not name. */
 export function guardWarnings(cwd: string, policy: Policy, positionOf: PositionOf, given: Plan | undefined): Problem[] {
@@ -38,13 +39,14 @@ export function guardWarnings(cwd: string, policy: Policy, positionOf: PositionO
     ...new Set([...plans.flatMap((plan) => plan.environments), ...lines.flatMap((one) => one.environments ?? [])]),
   ];
   return Object.entries(policy.environments)
-    .flatMap(([environment, { rules, windows, conftest }]) => {
+    .flatMap(([environment, { rules, windows, conftest, waitFor }]) => {
       const isUnused = isComplete && (rules ?? windows ?? conftest) && !used.includes(environment);
       const doubts = [
         ...(isUnused ? [unusedEnvironment(environment, used)] : []),
         ...ruleDoubts(rules ?? [], { registry, environment, lines, knows: isUnused ? 'some plans' : knows }),
         ...windowDoubts(environment, windows ?? []),
         ...approvalDoubts(policy, environment),
+        ...sharedNameDoubts(repositoryRoot(cwd), waitFor?.checks ?? []),
       ];
       return doubts.map((doubt) => warningOf(environment, doubt, positionOf));
     })

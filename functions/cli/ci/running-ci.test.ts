@@ -65,6 +65,7 @@ describe('on GitHub', () => {
   const cancelled = [job(1, 'test', 'success'), job(1, 'e2e', 'cancelled')];
   const justNow = { afterMs: -600_000 };
   const overdue = { overdue: true };
+  const afterCi = { check: { name: 'e2e', afterCi: true } } as const;
   const matrixJob = { check: { name: 'test (22)', allowSkipped: true } } as const;
   const matrix = { check: { name: 'test', allowSkipped: true } } as const;
 
@@ -90,6 +91,13 @@ describe('on GitHub', () => {
     ['a slow job beside the skip at the time-out', [...queue, job(1, 'fuzz')], 'goes', overdue],
     ['another workflow awaiting an approval', [...queue, job(2, 'publish', 'waiting')], 'goes'],
     ['another workflow beside a pass', [job(1, 'e2e', 'success'), job(2, 'nightly')], 'goes'],
+    ['that with after_ci', [job(1, 'e2e', 'success'), job(2, 'build')], waits('`build`'), afterCi],
+    [
+      'finished CI with after_ci',
+      [job(1, 'e2e', 'success'), job(2, 'e2e', 'success'), job(9, 'release')],
+      'goes',
+      afterCi,
+    ],
     ['a workflow that never got a job', [...queue, suite(2, 'queued')], 'goes'],
     ['an app that reports nothing', [...queue, suite(1, 'queued', 'netlify')], 'goes', justNow],
     [

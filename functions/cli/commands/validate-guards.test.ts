@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -285,3 +285,26 @@ test.each([
 ])('an invalid name’s odd character is named: %s', (settings, name) =>
   expect(validated(settings).problem?.message).toContain(name),
 );
+
+test('a check that several workflows report for one event gets a warning', () => {
+  const folder = join(cwd, '.github/workflows');
+  mkdirSync(folder, { recursive: true });
+  for (const [file, text] of Object.entries({
+    'api.yml': 'on: push\njobs: { test: {}, lint: {} }',
+    'web.yaml': 'on: { push: { paths: [web] } }\njobs: { unit: { name: Test, needs: build }, build: {} }',
+    'nightly.yml': 'on: [schedule]\njobs: { lint: {} }',
+    'broken.yml': 'on: [push',
+  }))
+    writeFileSync(join(folder, file), text);
+  expect(doubts('wait_for: [lint, test (22), build]')).toEqual([
+    expect.stringMatching(/^the workflows `api.yml` and `web.yaml` each report `test \(22\)`.* `after_ci: true`/),
+  ]);
+  expect(doubts('wait_for: [{ name: test, after_ci: true }]')).toEqual([]);
+});
+
+test('an output that a stack does not declare gets the edit that declares it', () => {
+  const plan = withStack.replace('BANNER: hello', 'BANNER: { from: infra.url }');
+  expect(validated('', plan).document['problems']).toMatchObject([
+    { code: 'REF_OUTPUT_UNKNOWN', message: expect.stringContaining('add it to the `outputs` of line `infra`') },
+  ]);
+});

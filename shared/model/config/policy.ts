@@ -140,6 +140,8 @@ export interface RequiredCheck {
   /** Only this app's reports count. */
   readonly app?: string;
   readonly allowSkipped?: true;
+  /** A pass counts only once the commit's CI has finished. */
+  readonly afterCi?: true;
 }
 
 /** What a commit must pass in an upstream environment. */

@@ -31,6 +31,12 @@ const entry = z
       .optional()
       .describe('Counts only the reports of the GitHub App with this slug, or of this GitLab user. Default: anyone’s.'),
     allow_skipped: z.boolean().optional().describe('Lets a skipped or neutral result pass. Default: `false`.'),
+    after_ci: z
+      .boolean()
+      .optional()
+      .describe(
+        'Counts a pass only once the commit’s CI has finished, for a name that several workflows report. Default: `false`.',
+      ),
   })
   .meta({ id: 'check' });
 
@@ -59,4 +65,9 @@ export const waitForOf = (entries: readonly Entry[], timeout: string = defaultTi
 const requiredCheckOf = (one: Entry): RequiredCheck =>
   typeof one === 'string'
     ? { name: one }
-    : { name: one.name, ...(one.app && { app: one.app }), ...(one.allow_skipped && { allowSkipped: true }) };
+    : {
+        name: one.name,
+        ...(one.app && { app: one.app }),
+        ...(one.allow_skipped && { allowSkipped: true }),
+        ...(one.after_ci && { afterCi: true }),
+      };

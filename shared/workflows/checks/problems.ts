@@ -10,7 +10,7 @@ import { listed } from '../../text/quoted.ts';
 
 const remedies: Readonly<Record<CheckState, string>> = {
   missing:
-    'Check the name in `wait_for`, and that CI starts the check on this commit without waiting for this release. A workflow or job that a path filter leaves out reports nothing.',
+    'Check the name in `wait_for`, and that CI starts the check on this commit without waiting for this release. A workflow or job that `paths` or `rules` leave out reports nothing, so start it on every commit and let it end early.',
   'other-app': 'Check `app` in `wait_for`.',
   pending: 'If the check needs longer, raise `wait_for_timeout`. It must not wait for this release.',
   failed: 'Re-run the failed check, or push a fix.',
