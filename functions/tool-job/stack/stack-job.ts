@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
 import { stackTools } from '../../../shared/iac/stack-tools.ts';
 import { hasWrites, unapprovedAddresses, unownedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import { planSizeProblem } from '../../../shared/iac/values/plan-size.ts';
@@ -87,7 +88,7 @@ async function planOrApply(
     showApply(log, approved);
     return { did: 'applied', ...(await driver.apply(approved).finally(readBack)) };
   }
-  const plan = await driver.plan(version);
+  const plan = withDiff(work, await driver.plan(version), log);
   const tooLarge = planSizeProblem(plan);
   if (tooLarge) throw new ToolFailed({ cause: 'output-too-large', message: tooLarge });
   if (work.do === 'plan') return { did: 'planned', plan };
@@ -103,6 +104,12 @@ async function planOrApply(
   const result = isIdle ? driver.leaveAsIs(plan) : driver.apply({ changes, ...(state && { state }) });
   return { did: 'applied', plan, ...(await result.catch((error) => rethrowWithPlan(error, plan)).finally(readBack)) };
 }
+
+/** Changes to a line's own records have no values to compare, but `show --full` needs a diff of every plan that writes. */
+const withDiff = (work: ToolWork, plan: StackPlan, log: ToolLog): StackPlan =>
+  work.diff && !plan.diff && hasWrites(plan.changes)
+    ? { ...plan, diff: fullDiff(plan.changes, new Map(), log.maskValue) }
+    : plan;
 
 function showApply({ live }: ToolLog, { changes }: Pick<StackPlan, 'changes'>): void {
   live.show('Applying.');

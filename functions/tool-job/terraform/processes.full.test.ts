@@ -131,7 +131,8 @@ describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
     const left = await job(ordered, applies);
     expect(left.outcome).toMatchObject({ changes: [], plan: { stateOnly: ['terraform_data.b (depends_on)'] } });
     expect([left.calls, saved()]).toEqual(['init state plan show', before]);
-    expect((await job(ordered, { ...applies, listsStateOnly: true })).outcome).toMatchObject({
+    expect((await job(ordered, { ...applies, listsStateOnly: true, diff: true })).outcome).toMatchObject({
+      plan: { diff: expect.stringContaining('~ depends_on = "" -> "terraform_data.a"') },
       changes: [
         {
           address: 'terraform_data.b',

@@ -46,13 +46,14 @@ function heading({ address, previousAddress, actions }: StackChange): string {
   return `${symbol.padStart(3)} ${address} ${what}${previousAddress === undefined ? '' : ` (was ${previousAddress})`}`;
 }
 
-function attributeRows(
-  { actions, paths, replacePaths = [] }: StackChange,
+/** The rows below a change's heading. */
+export function attributeRows(
+  { actions, paths, replacePaths = [], shown = [] }: Omit<StackChange, 'address' | 'type'>,
   values: ResourceValues | undefined,
   mask: Mask,
 ): string[] {
-  if (values === undefined || actions.join() === 'forget') return [];
-  const leaves = attributeDiffs(values);
+  if (actions.join() === 'forget') return [];
+  const leaves = values ? attributeDiffs(values) : [];
   // Unchanged neighbours identify a list item: the port of the rule whose address range changes.
   const context = new Set(['id', 'name', ...leaves.filter(({ changed }) => changed).map(blockOf)]);
   const printed = leaves.filter((leaf) => actions.includes('import') || context.has(blockOf(leaf)));
@@ -64,9 +65,15 @@ function attributeRows(
     return [`${symbolOf(leaf)} ${mask(path)} = ${first}${leaf.changed ? note(path) : ''}`, ...rest];
   });
   const changed = printed.filter((leaf) => leaf.changed).map(({ segments }) => formatAttributePath(segments));
+  // A setting that only the state records is not among the resource's values.
+  const listed = (path: string): string => {
+    const one = shown.find((value) => value.path === path);
+    const sides = one && [one.before, one.after].map((side) => literal(maskValue((side ?? null) as Json, mask)));
+    return sides?.join(' -> ') ?? '(the tool reports a change, but no value)';
+  };
   const unexplained = paths
     .filter((path) => !changed.some((one) => overlaps(one, path)))
-    .map((path) => `~ ${mask(path)} = (the tool reports a change, but no value)${note(path)}`);
+    .map((path) => `~ ${mask(path)} = ${listed(path)}${note(path)}`);
   const hidden = leaves.length - printed.length;
   return [
     ...rows,
