@@ -11,7 +11,9 @@ export function planNotes(plan: Partial<StackPlan> & Pick<StackPlan, 'changes'>)
   const unchecked = changes.filter(({ unvalidated }) => unvalidated).map(({ address }) => address);
   const isAll = unchecked.length > mostRepeated && unchecked.length === changes.length;
   const reason = why === undefined ? '' : ` (${foreignText(why)})`;
-  const named = hooks.map(({ address, events }) => `${address} (${events.join(', ')})`);
+  const named = hooks.map(
+    ({ address, events, change }) => `${address} (${events.join(', ') || 'not run'}${change ? `; ${change}` : ''})`,
+  );
   return {
     ...(unchecked.length > 0 && {
       [clusterNotes.unvalidated]: `${isAll ? 'every change' : listAddresses(unchecked)}${reason}`,

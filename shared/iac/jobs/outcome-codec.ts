@@ -109,7 +109,7 @@ const plan = z.object({
   version: text,
   unvalidated: text.optional(),
   stateOnly: z.array(text).optional(),
-  hooks: z.array(z.object({ address: text, events: z.array(text) })).optional(),
+  hooks: z.array(z.object({ address: text, events: z.array(text), change: z.string().optional() })).optional(),
   taken: z.array(z.object({ address: text, from: text, removed: z.array(text) })).optional(),
   notRun: z.array(text).optional(),
   hookChanges: z

@@ -75,10 +75,13 @@ export interface TakenObject {
   readonly removed: readonly string[];
 }
 
-/** A Helm hook that the apply or removal runs. `events` are such as `pre-upgrade`. */
+/** A Helm hook that the apply or removal runs, or that differs from the last release's. */
 export interface Hook {
   readonly address: string;
+  /** Those at which it runs now, such as `pre-upgrade`. */
   readonly events: readonly string[];
+  /** For people to read, such as `new` or `changed: data.sql`. */
+  readonly change?: string;
 }
 
 /** A Helm hook that is new, changed or removed since the last release. Rules check it, although the plan does not list it as a change. */

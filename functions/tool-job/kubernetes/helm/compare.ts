@@ -41,7 +41,8 @@ export interface Compared extends PlannedObjects {
   readonly moves: Moves;
   /** The addresses of the leaving objects that another line has, or is about to take. */
   readonly spared: ReadonlySet<string>;
-  /** Those that an install, upgrade or uninstall would run. */
+  readonly operation: 'install' | 'upgrade' | 'delete';
+  /** Those that the operation would run. */
   readonly hooks: readonly Hook[];
   /** Those of the last revision that succeeded, for any event. */
   readonly releasedHooks: readonly KubeObject[];
@@ -122,6 +123,7 @@ export async function compare(release: Release, rendering: Rendering | undefined
     spared: new Set([...spared, ...shared.map(addressOf)]),
     withheld,
     removal,
+    operation,
     hooks: hooksOf(enabled, operation),
     releasedHooks: released.hooks,
   };

@@ -1,31 +1,38 @@
-/** Compares a chart's hooks with the last release's, for rules and holds. A plan does not list hooks as changes, because this release may not run them. */
+/** Compares a chart's hooks with the last release's, for approvers, rules and holds. A plan does not list hooks as changes, because this release may not run them. */
 
 import { attributeDigests, maxAttributeDigests } from '../../../../shared/iac/diff/attribute-digests.ts';
 import { attributeDiffs, type ResourceValues } from '../../../../shared/iac/diff/attributes.ts';
+import { attributeRows } from '../../../../shared/iac/diff/full-diff.ts';
+import { replacedSecrets } from '../../../../shared/iac/diff/replaced-secrets.ts';
 import { contentOf } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { addressOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
+import { sensitiveMarks, throughBase64, withEncodedData } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import { formatAttributePath } from '../../../../shared/json/attribute-path.ts';
-import type { HookChange } from '../../../../shared/model/iac/cluster-work.ts';
+import type { Hook, HookChange } from '../../../../shared/model/iac/cluster-work.ts';
 import type { AttributeDigests, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { createToolLog } from '../../diagnostics/tool-log.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { readerContext } from '../../stack/reader-context.ts';
 import type { Compared } from './compare.ts';
-import { isTestOnly } from './rendering.ts';
+import { hooksOf, isTestOnly } from './rendering.ts';
 
 /** They are stored in the line's item. */
 const maxPaths = 20;
+const maxNamedPaths = 5;
 
 interface ChangedHook extends HookChange {
   readonly type: string;
+  /** Absent if it has left the chart. */
+  readonly hook?: KubeObject;
   readonly values: ResourceValues;
 }
 
 /** Covers every event, because a hook that is new in an install would count as unchanged when an upgrade first runs it. */
 export function describeHooks(
   job: StackContext,
-  { contents, releasedHooks, plan }: Compared,
-): Pick<StackPlan, 'hookChanges' | 'attributes'> {
+  compared: Compared,
+): Pick<StackPlan, 'hooks' | 'hookChanges' | 'attributes' | 'diff'> {
+  const { contents, releasedHooks, plan } = compared;
   const earlier = Map.groupBy(
     releasedHooks.filter((hook) => !isTestOnly(hook)),
     addressOf,
@@ -46,16 +53,48 @@ export function describeHooks(
     action,
     paths: paths.length > maxPaths ? [] : paths.map((path) => job.log.mask(path)),
   }));
-  return { hookChanges, ...(plan.attributes && { attributes: withDigests(job, plan.attributes, changed) }) };
+  return {
+    hookChanges,
+    ...(job.work.diff && { diff: diffOf(job, changed) }),
+    hooks: listHooks(job, compared, changed),
+    ...(plan.attributes && { attributes: withDigests(job, plan.attributes, changed) }),
+  };
+}
+
+const stateOf = ({ hook, action }: ChangedHook) => (!hook ? 'removed' : action === 'create' ? 'new' : 'changed');
+
+/** The changed hooks come first, because a long note is cut off. */
+function listHooks({ log }: StackContext, { contents, operation }: Compared, changed: readonly ChangedHook[]): Hook[] {
+  const differing = changed.map((one) => {
+    const paths = one.paths.length > maxNamedPaths ? `${one.paths.length} fields` : one.paths.map(log.mask).join(', ');
+    const events = hooksOf(one.hook ? [one.hook] : [], operation).flatMap((hook) => hook.events);
+    return { address: one.address, events, change: `${stateOf(one)}${paths && `: ${paths}`}` };
+  });
+  const same = contents.hooks.filter((one) => !changed.some(({ hook }) => hook === one));
+  return [...differing, ...hooksOf(same, operation)];
+}
+
+/** A removed hook has no rows: nothing of it is written, and it may hold a secret that has been replaced since. */
+function diffOf({ log }: StackContext, changed: readonly ChangedHook[]): string {
+  const all = changed.map(({ values }) => values);
+  log.addSecret(replacedSecrets(all, throughBase64(log.mask)));
+  const entries = changed.map((one) => {
+    const { address, action, hook, values } = one;
+    const symbol = { new: '+', changed: '~', removed: '-' }[stateOf(one)];
+    const rows = attributeRows({ actions: [action], paths: [] }, hook && values, throughBase64(log.maskValue));
+    return [`  ${symbol} ${log.mask(address)} is a ${stateOf(one)} hook`, ...rows].join('\n');
+  });
+  return entries.join('\n\n');
 }
 
 /** @param namesakes several hooks can share a name, each for other events. The most similar one counts. */
 function compareHook(hook: KubeObject, namesakes: readonly KubeObject[]): ChangedHook {
   const against = (before: KubeObject | undefined): ChangedHook => {
-    const values = { before: before && contentOf(before), after: contentOf(hook), unknown: undefined, sensitive: [] };
+    const sensitive = [before, hook].map((one) => sensitiveMarks(one && withEncodedData(one)));
+    const values = { before: before && contentOf(before), after: contentOf(hook), unknown: undefined, sensitive };
     const diffs = before ? attributeDiffs(values).filter(({ changed }) => changed) : [];
     const paths = diffs.map(({ segments }) => formatAttributePath(segments));
-    return { address: addressOf(hook), type: hook.kind, action: before ? 'update' : 'create', paths, values };
+    return { address: addressOf(hook), type: hook.kind, hook, action: before ? 'update' : 'create', paths, values };
   };
   return namesakes.map(against).sort((a, b) => a.paths.length - b.paths.length)[0] ?? against(undefined);
 }

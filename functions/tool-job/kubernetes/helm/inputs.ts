@@ -1,3 +1,4 @@
+import { parseDocument } from 'yaml';
 import { readTar, TarError, type TarFile } from '../../../../shared/iac/checkout/tar-file.ts';
 import { valuesJson } from '../../../../shared/iac/kubernetes/line-values.ts';
 import { sha256, sha256OfParts } from '../../../../shared/json/sha256.ts';
@@ -43,6 +44,11 @@ export const chartDigest = (archive: Uint8Array): string =>
       .map(({ path, body }) => `${path}\0${isSubchart(path) ? chartDigest(body) : sha256(body)}\0`)
       .sort(),
   );
+
+export function chartVersion({ chart }: Inputs): string {
+  const file = chartFiles(Buffer.from(chart, 'base64')).find(({ path }) => path === 'Chart.yaml');
+  return String(parseDocument(Buffer.from(file?.body ?? []).toString('utf8'), { uniqueKeys: false }).get('version'));
+}
 
 export const isSubchart = (path: string): boolean => /^(?:charts\/[^/]+\/)*charts\/[^/]+\.tgz$/.test(path);
 

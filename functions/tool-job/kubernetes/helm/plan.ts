@@ -1,4 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { fullDiff } from '../../../../shared/iac/diff/full-diff.ts';
+import { valueAt } from '../../../../shared/json/attribute-path.ts';
+import type { Json } from '../../../../shared/json/json-value.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { StackAction, StackChange, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import type { TakenContent } from '../objects/taken-content.ts';
@@ -10,7 +13,7 @@ import { type Compared, compare } from './compare.ts';
 import { hasSucceeded, inputsOf, installation, isOurRevision, isUnchecked } from './history.ts';
 import { describeHooks } from './hook-changes.ts';
 import { rejectLossByHook } from './hook-losses.ts';
-import { type Inputs, inputsDigest } from './inputs.ts';
+import { chartVersion, type Inputs, inputsDigest } from './inputs.ts';
 import { keyed, keyedLabel, type Release, stateOf, withRevision } from './release.ts';
 import { render } from './render.ts';
 import type { Rendering } from './rendering.ts';
@@ -106,22 +109,39 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     taken: compared.takenContent,
   };
   const bytes = gzipSync(JSON.stringify(saved));
-  const hooks = changes.length > 0 ? compared.hooks : [];
   const outputs =
     latest && inputs && changes.length === 0
       ? withRevision(readOutputs(release, live), stateOf(revisions))
       : readOutputs(release, []);
+  const described = inputs && changes.length > 0 && !rollsBack ? describeHooks(job, compared) : {};
+  const hooks = described.hooks ?? (changes.length > 0 ? compared.hooks : []);
+  const diffs = [compared.plan.diff, releaseDiff(release, changes, latest, inputs), described.diff];
   const plan = {
     ...compared.plan,
     ...stateOf(revisions),
     changes,
     outputs,
     saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) },
+    ...described,
+    ...(job.work.diff && { diff: diffs.filter(Boolean).join('\n\n') }),
     ...(hooks.length > 0 && { hooks: hooks.map((hook) => ({ ...hook, address: log.mask(hook.address) })) }),
-    ...(inputs && changes.length > 0 && !rollsBack && describeHooks(job, compared)),
     ...(compared.removal.kept.length > 0 && { kept: compared.removal.kept }),
   };
   return { plan, saved, compared };
+}
+
+/** The diff's entry for the release itself, if that is among the changes. */
+function releaseDiff(
+  { address, log }: Release,
+  changes: readonly StackChange[],
+  last?: Revision,
+  next?: Inputs,
+): string {
+  const own = changes.filter((change) => change.address === address);
+  if (own.length === 0) return '';
+  const before = { chart: { version: valueAt(last?.record as Json, ['chart', 'metadata', 'version']) ?? null } };
+  const after = next && { chart: { version: chartVersion(next) } };
+  return fullDiff(own, new Map([[address, { before, after, unknown: undefined, sensitive: [] }]]), log.maskValue);
 }
 
 /**

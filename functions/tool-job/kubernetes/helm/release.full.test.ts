@@ -51,8 +51,8 @@ describe.skipIf(!hasCluster())('a Helm release', { timeout: 600_000 }, () => {
     };
     const plan = await shop.plan({ ...chart, values: { to: 1 } });
     expect(summary(plan)).toEqual([`create CustomResourceDefinition widgets.${group}`, 'create Widget one']);
-    expect(plan.hooks).toEqual([{ address: `ConfigMap/${shop.namespace}/migrate`, events: ['pre-install'] }]);
     const address = `ConfigMap/${shop.namespace}/migrate`;
+    expect(plan.hooks).toEqual([{ address, events: ['pre-install'], change: 'new' }]);
     expect(plan.hookChanges).toEqual([{ address, action: 'create', paths: [] }]);
     expect(await shop.applySaved(plan, chart)).toMatchObject({ did: 'applied' });
     expect((await shop.plan({ ...chart, values: { to: 1, unused: 1 } })).hookChanges).toBeUndefined();
