@@ -1,4 +1,10 @@
-import { destroyArgs, outputArgs, streamingEnvironment, upArgs } from '../../../shared/iac/pulumi/commands.ts';
+import {
+  destroyArgs,
+  outputArgs,
+  saveRefreshArgs,
+  streamingEnvironment,
+  upArgs,
+} from '../../../shared/iac/pulumi/commands.ts';
 import { createdThenDeleted, findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
 import { diagnosticsOf } from '../../../shared/iac/pulumi/diagnostics.ts';
 import { goneUrns, managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
@@ -10,7 +16,7 @@ import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StackOutput } from '../../../shared/model/iac/tool-work.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ToolExit } from '../process/run-tool.ts';
+import { isSuccess, type ToolExit } from '../process/run-tool.ts';
 import type { ApplyResult, StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi, requireSuccess } from './call.ts';
 import { liveDrift } from './drift.ts';
@@ -69,9 +75,12 @@ async function rejectLostResources(job: StackContext, output: UpdateOutput, done
   const records = (await liveDrift(job, doubtful))?.records ?? [];
   const lost = records.flatMap(({ address, status }) => (status === 'missing' && doubtful.has(address) ? address : []));
   if (lost.length === 0) return;
+  // Otherwise the next release would find nothing to change.
+  const isSaved = isSuccess(await pulumi(job, saveRefreshArgs(stackOf(job), lost)));
+  const next = isSaved ? 'Apply again' : 'The state still lists it, so reconcile this line’s drift';
   throw new ToolFailed({
     cause: 'apply-failed',
-    message: `Pulumi created ${named(job, lost)}, and then deleted it along with an old resource of the same id. The state still lists it, so reconcile this line’s drift to create it again.`,
+    message: `Pulumi created ${named(job, lost)}, and then deleted it along with an old resource of the same id. ${next} to create it.`,
     done: done.filter((address) => !lost.includes(address)),
     notDone: lost,
   });

@@ -14,6 +14,15 @@ export const refreshArgs = (stack: string, target?: string): string[] => [
   ...(target === undefined ? [] : ['--target', target]),
 ];
 
+/** Saves what these resources are now. Those that are gone leave the state. */
+export const saveRefreshArgs = (stack: string, urns: readonly string[]): string[] => [
+  'refresh',
+  '--yes',
+  '--skip-preview',
+  ...commonArgs(stack),
+  ...urns.flatMap((urn) => ['--target', urn]),
+];
+
 /** Installs the program's plugins and packages. */
 export const installArgs: readonly string[] = ['install', '--non-interactive', '--color', 'never'];
 

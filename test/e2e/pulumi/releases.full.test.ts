@@ -143,7 +143,7 @@ describe.skipIf(!hasPulumi())('with the real Pulumi', () => {
     const { text } = await approve(await run(2, 'apply'), 1);
     expect(stack.files()).toEqual({});
     expect(text).toContain(`not done: ${urn('c')}`);
-    await approve(await run(2, 'drift', 'reconcile', 'app'));
+    await approve(await run(2, 'apply'));
     expect(Object.keys(stack.files())).toEqual(['a']);
   });
 
