@@ -122,6 +122,7 @@ const productionRows = (lines: readonly NewLine[]): string[] =>
     ? []
     : [
         'To migrate production too, uncomment this, store its secrets, and allow commands there in lockkeeper.yaml.',
+        `Then give each line that releases the app \`depends_on: [${lines.map(({ id }) => id).join(', ')}]\`.`,
         ...lines.flatMap(blockLines),
       ].map((row) => `  # ${row}`);
 
