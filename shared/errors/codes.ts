@@ -210,7 +210,7 @@ export const codes = {
   ),
   FILES_IGNORED: note(
     'git ignores a file that a line would read, or the plan, the policy or a recipe',
-    'A job gets no ignored file. Commit it with `git add --force`, or move its values into the line, with secrets as references. If it is only for your own use of the tool, nothing is wrong.',
+    'A job gets no ignored file. Commit it with `git add --force`, build or install it in the line’s `setup`, or move its values into the line, with secrets as references. If it is only for your own use of the tool, nothing is wrong.',
   ),
   PLUGIN_INVALID: refused(
     'a plugin in LOCKKEEPER_PLUGINS is missing, fails to load or has invalid exports',

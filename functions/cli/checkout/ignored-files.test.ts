@@ -62,7 +62,7 @@ const cases: readonly { name: string; line: object; files: Files; read: string[]
       'infra/terraform.tfstate.backup',
       'infra/lambda.zip',
       'infra/out//kubeconfig.yaml',
-      'infra/src/node_modules//a/index.js',
+      'infra/node_modules//a/index.js',
       'infra/src/.DS_Store',
     ],
   },
@@ -203,4 +203,20 @@ describe('in a repository that ignores `*.yaml`', () => {
     const { run } = await localProject({ '.gitignore': '*.yaml', 'infra/main.tf': 'terraform {\n backend "s3" {}\n}' });
     expect(namedIn(await run('init'))).toEqual(['release.plan.yaml', 'lockkeeper.yaml']);
   });
+});
+
+it('names the installed packages and the build of a folder that a stack packs, unless `setup` makes them', async () => {
+  const files = {
+    'infra/main.tf': 'data "archive_file" "a" { source_dir = "src" }\ndata "archive_file" "b" { source_dir = "layer" }',
+    'infra/src/index.js': '',
+  };
+  const ignored = ['infra/layer//nodejs/node_modules/a/a.js', 'infra/src/lib//b.js', 'infra/src/node_modules//c/c.js'];
+  const project = await projectWith(terraform, files, ignored);
+  expect(namedIn(await project.run('validate'))).toEqual([
+    'infra/layer/nodejs/node_modules',
+    'infra/src/lib/b.js',
+    'infra/src/node_modules',
+  ]);
+  project.write({ 'release.plan.yaml': planWith({ ...terraform, setup: 'npm ci --prefix src' }) });
+  expect(namedIn(await project.run('validate'))).toEqual([]);
 });

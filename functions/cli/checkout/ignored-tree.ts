@@ -13,10 +13,13 @@ import { type Budget, readFiles } from '../../../shared/platform/git/read-files.
 /** What tools, package managers and editors leave in a working tree. None of it is an input. */
 const product = [
   /^\.(?:git|lockkeeper|terraform.*|terragrunt-.*|pulumi|DS_Store|idea|vscode|venv|tox|yarn|bundle|gradle|next|turbo|.*cache)$/,
-  /^(?:node_modules|__pycache__|venv|vendor|coverage|tmpcharts.*|Thumbs\.db|Chart\.lock|package-lock\.json|go\.sum)$/,
+  /^(?:__pycache__|venv|coverage|tmpcharts.*|Thumbs\.db|Chart\.lock|package-lock\.json|go\.sum)$/,
   /\.tfstate(?:$|\.)|\.(?:tfplan|lock|log|pyc|sw[op]|bak|orig|egg-info|tsbuildinfo|sqlite3?|db)$|~$/,
 ];
 const isProduct = (name: string): boolean => product.some((pattern) => pattern.test(name));
+
+/** Installed packages are an input only where a stack packs their folder. One empty file stands for each such folder. */
+const asOneFile = (path: string): string => path.replace(/(?<=^|\/)(node_modules|vendor)\/.*/s, '$1');
 
 /** Of an ignored folder. The files nearest to its top come first. */
 const maxEntries = 2000;
@@ -34,7 +37,7 @@ export function openWithIgnored(root: string): { tree: SourceTree; missing: Miss
     (path) => !path.split('/').some(isProduct),
   );
   const inFolders = new Set(ignored.filter((path) => path.endsWith('/')).flatMap((path) => filesBelow(root, path)));
-  const files = new Set([...ignored.filter((path) => !path.endsWith('/')), ...inFolders]);
+  const files = new Set([...ignored.filter((path) => !path.endsWith('/')).map(asOneFile), ...inFolders]);
   if (files.size === 0) return undefined;
   const paths = [...new Set([...listFiles(root, '--cached', '--others'), ...files])];
   const empty = paths.filter((path) => !path.endsWith('/')).map((path) => ({ path, body: new Uint8Array() }));
@@ -59,11 +62,11 @@ function listFiles(folder: string, ...flags: string[]): string[] {
 
 /** Leaves out other repositories and worktrees. @param folder ends with a slash. */
 function filesBelow(root: string, folder: string): string[] {
-  const paths = [folder];
+  const paths = [asOneFile(folder)];
   for (const path of paths) {
     if (!path.endsWith('/') || paths.length > maxEntries || existsSync(join(root, path, '.git'))) continue;
     for (const entry of orUndefined(() => readdirSync(join(root, path), { withFileTypes: true })) ?? [])
-      if (!isProduct(entry.name)) paths.push(`${path}${entry.name}${entry.isDirectory() ? '/' : ''}`);
+      if (!isProduct(entry.name)) paths.push(asOneFile(`${path}${entry.name}${entry.isDirectory() ? '/' : ''}`));
   }
   return paths.filter((path) => !path.endsWith('/'));
 }

@@ -6,7 +6,7 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import { calledCommands, findLoaded } from '../migrations/loaded-files.ts';
 
 /** The command or its `setup` may build these itself. */
-const builtFile = /(?:^|\/)(?:dist|build|out|target|generated|cdk\.out)\//;
+const builtFile = /(?:^|\/)(?:dist|build|out|target|generated|cdk\.out|node_modules|vendor)(?:\/|$)/;
 
 /** The files that a command line names or loads, for a warning about those that its checkout lacks. */
 export function filesReadByCommand(tree: SourceTree, line: CommandLine): string[] {

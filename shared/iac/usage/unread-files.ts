@@ -21,12 +21,7 @@ export function filesReadByStack(tree: SourceTree, stack: Stack, missing: Missin
   const { texts, modules, used } = analyzeCertainUsage(tree, stack);
   // Code names its own folder, and those above it, to build other paths.
   const own = new Set([folder, ...modules].flatMap(foldersUp));
-  const named = [...used].flatMap((path) => {
-    if (own.has(path)) return [];
-    const inside = expand(tree, path);
-    const isMissing = inside.every((one) => missing.files.has(one));
-    return isMissing ? inside : inside.filter((one) => !missing.inFolders.has(one));
-  });
+  const named = [...used].flatMap((path) => (own.has(path) ? [] : expand(tree, path)));
   const read = stackTools[stack.tool].source.inputsAmong({
     tree,
     root: { ...root, path: folder },
