@@ -32,7 +32,8 @@ function ci({
   began = 0,
 } = {}) {
   const folder = scratch();
-  for (const name of ['.ci', 'bin', 'dist', 'test/ministack']) mkdirSync(join(folder, name), { recursive: true });
+  for (const name of ['.ci/pulumi', 'bin', 'dist', 'test/ministack'])
+    mkdirSync(join(folder, name), { recursive: true });
   copyFileSync(join(root, '.ci/run'), join(folder, '.ci/run'));
   writeFileSync(join(folder, 'README.md'), text);
   writeFileSync(join(folder, 'asked'), '');
@@ -45,6 +46,7 @@ function ci({
     `echo "$*\${LOCKKEEPER_NIGHT_AREA:+ in $LOCKKEEPER_NIGHT_AREA} CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`,
   );
   script('.ci/tools', 'npm tools');
+  script('.ci/pulumi/install', 'npm install-pulumi');
   script('test/ministack/ministack.sh', '"$@" on MiniStack');
   const { status, stdout, stderr } = spawnSync(join(folder, '.ci/run'), part ? part.split(' ') : [], {
     cwd: tmpdir(),
@@ -150,7 +152,7 @@ describe('.ci/run', () => {
 
 describe('.ci/run night', () => {
   it('runs every area, with MiniStack, the live fakes and the budgets', () => {
-    const others = ['run test:ministack', 'run test:live on MiniStack', 'run bench -- --check'];
+    const others = ['install-pulumi', 'run test:ministack', 'run test:live on MiniStack', 'run bench -- --check'];
     expect(checksOf('night').sort()).toEqual(
       [...areaNames.map((area) => `run test:night in ${area}`), ...others].sort(),
     );
