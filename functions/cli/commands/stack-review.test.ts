@@ -257,7 +257,7 @@ describe('tool output', () => {
     const id = await harness.event('synchronize', 7, 'two');
     await harness.quiet();
     expect(await cli(self, await harness.run(id), 'tool-output', id, 'app')).toMatch(
-      /^--- Output 1 of 2 ---\njob \d\n\n--- Output 2 of 2 ---\nrestored\n$/,
+      /^--- Output 1 of 2 ---\njob \d\n\n--- Output 2 of 2 ---\nrestored\n\nPlanned changes:\n/,
     );
   });
 
