@@ -4,6 +4,7 @@ import type { Decision } from '../model/approval/decision.ts';
 import { type Hold, isActive } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { modeOf } from '../model/run/mode.ts';
 import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { RunWithRequest } from '../model/run/run.ts';
 import { runScope } from '../model/run/run-scope.ts';
@@ -49,7 +50,7 @@ export async function answerHolds(
       if (lifts && isActive(now)) return { refused, state: 'ended', lifted };
       return refused.length < now.refused.length ? { refused } : undefined;
     });
-    if (after?.lifted?.run !== run.id || ports.mode === 'local') continue;
+    if (after?.lifted?.run !== run.id || !modeOf(ports).publishes) continue;
     await announceHolds(ports, run.repository, [after]);
     if (after.scope === mainScope) await publishSoakAgain(ports, policy, run);
   }

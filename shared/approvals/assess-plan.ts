@@ -6,6 +6,7 @@ import { causeText, type Hold, holdText, isActive } from '../model/approval/hold
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import { lineTraitsOf } from '../model/op/line-kind.ts';
 import { type Concern, concernText, distinctConcerns, objectionOf } from '../model/promotion/concern.ts';
+import { modeOf } from '../model/run/mode.ts';
 import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
@@ -126,11 +127,13 @@ async function unlistedAuthors(
   holds: readonly Hold[],
 ): Promise<string[][]> {
   if (run.approval.unreleased || !releasesCommit(run)) return [];
-  const asked = ports.stateDatabase ? await startedChanges(ports, run, ({ approval }) => Boolean(approval.gate)) : [];
+  const asked = modeOf(ports).runsInJobs
+    ? await startedChanges(ports, run, ({ approval }) => Boolean(approval.gate))
+    : [];
   const runsFiles = lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
   return [
     ...(await authorsOfIncluded(ports, run, [...holds.filter(({ cause }) => cause.is !== 'person'), ...asked])),
-    ...(ports.stateDatabase ? await unreleasedStarters(ports, run, runsFiles) : []),
+    ...(modeOf(ports).runsInJobs ? await unreleasedStarters(ports, run, runsFiles) : []),
   ];
 }
 
@@ -184,7 +187,7 @@ async function checkAgeOfRules(
 }
 
 async function isOnLocalBranch(ports: Ports, run: Run): Promise<boolean> {
-  if (ports.mode !== 'local' || ports.codeHost.isRemoved || !releasesCommit(run)) return false;
+  if (!modeOf(ports).readsCheckout || ports.codeHost.isRemoved || !releasesCommit(run)) return false;
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   return tip !== undefined && isOnBranch(ports, run, run.commit, tip);
 }

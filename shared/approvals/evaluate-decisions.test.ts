@@ -152,17 +152,17 @@ const rows: Readonly<Record<string, Row>> = {
   },
   'a local user, on the local emulator': {
     who: machine,
-    among: { mode: 'local', approvers: [listed()], own: ['root'] },
+    among: { mode: 'folder', approvers: [listed()], own: ['root'] },
     approve: true,
   },
   'an unmapped principal, on the local emulator': {
     who: person('ada', arn('x')),
-    among: { mode: 'local' },
+    among: { mode: 'folder' },
     approve: 'APPROVER_NOT_A_PERSON',
   },
   'a user with write access, on the local emulator': {
     who: person('bob'),
-    among: { mode: 'local' },
+    among: { mode: 'folder' },
     approve: 'NOT_AN_APPROVER',
   },
 };

@@ -3,12 +3,13 @@ import type { Problem } from '../errors/error.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import type { Approvals } from '../model/approval/approvals.ts';
 import { type Decision, isVerifiedByGitHub, type Person } from '../model/approval/decision.ts';
+import { type Mode, modeOf } from '../model/run/mode.ts';
 import type { Permission } from '../ports/code-host.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
 export interface EligibleApprovers {
   /** Only a local run trusts unverified users. This comes from configuration, never from a decision. */
-  readonly mode: 'local' | 'installation';
+  readonly mode: Mode;
   /** One list per protected environment that the run changes. Undefined means any repository maintainer. */
   readonly approvers: readonly (ApproverList | undefined)[];
   /** The highest number of approvals that any of the environments requires. */
@@ -81,10 +82,10 @@ export function checkEligibility(
   verdict: Decision['verdict'],
   eligible: EligibleApprovers,
 ): Eligibility {
-  const isReported = person.through === 'machine' && person.ci !== undefined && eligible.mode === 'local';
+  const isReported = person.through === 'machine' && person.ci !== undefined && !modeOf(eligible).verifiesPeople;
   if (person.through === 'machine' && !isReported) {
     // mutation-point: approvers.local-only
-    if (eligible.mode === 'local') return { allowed: true };
+    if (!modeOf(eligible).verifiesPeople) return { allowed: true };
     return notAPerson('The decision came from an unverified local user.');
   }
   const unknown = isReported ? undefined : checkIdentity(person, eligible);

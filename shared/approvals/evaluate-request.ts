@@ -5,6 +5,7 @@ import type { Decision } from '../model/approval/decision.ts';
 import { findingsOf } from '../model/approval/gate-findings.ts';
 import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { modeOf } from '../model/run/mode.ts';
 import { hasPurpose } from '../model/run/purpose.ts';
 import { traitsOf } from '../model/run/purpose-traits.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
@@ -46,10 +47,10 @@ export async function evaluateApprovalRequest(
   const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
   const people = decisions.map(({ person }) => person);
   // Local decisions do not depend on policy.
-  const isByCi = ports.mode === 'local' && people.some(({ ci }) => ci);
+  const isByCi = !modeOf(ports).verifiesPeople && people.some(({ ci }) => ci);
   const needsPolicy =
     run.settings.ruled || run.settings.heldOnly || isByCi || people.some(({ through }) => through !== 'machine');
-  const isAwaitedLocally = ports.mode === 'local' && (decisions.length > 0 || run.approval.partial?.required === 0);
+  const isAwaitedLocally = !modeOf(ports).hasTimers && (decisions.length > 0 || run.approval.partial?.required === 0);
   const load = isAwaitedLocally ? loadPolicyOrProblem : loadPolicyIfValid;
   const known = policy ?? (needsPolicy ? await load(ports, run) : policyOf());
   if (known && 'code' in known) return { counted: [], ignored: [], denial: known };
@@ -79,7 +80,7 @@ export async function evaluateApprovalRequest(
     });
   }
   // The rules speak of a commit, and nobody has reviewed these files.
-  const mayAllow = ports.mode === 'local' && ruling?.verdict === 'allow';
+  const mayAllow = modeOf(ports).readsCheckout && ruling?.verdict === 'allow';
   if (mayAllow && (await readRunLines(ports.table, run.id)).some(runsUncommitted)) return evaluation;
   return withAllowRules(ports, run, ruling, evaluation);
 }
@@ -93,14 +94,14 @@ export async function approversOfRequest(
   reviews?: readonly RequiredReview[],
 ): Promise<EligibleApprovers> {
   const people = decisions.map(({ person }) => person);
-  const isByCi = ports.mode === 'local' && people.some(({ ci }) => ci);
+  const isByCi = !modeOf(ports).verifiesPeople && people.some(({ ci }) => ci);
   // Locally nobody is verified, so a review rule asks for the local user's approval like any other plan.
-  const target = { ...decidedRun(run), reviews: ports.mode === 'local' && !isByCi ? [] : reviews };
+  const target = { ...decidedRun(run), reviews: !modeOf(ports).verifiesPeople && !isByCi ? [] : reviews };
   const known = withCarriedApprovals(await loadEligibleApprovers(ports, policy, target, people), decisions);
   const locally = isByCi
     ? reportedApprovers(known, policy, run, people)
-    : { ...known, required: (ports.stateDatabase && run.settings.required) || 1 };
-  const eligible = ports.mode === 'local' ? locally : known;
+    : { ...known, required: (modeOf(ports).countsApprovals && run.settings.required) || 1 };
+  const eligible = modeOf(ports).verifiesPeople ? known : locally;
   const held = findingsOf(run.approval)?.heldAuthors ?? [];
   const advice = hasPurpose(run, 'undo', 'rollback') && { ownAdvice: restartAdvice(run) };
   return { ...eligible, ...advice, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...held] };

@@ -1,6 +1,7 @@
 import type { Person } from '../model/approval/decision.ts';
 import type { Hotfix, HotfixGate } from '../model/approval/hotfix.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { modeOf } from '../model/run/mode.ts';
 import type { Run } from '../model/run/run.ts';
 import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
 import { among, checkEligibility, type Eligibility } from './evaluate-decisions.ts';
@@ -36,7 +37,7 @@ export async function hotfixEligibility(
   const protects = run.settings.protects?.length ? run.settings.protects : undefined;
   const target = { ...decidedRun(run), protects, unreleased: undefined };
   const known = await loadEligibleApprovers(ports, policy, target, [person]);
-  const eligible = ports.mode === 'local' && person.ci ? reportedApprovers(known, policy, run, [person]) : known;
+  const eligible = !modeOf(ports).verifiesPeople && person.ci ? reportedApprovers(known, policy, run, [person]) : known;
   // A CI host has no review for a hotfix, so it counts as declared by whoever started the job.
   const declarer: Person = person.ci ? { ...person, ci: { ...person.ci, role: 'starter' } } : person;
   const eligibility = checkEligibility(declarer, 'approve', eligible);

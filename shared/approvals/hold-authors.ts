@@ -1,3 +1,4 @@
+import { modeOf } from '../model/run/mode.ts';
 import type { PlanSource } from '../model/run/plan-source.ts';
 import { mainScope } from '../plan/scope.ts';
 import type { Repository } from '../ports/code-host.ts';
@@ -28,7 +29,8 @@ export function searchAuthors(
     );
   function ofCommit(commit: string): Promise<readonly string[]> {
     const found =
-      known.get(commit) ?? (ports.mode === 'local' ? starters(commit) : ports.codeHost.authorsOf(repository, commit));
+      known.get(commit) ??
+      (modeOf(ports).verifiesPeople ? ports.codeHost.authorsOf(repository, commit) : starters(commit));
     known.set(commit, found);
     return found;
   }

@@ -4,6 +4,7 @@ import { codedError, type Problem } from '../errors/error.ts';
 import type { Decision, Person } from '../model/approval/decision.ts';
 import type { Hold } from '../model/approval/hold.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { modeOf } from '../model/run/mode.ts';
 import { isProtected } from '../policy/policy.ts';
 import { hasWriteAccess, type Repository } from '../ports/code-host.ts';
 import { channelRefusal } from './channel-rules.ts';
@@ -28,7 +29,7 @@ export async function loadVoters(
     own: [],
     channelRefusal: (person, verdict) => channelRefusal(policy, [environment], person, verdict),
   };
-  const isByCi = ports.mode === 'local' && people.some(({ ci }) => ci);
+  const isByCi = !modeOf(ports).verifiesPeople && people.some(({ ci }) => ci);
   return isByCi ? reportedApproversIn(eligible, policy, [environment], people) : eligible;
 }
 

@@ -1,6 +1,7 @@
 import type { Problem } from '../errors/error.ts';
 import type { ActiveLine, ProviderBlock } from '../model/config/plan.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { modeOf } from '../model/run/mode.ts';
 import { credentialsOf, isStack, opOf } from '../runtime/line-call.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { authorizeLines } from './authorize-lines.ts';
@@ -13,7 +14,7 @@ const onInstallation: Withheld = {
 
 /** Everything that the policy denies to these lines. Runs, merge previews and `validate` all ask here, so they agree. */
 export const policyDenials = (
-  ports: Pick<Ports, 'registry'> & Partial<Pick<Ports, 'mode'>>,
+  ports: Pick<Ports, 'registry' | 'mode'>,
   policy: Policy,
   environment: string,
   lines: readonly ActiveLine[],
@@ -25,5 +26,5 @@ export const policyDenials = (
     (line) => credentialsOf(opOf(ports, line), line.provider as ProviderBlock).map(({ variable }) => variable),
     (line) => isStack(ports, line),
   ),
-  ...(ports.mode === 'installation' ? privateHostDenials(policy, environment, lines, onInstallation) : []),
+  ...(modeOf(ports).reachesPrivateHosts ? [] : privateHostDenials(policy, environment, lines, onInstallation)),
 ];

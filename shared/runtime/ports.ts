@@ -4,6 +4,7 @@ import type { PrivateHost } from '../model/config/private-host.ts';
 import type { BindOp } from '../model/op/bind.ts';
 import type { DatabaseAddress } from '../model/op/database.ts';
 import type { OpRegistry } from '../model/op/op.ts';
+import type { Mode } from '../model/run/mode.ts';
 import type { Run } from '../model/run/run.ts';
 import type { Bus } from '../ports/bus.ts';
 import type { Chat } from '../ports/chat.ts';
@@ -40,6 +41,8 @@ export interface Timing {
 
 /** The ports that every job has. */
 export interface BasePorts {
+  /** The way that Lockkeeper runs. It comes from configuration, and determines whose decisions count. */
+  readonly mode: Mode;
   readonly table: Table;
   readonly queues: Queues;
   readonly clock: Clock;
@@ -50,8 +53,6 @@ export interface BasePorts {
 
 /** The ports of a line job, which also calls providers and handles secrets. */
 export interface WorkerPorts extends BasePorts {
-  /** Absent in a deployed line worker. */
-  readonly mode?: Ports['mode'];
   readonly redactor: Redactor;
   readonly registry: OpRegistry;
   readonly bindOp: BindOp;
@@ -98,8 +99,6 @@ export interface Ports extends WorkerPorts {
   readonly receivers?: ReceiverNetwork;
   /** The page of the CI job that this process runs in. */
   readonly jobUrl?: string | undefined;
-  /** A local CLI run or an AWS installation. Determines whose decisions count. */
-  readonly mode: 'local' | 'installation';
   /** The installation's name, shown in suggested commands. */
   readonly installation?: string;
   /** The address of the installation's console, ending with a slash. Absent if it has none. */

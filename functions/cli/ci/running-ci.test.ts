@@ -34,7 +34,7 @@ async function judge(environment: Record<string, string>, commit: string, asking
   const codeHost = withCommitChecks(base.codeHost, { environment, redactor, reporter });
   // real-time: the simulator stamps its reports with the system's time, and the tests stay minutes from the limit.
   const clock = { ...base.clock, now: () => Date.now() + afterMs };
-  const ports = { ...base, mode: 'local', codeHost, redactor, clock } as const;
+  const ports = { ...base, mode: 'postgres', codeHost, redactor, clock } as const;
   const query = { checks: [check], environments: ['staging', 'production'], overdue };
   const verdict = await readChecks(ports, { ...template, commit }, query);
   return [`${unmetText(verdict.unmet) || 'goes'}${foundText(verdict)}`, ...notes].join(' | ');

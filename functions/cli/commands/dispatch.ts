@@ -70,7 +70,7 @@ const reviewRequest = (command: string, environment: string): CommandResult => (
 async function checkReviewer(job: DispatchJob, context: DispatchContext): Promise<void> {
   const person = await approvingUser(job, context);
   await context.backend.read(({ store }) =>
-    authorizeHold({ ...store, codeHost: gitCodeHost(job.folder), mode: 'local' }, job, person),
+    authorizeHold({ ...store, codeHost: gitCodeHost(job.folder) }, job, person),
   );
   context.reporter.note(`${plain(person.name)} allowed this command.`);
 }

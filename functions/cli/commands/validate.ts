@@ -185,7 +185,7 @@ const isInListedPlan =
 
 function denialsIn({ name, lines }: ActiveEnvironment, plan: Plan, policy: Policy): Problem[] {
   const positions = new Map(plan.lines.map(({ id, at }) => [id, at]));
-  return policyDenials({ registry }, policy, name, lines).map((problem) => ({
+  return policyDenials({ registry, mode: 'folder' }, policy, name, lines).map((problem) => ({
     ...definedFields({ at: positions.get(lineOfProblem(problem) ?? '') }),
     ...problem,
   }));

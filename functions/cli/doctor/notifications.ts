@@ -89,7 +89,7 @@ async function onThisMachine(input: NotifyCheck, context: Context): Promise<Find
     receivers: localReceivers({ codeHost }, { proxies: proxySettings(variables) }),
     redactor,
     clock: systemClock,
-    mode: 'local',
+    mode: 'postgres',
   } as const;
   const formFindings = () =>
     Promise.all(

@@ -6,6 +6,7 @@ import type { Decision } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { followsBranch, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -251,7 +252,7 @@ export async function place(
       ));
     placed.push(woken || stored);
   }
-  if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return placed;
+  if (hold.state !== 'active' || placed.length === 0 || !modeOf(ports).hasTimers) return placed;
   await wakeAfterHold(ports, repository, environments, run);
   await announceHolds(ports, run.repository, placed);
   // A failed check updates its commit's messages itself.

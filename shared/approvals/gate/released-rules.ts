@@ -5,6 +5,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { PlanFacts } from '../../model/approval/plan-facts.ts';
 import type { AfterPolicy, Policy } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { wasApproved } from '../../model/run/run-approval.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -73,7 +74,7 @@ async function pushedAlone({ codeHost }: Ports, { repository, plan }: Run): Prom
 /** An empty release needs no approval, so applying a pull request's inner commit must not bring its rules into force. */
 async function lastRelease(ports: Ports, run: Run): Promise<string | undefined> {
   const history = (await readHead(ports.table, runScope(run)))?.history.filter(({ partial }) => !partial) ?? [];
-  const runs = ports.mode === 'local' ? [] : await recentRuns(ports.table, run.repository.id);
+  const runs = modeOf(ports).receivesEvents ? await recentRuns(ports.table, run.repository.id) : [];
   const isVouchedFor = (commit: string): boolean => {
     const own = runs.filter((one) => one.commit === commit && runScope(one) === runScope(run) && releasesCommit(one));
     // mutation-point: gate.vouched-baseline

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runsUncommitted } from '../../model/run/uncommitted.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -9,7 +10,7 @@ import { releasesCommit } from './holds-of-run.ts';
 
 /** A rule may allow only committed files, but a local run reads the checkout. Returns how the two differ, if they do. */
 export async function whyUnlikeCommit(ports: Ports, run: Run): Promise<string | undefined> {
-  if (ports.mode !== 'local' || !run.settings.ruled) return undefined;
+  if (!modeOf(ports).readsCheckout || !run.settings.ruled) return undefined;
   if (releasesCommit(run) && (await hasEditedPlan(ports, run)))
     return `${run.plan.path} differs from commit ${run.commit.slice(0, 7)} (since 0.3.0 rules cover only a committed plan file: commit the edit, or use a variable such as \${ctx.git.sha})`;
   return (await readRunLines(ports.table, run.id)).some(runsUncommitted) ? 'it uses uncommitted files' : undefined;

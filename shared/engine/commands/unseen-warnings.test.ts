@@ -29,7 +29,7 @@ test.each([
 ])('a CI job that began at %s for pull request %s repeats %j', async (startedAt, pullRequest, expected) => {
   const last = { ...withWarned(jobOf('first'), attempt, ['edited']), outcome: 'succeeded' as const };
   const job = jobOf('second', startedAt);
-  Object.assign(job.ports, { stateDatabase: {} });
+  Object.assign(job.ports, { mode: 'postgres' });
   Object.assign(job.run, { pullRequest });
   expect(await readUnseen(job, sameDatabase, last)).toEqual(expected);
 });

@@ -6,6 +6,7 @@
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -32,7 +33,7 @@ export async function readUnseen(
     ? { ...last, hasSucceeded: last.outcome === 'succeeded' }
     : (history?.earlier ?? {});
   if (!warned || !ranOn || isNewDatabase(current, ranOn)) return [];
-  const mayHaveWaited = ports.stateDatabase && run.pullRequest !== undefined ? ciQueueMs : 0;
+  const mayHaveWaited = modeOf(ports).runsInJobs && run.pullRequest !== undefined ? ciQueueMs : 0;
   // A run that was already waiting replaces the report at once.
   if (!hasSucceeded || Date.parse(run.request.startedAt) - mayHaveWaited < Date.parse(warned.at))
     return warned.messages;

@@ -3,10 +3,12 @@
  * A CI job adds a third, of the host's id for the repository.
  * It proves who created a resource that a restored state lacks. Providers keep it, so it must never change.
  */
+
 import { codedError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { OpCall } from '../../model/op/call.ts';
+import { modeOf, modeTraits } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import type { Objects } from '../../ports/objects.ts';
@@ -37,10 +39,10 @@ export function isOfOtherHost({ hostRepository }: Pick<WorkerPorts, 'hostReposit
 
 /** A state folder sets no marks: the repository's shared state would take its resources for lost ones. */
 export function markingOf(
-  { stateDatabase, hostRepository }: Pick<WorkerPorts, 'stateDatabase' | 'hostRepository'>,
+  { mode, hostRepository }: Pick<WorkerPorts, 'mode' | 'hostRepository'>,
   run: Run,
 ): Pick<OpCall, 'markFor'> {
-  const isInFolder = run.request.options.localUser !== undefined && !stateDatabase;
+  const isInFolder = run.request.options.localUser !== undefined && !modeTraits[mode].runsInJobs;
   if (run.pullRequest === undefined || isInFolder) return {};
   const host = hostRepository === undefined ? '' : `.${hostDigest(hostRepository)}`;
   return { markFor: (key) => ownerMark(runAddress(run), run.branch, key) + host };
@@ -93,7 +95,7 @@ export async function mayBeReleased(objects: Objects, at: ScopeAddress, id: stri
  */
 export async function reclaimIfLost(job: InspectContext, entry: Entry): Promise<Entry> {
   const { ports, op, call, run, ledger } = job;
-  if (!isNewAdoption(entry, ledger) || !op.listMarked || !call.markFor || !ports.stateDatabase || !ports.objects)
+  if (!isNewAdoption(entry, ledger) || !op.listMarked || !call.markFor || !modeOf(ports).runsInJobs || !ports.objects)
     return entry;
   const { id, key } = entry;
   if (!isNamedAfter(key, run) || (await wasAdopted(ports.table, entry, id))) return entry;

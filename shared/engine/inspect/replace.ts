@@ -2,6 +2,7 @@ import type { Problem } from '../../errors/error.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { holderLabel } from '../../store/lease/uses.ts';
@@ -86,7 +87,7 @@ const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({
 
 /** A restored state may lack a resource that this scope did create. An apply recognizes it by its mark. */
 const canReclaim = ({ op, ports, run }: InspectContext): boolean =>
-  op.listMarked !== undefined && ports.stateDatabase !== undefined && run.pullRequest !== undefined;
+  op.listMarked !== undefined && modeOf(ports).runsInJobs && run.pullRequest !== undefined;
 
 function notRecorded(job: InspectContext, change: ResourceChange): Problem {
   return {

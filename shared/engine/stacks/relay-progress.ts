@@ -16,6 +16,7 @@ import {
 } from '../../model/iac/job-progress.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { all, equal, lacks } from '../../ports/condition.ts';
@@ -57,7 +58,7 @@ export async function keepProgress(job: StackContext, line: RunLine, record: Too
 export async function announceProgress(job: StackContext, line: RunLine, pollSeconds: number): Promise<void> {
   const { ports, run } = job;
   const { deferredSince, poll } = line;
-  const hasCheck = ports.mode !== 'local' && traitsOf(run).check === 'environment';
+  const hasCheck = modeOf(ports).publishes && traitsOf(run).check === 'environment';
   if (!hasCheck || deferredSince === undefined || poll === undefined) return;
   // A poll's number is the time at which it was due.
   if (hasCheckUpdate(poll - pollSeconds * 1000 - deferredSince, ports.clock.now() - deferredSince))

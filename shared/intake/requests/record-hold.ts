@@ -6,6 +6,7 @@ import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasRequest, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -86,10 +87,12 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     }
   await wakeAfterHold(ports, repository.id, environments);
   const missingOf = (one: Hold): number =>
-    ports.mode === 'local' && !request.person.ci ? 1 : quorumOf(policy, [one.environment]).required;
+    !modeOf(ports).verifiesPeople && !request.person.ci ? 1 : quorumOf(policy, [one.environment]).required;
   const texts = environments.flatMap((name) => {
     const own = holds.filter((one) => one.environment === name) as [Hold, ...Hold[]];
-    const authors = ports.mode === 'local' ? [] : distinctLogins(own.flatMap((one) => barredAuthors(policy, one)));
+    const authors = modeOf(ports).verifiesPeople
+      ? distinctLogins(own.flatMap((one) => barredAuthors(policy, one)))
+      : [];
     return [
       `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${holdEffectText(policy, name)}`,
       ...liveTexts(policy, own),
@@ -130,7 +133,9 @@ async function plansIn(ports: HoldCommandPorts, place: HeldPlace, runs: readonly
   const isChained = environmentPolicy(policy, environment).after !== undefined;
   const listed = policy.plans.filter(({ name }) => isChained || used.has(name) || isPushed(policy, name, environment));
   // Only a local run applies a file that the policy does not list.
-  const unlisted = [...used].filter((name) => ports.mode === 'local' && !listed.some((plan) => plan.name === name));
+  const unlisted = [...used].filter(
+    (name) => modeOf(ports).takesUnlistedPlans && !listed.some((plan) => plan.name === name),
+  );
   const plans = [...listed, ...unlisted.map((name) => ({ name, path: name }))];
   if (plans.length > 0) return plans;
   if (isProtected(policy, environment)) return [...policy.plans];

@@ -26,7 +26,7 @@ type HotfixPorts = Pick<
   Ports,
   'table' | 'queues' | 'clock' | 'ids' | 'redactor' | 'objects' | 'codeHost' | 'mode' | 'timing'
 > &
-  (Pick<Ports, 'registry' | 'variable'> | { readonly mode: 'local' });
+  (Pick<Ports, 'registry' | 'variable'> | { readonly registry?: never });
 
 /** A hotfix as a user typed it. Without `skip`, it skips whatever could hold the run. */
 interface HotfixRequest extends Omit<Hotfix, 'skips'> {
@@ -109,8 +109,7 @@ async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): P
     const elsewhere = await unreleasedStarters(ports, run, true);
     return { earlierAuthors: [...(await authorsOfIncluded(ports, run, started)), ...elsewhere] };
   }
-  if (run.approval.unreleased || !appliesPlan(kindOf(run)) || !('registry' in ports && ports.codeHost.commits))
-    return {};
+  if (run.approval.unreleased || !appliesPlan(kindOf(run)) || !(ports.registry && ports.codeHost.commits)) return {};
   const unreleased = await findUnreleased(ports, run, planInputsOf(ports, await loadPlan(ports, run)));
   return unreleased?.changeAuthors.length ? { earlierAuthors: unreleased.changeAuthors } : {};
 }

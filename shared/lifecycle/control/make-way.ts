@@ -1,8 +1,10 @@
 /** An installation removes the closed previews that are in a pull request's way, without waiting for the sweep (P13). */
+
 import type { Problem } from '../../errors/error.ts';
 import { StillWorking } from '../../errors/retry-later.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
@@ -35,7 +37,7 @@ export async function waitForRemovals({ table, clock }: Ports, { request }: Run)
 /** Repeats a run that a closed preview has blocked. Each scope is tried once, so a removal that fails starts no loop. */
 export async function makeWayAfter(ports: Ports, run: Run, report: RunReport): Promise<void> {
   const { pullRequest, request } = run;
-  if (ports.mode === 'local' || pullRequest === undefined || !hasPurpose(run, 'release', 'preview-check')) return;
+  if (!modeOf(ports).hasTimers || pullRequest === undefined || !hasPurpose(run, 'release', 'preview-check')) return;
   const { afterRemovals: tried = {} } = request.options;
   const scopes = (await scopesThatBlocked(ports.table, run, report)).filter((scope) => !Object.hasOwn(tried, scope));
   const started = await startRemovals(ports, run, scopes);

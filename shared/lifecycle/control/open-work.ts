@@ -1,3 +1,4 @@
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { publishProgress } from '../../reporting/publish/progress-check.ts';
@@ -23,7 +24,7 @@ export async function requeueOpenWork(ports: Ports, run: Run, stored: readonly O
   for (const line of finished.filter((one) => holding.has(one.spec.id))) await completeLine(ports, run, line);
   const now = ports.clock.now();
   // A local run's messages may have been lost with its process, and a stop must not wait for the next poll.
-  const trustsPolls = ports.mode !== 'local' && !run.progress.stopping;
+  const trustsPolls = modeOf(ports).hasTimers && !run.progress.stopping;
   const hasPoll = ({ poll, spec }: RunLine): boolean =>
     trustsPolls && usesToolJob(spec) && poll !== undefined && now < poll + latePollMs;
   const idle = new Set(

@@ -3,6 +3,7 @@ import { atServedCommit } from '../../engine/redeploy/served-commit.ts';
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../http/request.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
@@ -23,7 +24,7 @@ export const readOnlyGuard: WriteGuard = {
 export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
   const hasWaited = (ms: number): boolean => awaitedFor(run, ms, ports.clock.now()).length > 0;
   if (hasWaited(longestDeployWait)) return true;
-  if (ports.mode !== 'local' && !hasWaited(firstPollAfter)) return false;
+  if (modeOf(ports).receivesEvents && !hasWaited(firstPollAfter)) return false;
   return eventHappened(ports, run).catch((error: unknown) => {
     // A waiting run cannot fail. Its next round can, and names the damaged item.
     if (hasCode(error, 'RECEIPT_CORRUPT')) return true;

@@ -1,5 +1,7 @@
 /** Starts the runs that bring a preview in line with the policy, without a push (P13). */
+
 import { definedFields } from '../../json/defined-fields.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
@@ -28,7 +30,7 @@ export async function startPreviewCheck(
 export async function startQueuedPreviews(ports: Ports, run: Run, report: RunReport): Promise<void> {
   const { repository, environment } = run;
   const mayFree = report.managed === 0 && report.status !== 'superseded' && !isReadOnly(report.kind);
-  if (!mayFree || run.pullRequest === undefined || ports.mode === 'local') return;
+  if (!mayFree || run.pullRequest === undefined || !modeOf(ports).hasTimers) return;
   const places = await readPlaces(ports.table, repository.id, environment);
   if (places.queue.length === 0 || (await findActiveFreeze(ports, { repository, environment, settings: {} }))) return;
   const now = await readOccupancy(ports.table, repository.id, environment, places);

@@ -2,6 +2,7 @@
 
 import type { RequiredCheck } from '../../model/config/policy.ts';
 import { type CheckWait, checkWaitOf, type UnmetCheck } from '../../model/run/check-wait.ts';
+import { modeOf, modeTraits } from '../../model/run/mode.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { type OwnJobs, ownChecks, type RunningSuite, runningSuites } from '../../policy/running-ci.ts';
 import { checkId, checkOfId, isProvisional, suitesToAwait, unmetChecks } from '../../policy/wait-for.ts';
@@ -87,7 +88,7 @@ async function undecidedChecks(
   const peers = await otherWaitingRuns(ports, run);
   const waiting = [...own.waiting, ...peers.flatMap((other) => checkWaitOf(other)?.job ?? [])];
   const running = runningSuites(reported, open ?? [], { ...own, waiting }, ports.clock.now());
-  const callers = ports.mode === 'local' ? 0 : [run, ...peers].filter(mayHaveCaller).length;
+  const callers = modeOf(ports).readsCheckout ? 0 : [run, ...peers].filter(mayHaveCaller).length;
   for (const check of checks) {
     const { repeating, others } = suitesToAwait(check, reported, running);
     const mayBeCallers = others.every(({ jobs }) => jobs.length > 0) && jobsOf(others).length <= callers;
@@ -103,7 +104,8 @@ async function undecidedChecks(
 const jobsOf = (suites: readonly RunningSuite[]): ReportedCheck[] => suites.flatMap(({ jobs }) => jobs);
 
 async function otherWaitingRuns({ table, clock, mode }: Ports, run: Run): Promise<Run[]> {
-  const isAlive = ({ timers }: Run): boolean => mode !== 'local' || clock.now() < (timers.pollAt ?? 0) + maxPollDelay;
+  const isAlive = ({ timers }: Run): boolean =>
+    modeTraits[mode].hasTimers || clock.now() < (timers.pollAt ?? 0) + maxPollDelay;
   return (await recentRuns(table, run.repository.id)).filter(
     (other) => other.id !== run.id && other.commit === run.commit && checkWaitOf(other) && isAlive(other),
   );

@@ -4,6 +4,7 @@ import { problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { type CheckWait, isStoppedByChecks } from '../../model/run/check-wait.ts';
+import { modeTraits } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
@@ -21,7 +22,7 @@ import { readChecks } from './read-checks.ts';
 
 /** Only an installation's whole releases do. Nobody expects a command that has failed to write days later. */
 export const continuesAfterRerun = ({ mode }: Pick<Ports, 'mode'>, run: Run): boolean =>
-  mode !== 'local' && followsBranch(run) && !traitsOf(run).isPartial;
+  modeTraits[mode].receivesEvents && followsBranch(run) && !traitsOf(run).isPartial;
 
 /** Keeps a release that its checks have stopped in the sweep's index, in case the re-run's webhook is lost. */
 export const checkWatchFields = (

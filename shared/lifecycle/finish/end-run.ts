@@ -1,4 +1,5 @@
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import {
@@ -102,7 +103,7 @@ export async function endRun(
   await startQueuedPreviews(ports, run, report);
   await wakeStageAfter(ports, run);
   await wakeOutdatedRun(ports, run, report);
-  if (report.rollback && ports.mode !== 'local') await wakeAfterHold(ports, run.repository.id, [run.environment], run);
+  if (report.rollback && modeOf(ports).hasTimers) await wakeAfterHold(ports, run.repository.id, [run.environment], run);
   await queueAddressPolls(ports, ended, lines);
 }
 
@@ -131,7 +132,7 @@ export async function pauseRun(ports: Ports, run: Run, report: RunReport, key: s
   const deployWaits = deployWaitsOf(run, lines, ports.clock.now());
   const polls = Object.keys(deployWaits).length > 0;
   const watches =
-    !polls && resumeAt === undefined && ports.mode !== 'local' && lines.some(({ result }) => result?.addressPending);
+    !polls && resumeAt === undefined && modeOf(ports).hasTimers && lines.some(({ result }) => result?.addressPending);
   // `since` puts the run into the sweep's index, where it stays until it is resumed or its watch ends.
   const wakeAt = polls || watches ? ports.clock.now() + firstPollAfter : resumeAt;
   const timers = {
@@ -198,7 +199,7 @@ function redeployWatchFields(
     !isDashboardRun(run) &&
     run.approval.consumed?.head === undefined;
   const isPending = lines.some(({ result }) => result?.buildPending || result?.addressPending);
-  if (!retriable || ports.mode === 'local' || !isPending) return {};
+  if (!retriable || !modeOf(ports).receivesEvents || !isPending) return {};
   const now = ports.clock.now();
   return {
     status: 'deploying',

@@ -1,5 +1,7 @@
 /** Decides whether a protected local run plans without its uncommitted files, which no `allow` rule covers. */
+
 import { hasEditedPlan } from '../../approvals/gate/uncommitted-source.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -16,7 +18,7 @@ import { readRunLine } from '../../store/runs/run-store.ts';
 export async function mayUseCommitAlone(ports: Ports, run: Run): Promise<boolean> {
   const { gated, ruled, files, protects = [] } = run.settings;
   const { adopt, accept } = run.request.options;
-  if (ports.mode !== 'local' || !gated || !ruled || files !== undefined || run.approval.consumed) return false;
+  if (!modeOf(ports).readsCheckout || !gated || !ruled || files !== undefined || run.approval.consumed) return false;
   // These two hold only in the first round, and a change of files starts another.
   if ((adopt ?? accept) !== undefined || isDashboardRun(run) || traitsOf(run).appliesReleased) return false;
   const policy = await policyIfValid(ports, run.repository);
@@ -31,7 +33,7 @@ export async function mayUseCommitAlone(ports: Ports, run: Run): Promise<boolean
  * @param users finds the ids of the lines that would use uncommitted files.
  */
 export async function triesCommitFirst(ports: Ports, run: Run, users: () => readonly string[]): Promise<boolean> {
-  const lines = ports.mode === 'local' && run.settings.ruled ? users() : [];
+  const lines = modeOf(ports).readsCheckout && run.settings.ruled ? users() : [];
   if (lines.length === 0 || !(await mayUseCommitAlone(ports, run))) return false;
   for (const { line, entries } of await readLedger(ports.table, runScope(run)))
     for (const writer of new Set(lines.includes(line) ? entries.flatMap((entry) => writerOf(entry) ?? []) : [])) {

@@ -14,6 +14,7 @@ import type { Teardown } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { EncryptedArtifact, LineSpec } from '../../model/run/run-line.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
@@ -60,7 +61,7 @@ export async function readableCheckouts(
     const archive = await readKeptCheckout(ports, checkout);
     if (archive) kept[name] = checkout;
     // Only a local one can be a working tree, and a function's memory is limited.
-    if (archive && ports.mode === 'local') archives.set(name, archive);
+    if (archive && modeOf(ports).readsCheckout) archives.set(name, archive);
   }
   return { kept, archives };
 }

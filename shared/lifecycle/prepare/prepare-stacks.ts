@@ -13,6 +13,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { notSavedNote } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -162,7 +163,7 @@ async function storeSources(
     sources[commit] = stored.source;
     files ??= stored.files;
     // Only a local one can be a working tree, and a function's memory is limited.
-    if (stored.working && ports.mode === 'local') archives.set(commit, stored.working);
+    if (stored.working && modeOf(ports).readsCheckout) archives.set(commit, stored.working);
   }
   return { sources, archives, ...definedFields({ files }) };
 }

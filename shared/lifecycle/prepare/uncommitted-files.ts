@@ -1,4 +1,5 @@
 /** Tells the approver of a protected local run about files that are not in its commit, and keeps the approval to those files. */
+
 import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
 import { filesOfStack } from '../../engine/stacks/stack-files.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
@@ -7,6 +8,7 @@ import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { uncommittedDigest } from '../../model/run/uncommitted.ts';
@@ -31,7 +33,7 @@ export async function withUncommittedFiles(
   archivesOf: (line: LineSpec) => readonly Uint8Array[],
   keptOf: (line: LineSpec) => readonly Uint8Array[] = () => [],
 ): Promise<readonly PhaseLine[]> {
-  if (ports.mode !== 'local') return lines;
+  if (!modeOf(ports).readsCheckout) return lines;
   const opened = new Map<Uint8Array, WorkingTree | undefined>();
   const checked = lines.map((line) => {
     const differencesIn = (archives: readonly Uint8Array[]): Difference[] =>

@@ -6,6 +6,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { hasArrived } from '../../model/promotion/position.ts';
 import { type Candidate, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../model/run/run-codec.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
@@ -37,7 +38,7 @@ import { hasTurn } from './turn.ts';
 
 /** A local command may exit before another message is handled, so it takes the step at once. */
 export const wakeStage = (ports: Ports, at: StageTarget): Promise<void> =>
-  ports.mode === 'local' ? advanceStage(ports, at) : queueStep(ports, { id: stageId(at), repository: at.repository });
+  modeOf(ports).hasTimers ? queueStep(ports, { id: stageId(at), repository: at.repository }) : advanceStage(ports, at);
 
 /** The run's end may free its environment or start a soak. If this is lost, the sweep finds the record. */
 export async function wakeStageAfter(ports: Ports, run: Run): Promise<void> {
@@ -130,7 +131,7 @@ async function announceCandidate(ports: Ports, at: StageTarget, policy: Policy, 
   await announceSoak(ports, candidate, downstreamOf(policy, at.environment));
   await publishNews(ports, at, candidate, downstreamOf(policy, at.environment));
   await showSoakNotices(ports, at.repository, policy, candidate);
-  if (isHeld(candidate) || ports.mode === 'local') return;
+  if (isHeld(candidate) || !modeOf(ports).hasTimers) return;
   for (const environment of downstreamOf(policy, at.environment)) {
     const next = { ...at, environment };
     if (!(await isOvertaken(ports, next, candidate)))
@@ -187,6 +188,6 @@ async function startRelease(
 /** Times a soak that ends before the next sweep, or whose message came early by this function's clock. */
 async function timeSoak(ports: Ports, at: StageTarget, candidate: Candidate, withinMs: number): Promise<void> {
   const [due, now] = [nextStepAt(candidate), ports.clock.now()];
-  if (ports.mode !== 'local' && candidate.state === 'soaking' && due - now <= withinMs)
+  if (modeOf(ports).hasTimers && candidate.state === 'soaking' && due - now <= withinMs)
     await queueStep(ports, { id: stageId(at), repository: at.repository }, Math.max(0, secondsUntil(due, now)));
 }

@@ -3,6 +3,7 @@
 import { problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Fate, Revert } from '../../model/promotion/position.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { allDownstreamOf } from '../../policy/promotion.ts';
@@ -67,7 +68,7 @@ function overtakenRuns({ released, runs }: Survey, { environment }: StageTarget)
 }
 
 async function surveyOf(ports: Ports, { repository, plan }: StageTarget, released: string): Promise<Survey> {
-  if (ports.mode === 'local') return { released, tip: undefined, runs: [] };
+  if (!modeOf(ports).receivesEvents) return { released, tip: undefined, runs: [] };
   const runs = (await recentRuns(ports.table, repository.id)).filter(
     (run) => run.scope === mainScope && run.plan.name === plan.name && isWholeRelease(run),
   );

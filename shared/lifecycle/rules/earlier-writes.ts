@@ -9,6 +9,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type LineSpec, usesToolJob } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
@@ -47,7 +48,7 @@ export function earlierWrites(ports: Ports, run: Run): EarlierWrites {
     const line = then?.hash === plan.hash ? then?.lines.find(({ id }) => id === spec.id) : undefined;
     if (!then || !line) return undefined;
     // The archive of a local run's own commit is the working tree as it is now.
-    const hasFiles = usesToolJob(spec) && !(ports.mode === 'local' && commit === run.commit);
+    const hasFiles = usesToolJob(spec) && !(modeOf(ports).readsCheckout && commit === run.commit);
     const code = hasFiles ? (await files(commit))?.({ ...line, ...(spec.stack && { stack: spec.stack }) }) : {};
     return declare(ports, { ...line, ...code }, new Map<string, DeclaredLine>(then.lines.map((one) => [one.id, one])));
   }

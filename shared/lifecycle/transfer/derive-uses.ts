@@ -4,6 +4,7 @@ import { together } from '../../async/together.ts';
 import { unlessUnreadable } from '../../errors/error.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
@@ -127,7 +128,7 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
       if (!isHeld && !found.has(line.id)) found.set(line.id, { receipt, line });
     }
     if (receipt.status !== 'complete' || receipt.dashboardRequest) continue;
-    if (ports.mode === 'installation') break;
+    if (!modeOf(ports).takesUnlistedPlans) break;
     complete.add(receipt.plan.path);
   }
   return [...found.values()];

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { type Declaration, declaresKey, matchesPattern } from '../../engine/inspect/declaration.ts';
 import type { Problem } from '../../errors/error.ts';
 import { countManaged, type Entry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { flagsForPlan, type PlanLineRef } from '../../model/run/move-command.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -92,7 +93,8 @@ const planAt = ({ listed }: ScopePlans, path: string): PlanSource | undefined =>
 
 const isListed = ({ plans }: MoveSearch, plan: string): boolean => plans.listed.some(({ name }) => name === plan);
 
-const mayBeShared = ({ ports }: MoveSearch, plan: string): boolean => ports.mode === 'local' && plan === 'main';
+const mayBeShared = ({ ports }: MoveSearch, plan: string): boolean =>
+  modeOf(ports).takesUnlistedPlans && plan === 'main';
 
 const followsFile = (search: MoveSearch, plan: string): boolean => !isListed(search, plan) || mayBeShared(search, plan);
 

@@ -4,6 +4,7 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import type { Item } from '../../ports/table.ts';
@@ -63,7 +64,7 @@ async function underFormerPlanName(
     for await (const { plan } of receiptsOf(ports.objects, scopePath(other))) {
       paths.add(posix.normalize(plan.path));
       // A local ledger may hold the entries of several files.
-      if (ports.mode === 'installation') break;
+      if (!modeOf(ports).takesUnlistedPlans) break;
     }
     if (paths.size === 1 && paths.has(posix.normalize(run.plan.path))) return other;
   }

@@ -1,6 +1,8 @@
 /** Puts a notification into the outbox (P12). A step of its own sends it, so no receiver can delay a run. */
+
 import { sha256 } from '../../json/sha256.ts';
 import type { NotifyTopic } from '../../model/config/notify.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import type { Notice } from '../../render/notice.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -77,7 +79,7 @@ async function linkWithoutConsole(ports: Ports, run: Run): Promise<string | unde
 
 /** Local and CI state has no sweep, so each run retries what earlier ones left. Only a job for the same environment has their secrets. */
 export async function retryNotifications(ports: Ports, run: Run): Promise<void> {
-  if (ports.mode !== 'local' || !ports.receivers || !run.settings.notifies) return;
+  if (modeOf(ports).hasTimers || !ports.receivers || !run.settings.notifies) return;
   // Whoever only looks at a plan may lack them too.
   if (kindOf(run) === 'plan') return;
   const due = await ports.table.list({ index: 'due', partition: unsent, atMost: isoNow(ports.clock) });

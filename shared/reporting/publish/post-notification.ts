@@ -1,4 +1,5 @@
 /** Sends one message to one receiver. No result quotes any part of the URL: at some services the host is the secret. */
+
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { PrivateAddressError } from '../../http/address-refusals.ts';
 import { type Attempt, exchange } from '../../http/exchange.ts';
@@ -6,6 +7,7 @@ import { nextStep, retryAfterMs } from '../../http/retry.ts';
 import { signatureHeaders, signingKeyForm, signingKeys } from '../../http/webhook-signature.ts';
 import type { Receiver } from '../../model/config/notify.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { modeOf, modeTraits } from '../../model/run/mode.ts';
 import { notifySecrets, notifySecretsEnvironment } from '../../policy/notify.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import { privateHostAt, privateHostsKey } from '../../policy/private-hosts.ts';
@@ -50,7 +52,7 @@ interface Endpoint {
 }
 
 /** For all attempts together. A command gives its last jobs ten seconds before it exits. */
-const timeLimitMs: Readonly<Record<Ports['mode'], number>> = { local: 8_000, installation: 15_000 };
+const timeLimitMs = (mode: Ports['mode']): number => (modeTraits[mode].hasTimers ? 15_000 : 8_000);
 
 /** Resolves the receiver's secrets and checks their form. */
 export async function openEndpoint(
@@ -58,7 +60,7 @@ export async function openEndpoint(
   { policy, environment }: Sender,
   receiver: Receiver,
 ): Promise<Endpoint | PostFailure> {
-  const owner = ports.mode === 'installation' ? notifySecretsEnvironment : environment;
+  const owner = modeOf(ports).readsCheckout ? environment : notifySecretsEnvironment;
   const addresses = notifySecrets({ notify: [{ ...receiver, on: [] }] });
   const { references, failures } = await resolveSecretSet(ports.secrets, owner, addresses, [], ports.redactor);
   const [why] = Object.values(failures);
@@ -108,7 +110,7 @@ async function post(
   const body = { type: 'application/json; charset=utf-8', text };
   const listed = privateHostAt(environmentPolicy(policy, environment), url);
   const send = (listed && (await receivers.privateHost?.(repository, environment, listed))) ?? receivers.fetch;
-  const deadline = AbortSignal.timeout(timeLimitMs[mode]);
+  const deadline = AbortSignal.timeout(timeLimitMs(mode));
   for (let attempt = 0; ; attempt += 1) {
     const headers = keys ? signatureHeaders(keys, detail.id, clock.now(), text) : {};
     const result = await exchange(url, { method: 'POST', headers, body }, deadline, send);
@@ -145,7 +147,7 @@ function failureOf(attempt: Attempt, { format }: Receiver, url: URL, now: number
 /** The address rules name the host and its addresses. */
 function refusalOf({ mode }: PostPorts, { environment }: Sender, url: URL, error: LockkeeperError): string {
   if (error instanceof PrivateAddressError)
-    return mode === 'installation'
+    return !modeTraits[mode].reachesPrivateHosts
       ? 'its host is not public, and an installation connects only to public addresses'
       : `its host is not public, and is not listed in ${privateHostsKey(environment)}`;
   const { message } = problemOf(error);

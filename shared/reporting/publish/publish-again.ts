@@ -4,6 +4,7 @@ import { unlessUnreadable } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { type Candidate, isHeld, isHeldBack } from '../../model/promotion/promotion.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
@@ -18,7 +19,7 @@ import { readLink, readUpstream } from '../status/read-link.ts';
 
 /** The run's own step publishes, so that it cannot race with the run. One that is at work does so when it pauses. */
 export async function publishAgain(ports: Ports, run: Run): Promise<void> {
-  if (ports.mode === 'local') return;
+  if (!modeOf(ports).publishes) return;
   await markUnpublished(ports, run);
   if (hasEnded(run) || isAwaitingApproval(run)) await queueStep(ports, run);
 }
@@ -28,7 +29,7 @@ export async function publishSoakAgain(ports: Ports, policy: Policy, at: StageAd
   const candidate = (await unlessUnreadable(() => readUpstream(ports.table, policy, at)))?.stage.candidate;
   const applied = candidate && isHeld(candidate) ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (applied) await publishAgain(ports, applied);
-  if (!environmentPolicy(policy, at.environment).after || ports.mode === 'local') return;
+  if (!environmentPolicy(policy, at.environment).after || !modeOf(ports).publishes) return;
   for (const run of await heldBackRuns(ports, at)) await publishAgain(ports, run);
 }
 
@@ -60,7 +61,7 @@ export async function publishNews(
   { commit, state, stop, checks, run: apply }: Candidate,
   downstream: readonly string[],
 ): Promise<void> {
-  if (ports.mode === 'local') return;
+  if (!modeOf(ports).publishes) return;
   const isRestarted = state === 'soaking' && checks.some(({ run }) => run !== apply);
   const applied = isRestarted || (stop && stop.run !== apply) ? await readIntactRun(ports.table, apply) : undefined;
   if (applied) await publishAgain(ports, applied);

@@ -2,6 +2,7 @@ import { together } from '../../async/together.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Receiver } from '../../model/config/notify.ts';
+import { modeOf, modeTraits } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { receiverName, receiversOf } from '../../policy/notify.ts';
 import { present } from '../../ports/condition.ts';
@@ -90,7 +91,7 @@ async function record(
     const next = isFinal ? 'was not sent' : 'was not sent yet, and will be tried again';
     const why = `${receiver}: ${failure.why}`;
     // A command shows its user only errors.
-    const level = isFinal || ports.mode === 'local' ? 'error' : 'warn';
+    const level = isFinal || !modeOf(ports).hasTimers ? 'error' : 'warn';
     ports.log[level](`a notification ${next}`, {
       repository: item.repository.id,
       ...definedFields({ run: item.run }),
@@ -110,7 +111,7 @@ function nextAttemptAt(
   { tries = 0 }: NotificationItem,
   { notBefore = 0 }: PostFailure,
 ): number {
-  return Math.max(notBefore, mode === 'local' ? 0 : clock.now() + (backoffMinutes[tries] ?? 240) * minute);
+  return Math.max(notBefore, modeTraits[mode].hasTimers ? clock.now() + (backoffMinutes[tries] ?? 240) * minute : 0);
 }
 
 /** The item is due when its first receiver is. */

@@ -21,7 +21,7 @@ export async function assertStateIsHere(
   { stateStore }: Policy,
 ): Promise<void> {
   // mutation-point: move.state-elsewhere
-  if (mode === 'local' || stateStore === undefined || (await table.get(arrivalKey(repository)))) return;
+  if (mode !== 'installation' || stateStore === undefined || (await table.get(arrivalKey(repository)))) return;
   throw codedError(
     'STATE_REQUIRED',
     'lockkeeper.yaml says that this repository’s state is in PostgreSQL, so the installation does not plan or apply it.',

@@ -5,6 +5,7 @@
 
 import { together } from '../../async/together.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { absent, equal } from '../../ports/condition.ts';
@@ -68,7 +69,7 @@ export async function takePlace(
     const places = await readPlaces(table, repository.id, environment);
     const found = hasResources ? places : await readOccupancy(table, repository.id, environment, places);
     // Only an installation starts those that wait. Elsewhere they would block a free place for good.
-    const now = writer.mode === 'local' ? { ...found, queue: [] } : found;
+    const now = modeOf(writer).hasTimers ? found : { ...found, queue: [] };
     const isAdmitted = hasResources || hasPlace(now, scope, max);
     const [taken, queue] = isAdmitted
       ? [await withRun(table, now.taken, run), now.queue]

@@ -2,6 +2,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Driver, Fate, Revert } from '../../model/promotion/position.ts';
 import { type Candidate, type Evidence, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
+import type { Mode } from '../../model/run/mode.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';
@@ -86,7 +87,7 @@ export const readStage = async (table: Table, at: StageAddress): Promise<Stage> 
  * @param change returns the fields to replace, or undefined to leave the record alone.
  */
 export async function updateStage(
-  ports: Pick<Ports, 'table' | 'ids' | 'clock' | 'mode' | 'stateDatabase'>,
+  ports: Pick<Ports, 'table' | 'ids' | 'clock' | 'mode'>,
   at: StageTarget,
   change: (stage: Stage) => Partial<Stage> | undefined | Promise<Partial<Stage> | undefined>,
 ): Promise<Stage> {
@@ -97,7 +98,7 @@ export async function updateStage(
     const before = stageOf(item);
     const changed = await change(before);
     if (!changed) return before;
-    const stage = { ...before, ...changed, driver: driverOf(ports) };
+    const stage = { ...before, ...changed, driver: drivers[ports.mode] };
     const due = dueAt(stage, ports.clock.now());
     // Work that can never be done, as in a repository that is gone, expires like a run.
     const timer = due !== undefined && { status: 'waiting', since: isoTime(due), ttl: runTtl(due) };
@@ -107,10 +108,12 @@ export async function updateStage(
   }
 }
 
-function driverOf({ mode, stateDatabase }: Pick<Ports, 'mode' | 'stateDatabase'>): Stage['driver'] {
-  if (mode === 'installation') return undefined;
-  return stateDatabase ? 'runners' : 'folder';
-}
+/** What ends a soak, as it is stored. */
+const drivers: Readonly<Record<Mode, Stage['driver']>> = {
+  folder: 'folder',
+  postgres: 'runners',
+  installation: undefined,
+};
 
 /** The record stays in the sweep's index while it has work, so a crash or a lost message only delays that work. */
 function dueAt({ candidate, deferred, news, waiters }: Stage, now: number): number | undefined {

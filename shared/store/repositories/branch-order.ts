@@ -1,3 +1,4 @@
+import { modeTraits } from '../../model/run/mode.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -17,7 +18,7 @@ export const promotionToRepeat = (run: Run): Pick<RunOptions, 'promoted'> =>
 export async function otherTips(ports: Pick<Ports, 'codeHost' | 'mode'>, run: Run): Promise<string[]> {
   const { codeHost, mode } = ports;
   const shared = run.scope === mainScope ? await codeHost.defaultTip(run.repository) : undefined;
-  const own = mode === 'local' ? await codeHost.branchTip(run.repository, run.branch) : undefined;
+  const own = modeTraits[mode].readsCheckout ? await codeHost.branchTip(run.repository, run.branch) : undefined;
   const found: string[] = [];
   for (const tip of new Set([shared, own]))
     if (tip !== undefined && !(await isOnBranch(ports, run, tip, run.commit))) found.push(tip);

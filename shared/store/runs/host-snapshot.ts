@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { sha256 } from '../../json/sha256.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
@@ -29,7 +30,7 @@ export async function storeHostSnapshot(
   run: Run,
   source: Pick<HostSnapshot, 'plan' | 'policy'>,
 ): Promise<Pick<RunApproval, 'snapshot'>> {
-  if (ports.mode === 'local' || run.plan.object !== undefined) return {};
+  if (modeOf(ports).readsCheckout || run.plan.object !== undefined) return {};
   const authors = [...(await ports.codeHost.authorsOf(run.repository, run.commit))];
   const body = JSON.stringify({ format: 1, ...source, authors } satisfies HostSnapshot);
   const object = `runs/${run.id}/seen-${run.round}-${run.progress.step?.attempt ?? 0}.json`;

@@ -1,4 +1,5 @@
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { needsNoApprover, type RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait, longestHostOutage } from '../../runtime/wait-limits.ts';
@@ -22,7 +23,7 @@ import { checkApproval } from './check-approval.ts';
  * Local runs read from git and report its errors directly.
  */
 export async function checkApprovalOrBreakGlass(ports: Ports, run: RunWithRequest): Promise<void> {
-  if (ports.mode === 'local') return checkApproval(ports, run);
+  if (modeOf(ports).readsCheckout) return checkApproval(ports, run);
   const watched = watchCodeHost(ports);
   try {
     await checkApproval(watched.ports, run);

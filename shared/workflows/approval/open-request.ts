@@ -5,6 +5,7 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { registerOpenRun, supersededProblem, supersedeOlderRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/prepare/check-commit.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
@@ -84,7 +85,7 @@ async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVe
   try {
     return await checkOutdated(watched.ports, run);
   } catch (error) {
-    if (ports.mode === 'local' || !watched.isOutage(error)) throw error;
+    if (modeOf(ports).readsCheckout || !watched.isOutage(error)) throw error;
     ports.log.warn('approval request delayed because GitHub is unavailable', {
       run: run.id,
       code: problemOf(error).code,

@@ -10,6 +10,7 @@ import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { isCancelled, isDashboardRun, type RunWithRequest } from '../../model/run/run.ts';
 import { changedRun, type Removable } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -151,7 +152,7 @@ async function evaluateOrTrackOutage(
   );
   const run = await updateSnapshotPolicy(ports, parked, watched.policy());
   if (evaluation) return { run, ...evaluation };
-  if (outageError === undefined || ports.mode === 'local') return { run, counted: [] };
+  if (outageError === undefined || modeOf(ports).readsCheckout) return { run, counted: [] };
   const now = ports.clock.now();
   const outage = extendOutage(run, now);
   const noted = await saveRunOrRetry(ports, run, { approval: { outage } });

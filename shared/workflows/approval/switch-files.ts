@@ -7,6 +7,7 @@
  * Most runs start at `committed`. If the commit alone changes nothing, a person may mean to release their edits, so the run goes on to
  * `working`. CI has no such edits: there it returns to `committed`, once, if only the uncommitted files keep a rule from allowing the plan.
  */
+
 import { assessPlan } from '../../approvals/assess-plan.ts';
 import { limitRuling } from '../../approvals/gate/limit-ruling.ts';
 import { whyRulesAreTooNew } from '../../approvals/gate/released-rules.ts';
@@ -15,6 +16,7 @@ import { hasApplied } from '../../lifecycle/finish/close-early.ts';
 import { mayUseCommitAlone } from '../../lifecycle/prepare/commit-alone.ts';
 import { gatherFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { wouldWrite } from '../../model/approval/plan-document.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { isRechecking, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -57,7 +59,7 @@ async function otherFiles(ports: Ports, run: Run, lines: readonly RunLine[]): Pr
   }
   const verdict = await judge(ports, run, lines);
   if (verdict === 'allowed' || (verdict === 'unchanged' && commitUnchanged)) return undefined;
-  return { files: 'working', commitUnchanged: verdict === 'unchanged' && ports.stateDatabase !== undefined };
+  return { files: 'working', commitUnchanged: verdict === 'unchanged' && modeOf(ports).runsInJobs };
 }
 
 /** `limited`: rules cover the plan, but something keeps them from releasing it, such as uncommitted files. Records no ruling. */

@@ -8,6 +8,7 @@ import { loadPolicyIfValid } from '../../approvals/evaluate-request.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { maxQueueDelaySeconds } from '../../ports/queue.ts';
@@ -86,7 +87,7 @@ async function wakeAtOpening(ports: Ports, run: RunWithRequest, { until }: Freez
   const seconds = secondsUntil(pollAt, ports.clock.now());
   // By this worker's clock, the message for the opening may have come early.
   const isQueued = run.timers.pollAt === pollAt && seconds * 1000 > 2 * ports.timing.skew;
-  if (isQueued || seconds > maxQueueDelaySeconds || ports.mode === 'local') return run;
+  if (isQueued || seconds > maxQueueDelaySeconds || !modeOf(ports).hasTimers) return run;
   await queueStep(ports, run, Math.max(1, seconds));
   return saveRunOrRetry(ports, run, { timers: { pollAt } });
 }

@@ -8,6 +8,7 @@ import { hasWritten } from '../../lifecycle/finish/has-written.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { RequiredCheck } from '../../model/config/policy.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { checkId, requiredChecks } from '../../policy/wait-for.ts';
@@ -60,7 +61,7 @@ async function readVerdict(ports: Ports, run: Run, query: CheckQuery): Promise<C
   if (!ports.codeHost.commitChecks) return noHostProblem(run, query.checks);
   try {
     // The watch comes first, so a check that finishes after the read wakes the run.
-    if (ports.mode !== 'local') await watchChecks(ports, run, query.checks);
+    if (modeOf(ports).receivesEvents) await watchChecks(ports, run, query.checks);
     return await readChecks(ports, run, query);
   } catch (error) {
     if (!hasCode(error, 'CHECKS_UNKNOWN')) throw error;

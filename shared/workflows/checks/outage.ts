@@ -1,5 +1,6 @@
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait, longestHostOutage } from '../../runtime/wait-limits.ts';
@@ -12,7 +13,7 @@ type Step = (ports: Ports, run: Run) => Promise<void>;
 export function outlastingOutage(prepare: Step): Step {
   return async (ports, run) => {
     const wait = checkWaitOf(run);
-    if (!wait || ports.mode === 'local') return prepare(ports, run);
+    if (!wait || !modeOf(ports).hasTimers) return prepare(ports, run);
     const watched = watchCodeHost(ports);
     try {
       await prepare(watched.ports, run);

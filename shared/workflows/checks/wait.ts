@@ -8,6 +8,7 @@ import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import { type CheckWait, checkWaitOf } from '../../model/run/check-wait.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -53,7 +54,7 @@ export async function waitOrStop(
     await logEvent(ports, run, 'waiting for checks', { detail: ports.redactor.mask(detail) });
     if (run.pullRequest === undefined) await markDirtyIfExists(ports, run.repository.id);
   }
-  if (ports.mode === 'local') return repeatStep(ports, run, pollSeconds(wait, ports.clock.now()));
+  if (!modeOf(ports).hasTimers) return repeatStep(ports, run, pollSeconds(wait, ports.clock.now()));
   if (!earlier) await wakeOtherCommits(ports, run);
   await freeStep(ports, run);
 }

@@ -2,6 +2,7 @@ import type { Problem } from '../../errors/error.ts';
 import { advanceStage } from '../../lifecycle/promotion/advance.ts';
 import type { AfterPolicy } from '../../model/config/policy.ts';
 import { covers, type Evidence, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
@@ -49,10 +50,9 @@ async function newestHint(ports: Ports, run: Run, { soaked }: Stage): Promise<st
   const current = (await readHead(ports.table, runScope(run)))?.history.at(-1)?.sha;
   if (current && (await ports.codeHost.ancestry(run.repository, newest, current)) === 'behind') return undefined;
   // A local run reads the plan file on disk, whatever `--sha` says.
-  const how =
-    ports.mode === 'local'
-      ? `check out ${newest.slice(0, 7)} and add \`--branch ${run.repository.defaultBranch}\``
-      : `add \`--sha ${newest}\``;
+  const how = modeOf(ports).readsCheckout
+    ? `check out ${newest.slice(0, 7)} and add \`--branch ${run.repository.defaultBranch}\``
+    : `add \`--sha ${newest}\``;
   return `To use the newest commit that has passed, ${how}.`;
 }
 
@@ -66,7 +66,7 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
   const isVerifying = (now: Stage): boolean =>
     now.candidate?.commit === run.commit && now.candidate.state === 'verifying';
   if (isDue) await advanceStage(ports, at);
-  if (ports.stateDatabase) {
+  if (modeOf(ports).runsInJobs) {
     const now = isDue ? await readStage(ports.table, at) : stage;
     return isVerifying(now) ? awaitsItsRunner(run, after.environment, now) : findIn(now);
   }

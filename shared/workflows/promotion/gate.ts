@@ -7,6 +7,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/promotion.ts';
+import { modeTraits } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -57,7 +58,7 @@ export async function passPromotionGate<R extends Run>(
 /** The usual advice names the CLI, which `approval_channels` may exclude. Local runs have no channels. */
 function withAllowedHotfix({ mode }: Ports, run: Run, { policy }: LoadedPlan, problem: Problem): Problem {
   const channels = channelsOf(policy, [run.environment]);
-  if (mode === 'local' || !channels || !problem.hint) return problem;
+  if (!modeTraits[mode].receivesEvents || !channels || !problem.hint) return problem;
   const how = howToHotfix(channels, run.id);
   return {
     ...problem,

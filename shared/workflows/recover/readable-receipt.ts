@@ -1,4 +1,5 @@
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readReceiptKey } from '../../store/ledger/head.ts';
@@ -49,7 +50,7 @@ export async function findReadableReceipt(ports: Reads, at: ScopeAddress): Promi
   }
   const own = await recordedReceipt(ports, at);
   if (own) return { receipt: own, skipped };
-  const backup = ports.mode === 'local' ? 'the state (the `.lockkeeper` folder or the database)' : 'the bucket';
+  const backup = modeOf(ports).store;
   throw new LockkeeperError({
     code: 'RECEIPT_CORRUPT',
     message: `No version of the receipt ${key} can be read, and the scope’s head names no readable copy.`,

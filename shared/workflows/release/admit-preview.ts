@@ -6,6 +6,7 @@ import { checkBranchState, checkScopeHistory } from '../../lifecycle/prepare/che
 import { endsTheRun, loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
@@ -37,7 +38,7 @@ export interface AdmittedRun {
  */
 export async function admitPreview(ports: Ports, run: Run): Promise<AdmittedRun | undefined> {
   const unlimited = { run, holdsLease: false };
-  const isGoverned = ports.mode === 'local' ? ports.stateDatabase !== undefined : followsBranch(run);
+  const isGoverned = modeOf(ports).receivesEvents ? followsBranch(run) : modeOf(ports).runsInJobs;
   if (run.pullRequest === undefined || !isGoverned) return unlimited;
   const previewCheck = hasPurpose(run, 'preview-check');
   const [policy, records] = await together([
@@ -49,7 +50,7 @@ export async function admitPreview(ports: Ports, run: Run): Promise<AdmittedRun 
   if (!previewCheck && records.length === 0 && !isLimited(policy, run)) return unlimited;
   const held = await takeLease(ports, withLeaseTtl(run, policy));
   if (!held) return undefined;
-  if (ports.mode === 'local') return admitOnRunner(ports, run, run.pullRequest, policy, held);
+  if (!modeOf(ports).receivesEvents) return admitOnRunner(ports, run, run.pullRequest, policy, held);
   const pull = await ports.codeHost.pullRequest(run.repository, run.pullRequest);
   const verdict = await checkBranchState(
     { ...ports, codeHost: { ...ports.codeHost, pullRequest: async () => pull } },
@@ -111,7 +112,7 @@ async function admitUnderLease(
   if (typeof decision === 'string') return endUnchanged(ports, initial);
   const { preview } = decision;
   // `lockkeeper env clean-up` has the default branch's checkout and credentials, so it never loads a pull request's plan.
-  const onlyRemoves = ports.mode === 'local' && hasPurpose(initial, 'preview-check');
+  const onlyRemoves = modeOf(ports).readsCheckout && hasPurpose(initial, 'preview-check');
   if (onlyRemoves && !isWithheld(preview)) return endUnchanged(ports, initial);
   // A pull request that touches none of the paths has not changed the plan file either.
   const validates = isWithheld(preview) && !isSkippedForPaths(preview) && !onlyRemoves;

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { isWithheld, type WithheldPreview } from '../../model/run/preview-state.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -80,7 +81,7 @@ async function whyWithheld(ports: Ports, facts: PreviewFacts): Promise<WithheldP
   const withheld = isKept ? undefined : await brokenRule(ports, facts);
   if (withheld || rules.max === undefined) return withheld;
   if (await takePlace(ports, run, rules.max, contents.exists)) return undefined;
-  return { state: 'queued', max: rules.max, ...(ports.mode === 'local' && { manual: true }) };
+  return { state: 'queued', max: rules.max, ...(!modeOf(ports).hasTimers && { manual: true }) };
 }
 
 /** `paths` come before `label` and `drafts`: meeting those would not give the pull request a preview. */

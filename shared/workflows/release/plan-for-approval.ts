@@ -11,6 +11,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Unreleased } from '../../model/approval/unreleased.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { needsNoApprover, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -85,7 +86,7 @@ async function knownUnreleased({ table }: Ports, run: Run): Promise<Unreleased |
 
 /** Combines the approval settings of the protected environments; the shortest expiry wins. A run in a state folder needs only one approval. */
 export async function approvalSettings(
-  ports: Pick<Ports, 'mode' | 'codeHost' | 'table' | 'stateDatabase'>,
+  ports: Pick<Ports, 'mode' | 'codeHost' | 'table'>,
   policy: Policy,
   protects: readonly string[],
   run: Run,
@@ -113,7 +114,7 @@ export async function approvalSettings(
     ...(channels && { channels }),
     ...quorumOf(policy, protects),
     ...(isPlainRollback(run) && soloQuorum(policy, protects)),
-    ...(ports.mode === 'local' && !ports.stateDatabase && { required: 1 }),
+    ...(!modeOf(ports).countsApprovals && { required: 1 }),
     ...(onlyWaits && { required: 0 }),
     ...(await currentWindows(ports, run, policy, protects)),
   };

@@ -1,7 +1,9 @@
 /** A local scan runs whatever is checked out. What it finds with other code must not decide about a release. */
+
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { planFileKey } from '../../model/approval/plan-document.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -18,7 +20,7 @@ type DraftPorts = Pick<Ports, 'table' | 'codeHost' | 'mode'>;
 
 /** The ids of the lines that were scanned with code that is neither merged nor that of an open release. */
 export async function findDraftLines(ports: DraftPorts, run: Run, lines: readonly RunLine[]): Promise<Set<string>> {
-  if (ports.mode !== 'local') return new Set();
+  if (!modeOf(ports).readsCheckout) return new Set();
   const isMerged = await scansMergedPlan(ports, run);
   const drafts = new Map(lines.map(({ spec }) => [spec.id, uncommittedDigest(spec)]));
   for (const [id, files] of drafts) if (isMerged && files === undefined) drafts.delete(id);

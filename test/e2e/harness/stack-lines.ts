@@ -80,7 +80,7 @@ function watcher({ emulator, table }: EmulatorHarness): BasePorts {
   });
   const log = { info: () => undefined, warn: () => undefined, error: () => undefined };
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
-  return { table, queues, clock: systemClock, ids: ulids(), log, timing };
+  return { mode: 'installation', table, queues, clock: systemClock, ids: ulids(), log, timing };
 }
 
 /** Advances the clock until the hanging build with this process id is stopped. */

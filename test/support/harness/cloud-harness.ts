@@ -29,7 +29,7 @@ import { type FakeStacks, fakeStacks } from '../ports/fake-stacks.ts';
 import { secretStores } from '../ports/secret-stores.ts';
 import { type ClockedCloud, startTime } from './cloud.ts';
 import { handlersOf, webhookSecret } from './handlers.ts';
-import { createHarness, type Harness, storeLost } from './harness.ts';
+import { createHarness, type Harness, type HarnessMode, storeLost } from './harness.ts';
 import { createPoller } from './poller.ts';
 import { storedRun } from './stored-run.ts';
 
@@ -48,7 +48,7 @@ const botToken = 'xoxb-the-bot-token-of-the-house';
 
 export interface CloudHarnessOptions {
   /** Default: `deployed`. */
-  readonly mode?: Ports['mode'];
+  readonly mode?: HarnessMode;
   readonly timing?: Partial<Timing>;
   /** Ops to add to the built-in ones. */
   readonly adapters?: readonly Op[];

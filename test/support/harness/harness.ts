@@ -73,8 +73,11 @@ export const scopeOf = (scope: string | number, environment = 'preview'): string
 /** Chooses the next message by its index among the `ready` due ones. */
 export type Picker = (ready: number) => number;
 
+/** `local` has its state in a folder, unless its ports name a state database. */
+export type HarnessMode = 'local' | 'installation';
+
 export interface Harness {
-  readonly mode: Ports['mode'];
+  readonly mode: HarnessMode;
   readonly clock: ManualClock;
   readonly states: MemoryStateMachine;
   readonly memory: MemoryTable;
@@ -190,7 +193,7 @@ export interface HarnessOptions {
 }
 
 /** Behaves as an installation. Only tests about the local CLI ask for `local`. */
-export function createHarness(mode: Ports['mode'] = 'installation', parts: HarnessOptions = {}): Harness {
+export function createHarness(mode: HarnessMode = 'installation', parts: HarnessOptions = {}): Harness {
   const clock = parts.clock ?? manualClock();
   const memory = memoryTable();
   const bucket = memoryObjects(clock);
@@ -269,13 +272,14 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       bus: everyCall ? life.wrap('bus', announcing, storeLost) : announcing,
       machine: life.wrap('machine', machine, storeLost),
       chat: life.wrap('chat', slack.chat, unansweredChat),
-      mode,
+      mode: mode === 'local' ? 'folder' : mode,
       ...(parts.simulated
         ? { simulated: true }
         : { receivers: life.wrap('receivers', { fetch: receivers.fetch }, unansweredChat) }),
       serves: ({ owner }) => owner === repository.owner,
     };
-    return parts.overridePorts ? { ...defaults, ...parts.overridePorts(defaults, life) } : defaults;
+    const ports = { ...defaults, ...parts.overridePorts?.(defaults, life) };
+    return ports.mode === 'folder' && ports.stateDatabase ? { ...ports, mode: 'postgres' } : ports;
   }
 
   /** A failed sweep is only logged, since the next one replaces it. */

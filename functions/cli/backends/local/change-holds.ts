@@ -31,7 +31,7 @@ export async function changeLocalHolds(
   person: Person,
 ): Promise<HoldAnswer> {
   const { store, runner } = sessions.current();
-  const ports = { ...store, codeHost: gitCodeHost(folder), mode: 'local', redactor: context.redactor } as const;
+  const ports = { ...store, codeHost: gitCodeHost(folder), redactor: context.redactor } as const;
   const place = { repository, policy: await loadPolicy(ports, repository), environment };
   const known = { repository, folder, environment, scope: mainScope };
   const plan = given === undefined ? undefined : selectPlan(await findKnownPlans(store, known, context), given);

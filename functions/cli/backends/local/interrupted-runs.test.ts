@@ -23,6 +23,7 @@ beforeEach(() => {
   queues = memoryQueues(clock);
   notes = [];
   store = {
+    mode: 'folder',
     table: memoryTable().table,
     objects: memoryObjects().objects,
     queues: queues.queues,

@@ -96,7 +96,7 @@ export function createLocalWriter(
   const fetchCommitsOf = (run: Run): Promise<void> =>
     fetchRollbackCommits(folder, run.commit, run.request.purpose, note);
   async function authorizeJobUser(environment: string, person: Person): Promise<void> {
-    const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
+    const ports = { ...store(), codeHost: gitCodeHost(folder) } as const;
     await authorizeHold(ports, { repository, policy: await loadPolicy(ports, repository), environment }, person);
   }
   /** Repeats a write that gives way to a running step, as a queue would. */
@@ -184,7 +184,7 @@ export function createLocalWriter(
     },
     async hotfix(run, request) {
       await fetchCommitsOf(run);
-      const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local', redactor: context.redactor } as const;
+      const ports = { ...store(), codeHost: gitCodeHost(folder), redactor: context.redactor } as const;
       const [person, { start, at }] = [user(), attribution(store(), user())];
       const policy = await loadPolicy(ports, repository);
       const id = await betweenSteps(run, (now) => recordHotfix(ports, policy, now, { ...request, person, start, at }));

@@ -29,7 +29,7 @@ async function needsOf(changes: object[], { api = {}, staging = {} } = {}): Prom
     'lockkeeper.yaml': { version: 1, environments: { staging: settings } },
   };
   const ports = {
-    ...{ registry, table: memoryTable().table, timing: localTiming, redactor: createRedactor(), mode: 'local' },
+    ...{ registry, table: memoryTable().table, timing: localTiming, redactor: createRedactor(), mode: 'postgres' },
     variable: (name: string) => (name === 'NEON_API_KEY' ? 'key' : undefined),
     codeHost: {
       defaultTip: async () => check.commit,

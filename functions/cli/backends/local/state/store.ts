@@ -31,6 +31,7 @@ export function createLocalStore(
 ): LocalStore {
   const clock = shared?.clock ?? systemClock;
   return {
+    mode: shared ? 'postgres' : 'folder',
     table: shared?.table ?? sqliteTable(database),
     objects: shared?.objects ?? sqliteObjects(database, clock),
     queues: sqliteQueues(database, clock),

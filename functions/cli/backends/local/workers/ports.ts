@@ -87,7 +87,6 @@ export async function openJobPorts(
     codeHost: sim ? simulatedCodeHost(codeHost, gitFolder) : codeHost,
     roles: sim ? simulatedRoles : localRoles(context.environment),
     bus: { publish: async () => undefined },
-    mode: 'local',
     stateDatabase: postgres && databaseAddress(postgres.url),
     hostRepository: postgres && hostRepositoryId(context.environment, (await localGit(gitFolder))?.remote),
     // Scheduled scans and clean-ups belong to an installation.
