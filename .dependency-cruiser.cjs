@@ -18,7 +18,7 @@ const roots = ['events', 'shared', 'infra', 'functions'];
  */
 const layers = {
   shared:
-    'text time async errors input json redact yaml ports http table secrets drift model runtime plan policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
+    'text time async errors input json redact yaml ports http table secrets drift model runtime plan advice policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
   'shared/adapters': 'definition params http sigv4 http-api',
   'shared/adapters/http-api': '. unmanaged resource',
   'shared/approvals': 'rules conftest gate',

@@ -6,7 +6,8 @@ import { findLedger } from './backends/local/find-ledger.ts';
 import { withOtherRoleHint, withOtherStateHint } from './backends/other-state.ts';
 import { checkPullRequestUrl } from './checkout/pull-request-url.ts';
 import { registerStateSecrets } from './checkout/state-variables.ts';
-import { isSharedJob, sharingOf } from './ci/shared-job.ts';
+import { withSharing } from './ci/host-form.ts';
+import { isSharedJob } from './ci/shared-job.ts';
 import { parseInvocation } from './command-line.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import { type CommandName, commandTable } from './command-table.ts';
@@ -15,6 +16,7 @@ import type { Context, FrontEndContext } from './model/context.ts';
 import type { Input, Invocation, Selector, Target } from './model/input.ts';
 import { isReadingCommand } from './model/read-only.ts';
 import { type CommandResult, reportsOf } from './model/result.ts';
+import { readerOf } from './output/reader.ts';
 import { markSimulated, simulatedNothing } from './output/simulated.ts';
 import { withWaitingRuns } from './output/waiting-runs.ts';
 import { jobCommitNote, selectorsFor, unusedSelectorNote } from './selectors/check.ts';
@@ -40,9 +42,15 @@ export async function execute<Name extends CommandName>(
   const located = await findLedger(name, declared, typed as Target & Partial<Invocation>, given);
   const { cwd, stateDir, input: flags, notes = [] } = located;
   for (const note of notes) given.reporter.note(note);
-  const context = { ...given, cwd, ...(onlyReads && { readOnly: true }) };
+  const shared = await withSharing(flags, { ...given, cwd });
+  const context = {
+    ...given,
+    cwd,
+    reader: readerOf({ ...shared, command: name }),
+    ...(onlyReads && { readOnly: true }),
+  };
   currentCommand.set(context.environment, context);
-  const input = (await resolveSelectors(declared, flags, context)) as InputOf<Name>;
+  const input = (await resolveSelectors(declared, shared, context)) as InputOf<Name>;
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   await checkPullRequestUrl(name, input as Partial<Invocation>, context);
   const kept = name === 'plan' || name === 'apply' ? jobCommitNote(flags, context.environment) : undefined;
@@ -63,8 +71,7 @@ export async function execute<Name extends CommandName>(
         { command: name, input: input as Input, access, backend },
         context,
       );
-    const sharing = sharingOf(input, context.environment);
-    const done = await handler(sharing ? { ...input, sharing } : input, {
+    const done = await handler(input, {
       ...context,
       backend,
       execute: execute as FrontEndContext['execute'],

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { problemSentences, spellProblem } from '../../shared/advice/problem.ts';
+import { anyReader } from '../../shared/advice/reader.ts';
 import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { orUndefined } from '../../shared/errors/or-undefined.ts';
@@ -15,9 +17,9 @@ import { Interrupted, interruptedExit, interruptedProblem } from './model/interr
 import type { CommandResult } from './model/result.ts';
 import { type Console, createConsole } from './output/console.ts';
 import { failureEnvelope } from './output/envelope.ts';
-import { problemWithFlags, withFlags } from './output/next-command.ts';
 import { printResult } from './output/print-result.ts';
 import { errorText } from './output/problem-text.ts';
+import { readerOf } from './output/reader.ts';
 import { guardStream, needsOutput } from './output/standard-streams.ts';
 import { unusedSelectorNote } from './selectors/check.ts';
 import { onInterrupt } from './signals.ts';
@@ -41,6 +43,7 @@ async function main(argv: readonly string[]): Promise<number> {
     cwd: process.cwd(),
     environment: process.env,
     reporter: console,
+    reader: anyReader,
     redactor,
     signal: onInterrupt(console),
     log,
@@ -51,19 +54,23 @@ async function main(argv: readonly string[]): Promise<number> {
   try {
     return await run(argv, console, context);
   } catch (error) {
-    if (error instanceof Interrupted) return reportInterrupt(argv, console, json, error);
+    if (error instanceof Interrupted) return await reportInterrupt(argv, console, json, error);
     log(traceOf(error));
-    return reportFailure(findCommandName(argv), console, json, withHintFlags(problemOf(error), argv));
+    return reportFailure(findCommandName(argv), console, json, await forUser(problemOf(error), argv));
   } finally {
     console.end();
   }
 }
 
-/** Adds the user's flags to the commands that a problem suggests, if the arguments are valid. */
-function withHintFlags(problem: Problem, argv: readonly string[]): Problem {
-  const plain = { ...problem, hint: problem.hint ?? codes[problem.code].hint };
+/** Spells a problem's steps with the user's flags, if the arguments are valid. */
+async function forUser(problem: Problem, argv: readonly string[]): Promise<Problem> {
   const parsed = orUndefined(() => parseCommandLine(argv, packageVersion()));
-  return parsed && 'invocation' in parsed ? problemWithFlags(problem, parsed.invocation) : plain;
+  if (!parsed || !('invocation' in parsed))
+    return spellProblem(problem, { ...anyReader, command: findCommandName(argv) ?? '' });
+  const { withSharing } = await import('./ci/host-form.ts');
+  const here = { cwd: process.cwd(), environment: process.env };
+  const flags = await withSharing(parsed.invocation, here).catch(() => parsed.invocation);
+  return spellProblem(problem, readerOf(flags));
 }
 
 async function run(argv: readonly string[], console: Console, context: Context): Promise<number> {
@@ -79,21 +86,25 @@ async function run(argv: readonly string[], console: Console, context: Context):
   }
   // Loaded here so that --help and --version start fast.
   (await import('./output/redirect-console.ts')).redirectConsole(context);
-  const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
+  const [{ execute }, { followProxyVariables }, { withSharing }] = await Promise.all([
+    import('./execute.ts'),
+    import('./proxy.ts'),
+    import('./ci/host-form.ts'),
+  ]);
   followProxyVariables(context.environment, console.note);
   const start = resolveStartFolder(context.cwd, parsed.invocation);
   const { invocation: located, cwd } = resolveProjectFolder(start, parsed.invocation);
-  const invocation =
+  const named =
     located.installation === undefined && start === repositoryRoot(start)
       ? located
       : await (await import('./selectors/plan-words.ts')).withPlanWords(located, start, { ...context, cwd });
+  const invocation = await withSharing(named, { ...context, cwd });
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   const unused = unusedSelectorNote(name, commandTable[name].selectors, parsed.invocation);
   if (unused) console.note(unused);
-  const reporter = { ...console, note: (text: string) => console.note(withFlags(text, invocation)) };
   // Other front ends, such as `mcp` and `ui`, start here too, and must not be able to pass it on.
   const launcher = name === 'exec' && (await import('./run-program.ts'));
-  const inProject = { ...context, cwd, reporter, ...launcher };
+  const inProject = { ...context, cwd, ...launcher };
   const perform = (input: Invocation): Promise<CommandResult> => execute(name, input, inProject);
   const isForJob =
     invocation.format === 'markdown' ||
@@ -121,12 +132,17 @@ function reportFailure(command: string | null, console: Console, json: boolean, 
   return codes[problem.code].exit || 1;
 }
 
-function reportInterrupt(argv: readonly string[], console: Console, json: boolean, interrupted: Interrupted): number {
+async function reportInterrupt(
+  argv: readonly string[],
+  console: Console,
+  json: boolean,
+  interrupted: Interrupted,
+): Promise<number> {
   const parsed = orUndefined(() => parseCommandLine(argv, packageVersion()));
   const isShared = parsed && 'invocation' in parsed && stateUrlOf(parsed.invocation, process.env) !== undefined;
-  const problem = withHintFlags(interruptedProblem(interrupted, isShared), argv);
+  const problem = await forUser(interruptedProblem(interrupted, isShared), argv);
   if (json) console.document(failureEnvelope(findCommandName(argv), problem));
-  else console.note(`${problem.message} ${problem.hint}`);
+  else console.note(problemSentences(problem, anyReader));
   return interruptedExit;
 }
 

@@ -1,5 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import type { APIGatewayProxyStructuredResultV2 } from 'aws-lambda';
+import { anyReader } from '../../shared/advice/reader.ts';
+import { say } from '../../shared/advice/sentences.ts';
 import { securityHeaders } from '../cli/ui/responses.ts';
 
 export interface Reply {
@@ -24,7 +26,7 @@ const tooLarge: Reply = {
   body: JSON.stringify({
     code: '',
     message: 'This is too large for the console.',
-    hint: 'Someone with access to the installation’s AWS account can read it with `lockkeeper ui --installation <name>`.',
+    hint: say(anyReader, { verb: 'ui', to: 'read it', how: 'with --installation and access to its AWS account' }),
   }),
 };
 

@@ -6,7 +6,7 @@ import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
 import { sha256Bytes } from '../../shared/json/sha256.ts';
 import { githubSend } from '../../shared/platform/github/send.ts';
 import { readUser } from '../../shared/platform/github/signed-in-user.ts';
-import { problemWithFlags } from '../cli/output/next-command.ts';
+import { readerOf } from '../cli/output/reader.ts';
 import type { SessionView } from '../cli/ui/model/views.ts';
 import { problemView } from '../cli/ui/queries/display.ts';
 import { errorStatus, maskedJson } from '../cli/ui/responses.ts';
@@ -155,7 +155,7 @@ function failure(ports: ConsolePorts, error: unknown): Reply {
   const problem = problemOf(error);
   if (problem.code === 'PROVIDER_AUTH' && failedRequest(error).status === 401) return failure(ports, notSignedIn());
   if (!isTransientProblem(problem) && !['AWS_ACCESS', 'SECRET_UNRESOLVED'].includes(problem.code))
-    return maskedJson(errorStatus(problem), problemView(problemWithFlags(problem, flags)), redactor);
+    return maskedJson(errorStatus(problem), problemView(problem, readerOf(flags)), redactor);
   log.error('console request failed', { code: problem.code, error });
   const isGitHub = /^(CODE_HOST|PROVIDER_)/.test(problem.code);
   const message = isGitHub ? `GitHub did not confirm your access. ${problem.message}` : 'The console met an error.';

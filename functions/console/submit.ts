@@ -6,7 +6,6 @@ import { sha256 } from '../../shared/json/sha256.ts';
 import { maskUrlPasswords } from '../../shared/redact/url-passwords.ts';
 import { consoleRequestIdOf, deliveryKey } from '../../shared/table/keys.ts';
 import { epochSeconds, isoTime } from '../../shared/time/timestamps.ts';
-import { withFlags } from '../cli/output/next-command.ts';
 import type { Actions } from '../cli/ui/model/views.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
 import { Refusal } from './refusal.ts';
@@ -73,7 +72,7 @@ export async function submit(access: Access, action: ConsoleAction, click: strin
     const { code, message, hint } = answer.problem;
     throw new LockkeeperError({ code: code as Code, message, ...(hint && { hint }) });
   }
-  return { text: withFlags(answer.texts.join(' '), ports.flags), tone: 'good', ...(answer.run && { run: answer.run }) };
+  return { text: answer.texts.join(' '), tone: 'good', ...(answer.run && { run: answer.run }) };
 }
 
 async function awaitAnswer({ ports }: Access, id: string): Promise<ConsoleRequest['answer']> {

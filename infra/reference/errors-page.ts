@@ -1,3 +1,5 @@
+import { anyReader, type Reader } from '../../shared/advice/reader.ts';
+import { say } from '../../shared/advice/sentences.ts';
 import { type CodeEntry, codes } from '../../shared/errors/codes.ts';
 import { code, generatedFrom, page, table } from './markdown.ts';
 import { runStatuses } from './statuses.ts';
@@ -53,6 +55,9 @@ function codeTable(consequence: Consequence): string {
   const entries: [string, CodeEntry][] = Object.entries(codes).filter(([, entry]) => entry.consequence === consequence);
   return table(
     ['Code', 'Exit', 'When', 'What to do'],
-    entries.map(([name, { exit, when, hint }]) => [code(name), String(exit), when, hint]),
+    entries.map(([name, { exit, when, advice }]) => [code(name), String(exit), when, say(reader, ...advice)]),
   );
 }
+
+/** A run's id would otherwise be missing, and a retry be worded as a repetition. */
+const reader: Reader = { ...anyReader, run: '<run>' };

@@ -9,7 +9,7 @@ import type { Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import type { LineResult, LineSpec } from '../model/run/run-line.ts';
 import { runScope } from '../model/run/run-scope.ts';
-import { scopeFlagsOf } from '../model/run/suggested-commands.ts';
+import { scopeFlagsOf } from '../model/run/run-steps.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 import { shellQuote } from '../text/shell-quote.ts';

@@ -1,5 +1,7 @@
+import type { Advice } from './advice.ts';
+
 /**
- * An error code's meaning, exit code and default hint. Exit codes: 0 success, 1 failure, 2 refused before running, 3 lease held or lost.
+ * An error code's meaning, exit code and default advice. Exit codes: 0 success, 1 failure, 2 refused before running, 3 lease held or lost.
  * docs/reference/errors.md is generated from these entries.
  */
 export interface CodeEntry {
@@ -7,20 +9,20 @@ export interface CodeEntry {
   /** The effect on the line or run. */
   readonly consequence: 'refused' | 'line-failed' | 'run-failed' | 'fenced' | 'again' | 'note';
   readonly when: string;
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
-const refused = (when: string, hint: string): CodeEntry => ({ exit: 2, consequence: 'refused', when, hint });
-const line = (when: string, hint: string): CodeEntry => ({ exit: 1, consequence: 'line-failed', when, hint });
-const run = (when: string, hint: string): CodeEntry => ({ exit: 1, consequence: 'run-failed', when, hint });
-const fenced = (when: string, hint: string): CodeEntry => ({ exit: 3, consequence: 'fenced', when, hint });
-const note = (when: string, hint: string): CodeEntry => ({ exit: 0, consequence: 'note', when, hint });
+const refused = (when: string, ...advice: Advice): CodeEntry => ({ exit: 2, consequence: 'refused', when, advice });
+const line = (when: string, ...advice: Advice): CodeEntry => ({ exit: 1, consequence: 'line-failed', when, advice });
+const run = (when: string, ...advice: Advice): CodeEntry => ({ exit: 1, consequence: 'run-failed', when, advice });
+const fenced = (when: string, ...advice: Advice): CodeEntry => ({ exit: 3, consequence: 'fenced', when, advice });
+const note = (when: string, ...advice: Advice): CodeEntry => ({ exit: 0, consequence: 'note', when, advice });
 
 export const codes = {
-  PLAN_PARSE: refused('the plan file is not valid YAML', 'Fix the syntax error, then run `lockkeeper validate`.'),
+  PLAN_PARSE: refused('the plan file is not valid YAML', { verb: 'validate', first: 'fix the syntax error' }),
   PLAN_INVALID: refused(
     'the plan file does not match the plan format',
-    'Fix the plan file. Run `lockkeeper validate` to list all errors.',
+    'Fix the plan file.', { verb: 'validate', to: 'list all errors' },
   ),
   PLAN_DOUBTFUL: note(
     'a setting in the plan file is probably a mistake',
@@ -40,7 +42,7 @@ export const codes = {
   ),
   PLAN_MISSING: refused(
     'the plan file was not found',
-    'Run `lockkeeper init` to create a plan file, or select one with --plan.',
+    'Select the plan file with --plan.', { verb: 'init', to: 'create one' },
   ),
   PLAN_TOO_LARGE: refused(
     'the plan file is larger than 4 MiB, or its aliases expand too far',
@@ -69,19 +71,19 @@ export const codes = {
   ),
   ENV_NOT_APPROVED: refused(
     'the run changes a protected environment and needs approval',
-    'Review the plan, then run `lockkeeper approve <digest>` or `lockkeeper reject <digest>`.',
+    'Review the plan.', { verb: 'approve', to: 'apply it' }, { verb: 'reject', to: 'end the run' },
   ),
   ENV_HELD: refused(
     'the environment is held, so an apply needs a new approval. It is a warning, except for `resource prune` after a rollback',
-    'Apply and have the plan approved, or vote to lift the hold with `lockkeeper env unhold <environment>`.',
+    'Apply and have the plan approved.', { verb: 'unhold', to: 'vote for lifting the hold' },
   ),
   FROZEN: refused(
     'the environment is frozen or outside its release window, so new applies are blocked',
-    'Wait, or end a freeze with `lockkeeper env unfreeze <environment>`. If the run has ended, run `lockkeeper run retry <run>`.',
+    'Wait until it ends.', { verb: 'unfreeze', to: 'end a freeze early' }, { verb: 'retry', when: 'If the run has ended' },
   ),
   PROMOTION_PENDING: refused(
     'the commit has not passed the upstream environment, or another commit has its turn',
-    'Run `lockkeeper status` to see what the environment waits for.',
+    { verb: 'status', to: 'see what the environment waits for' },
   ),
   CHECKS_FAILED: run('a check in `wait_for` did not succeed on the commit', 'Re-run the check, or push a fix.'),
   CHECKS_TIMEOUT: run(
@@ -104,16 +106,16 @@ export const codes = {
     exit: 1,
     consequence: 'again',
     when: 'the planned changes no longer match what was approved',
-    hint: 'No action needed. Lockkeeper plans again and requests a new approval.',
+    advice: ['No action needed. Lockkeeper plans again and requests a new approval.'],
   },
   NOT_APPLIED: run(
     'a line ended without making its approved changes or finding them already made',
-    'Run `lockkeeper plan` to see what is left, then apply again. Report this if it happens again.',
+    'Apply again, and report this if it happens again.', { verb: 'plan', to: 'see what is left' },
   ),
   NOTHING_TO_ABSORB: run('the line has no drift to absorb', 'No action needed. The live state matches the last apply.'),
   CANNOT_ABSORB: run(
     'the drift cannot be written to the plan file',
-    'Edit the plan file manually, or revert the drift with `lockkeeper drift reconcile <line>`.',
+    'Edit the plan file manually.', { verb: 'reconcile', to: 'revert the drift instead' },
   ),
   TICK_STALE: note(
     'the dashboard checkbox refers to changes that are out of date',
@@ -129,31 +131,31 @@ export const codes = {
   ),
   ALREADY_DECIDED: refused(
     'the user has already approved or rejected this plan',
-    'The earlier decision still applies. Run `lockkeeper run log <run>` to see the result.',
+    'The earlier decision still applies.', { verb: 'log', to: 'see the result' },
   ),
   REJECTED: run(
     'a user rejected the plan',
-    'The plan was not applied. Run `lockkeeper run retry <run>` to plan again and request a new approval.',
+    'The plan was not applied.', { verb: 'retry', to: 'plan again and request a new approval' },
   ),
   EXPIRED: run(
     'the plan expired before it was approved or fully applied',
-    'No further changes will be applied. Run `lockkeeper run retry <run>` to plan again and request a new approval.',
+    'No further changes will be applied.', { verb: 'retry', to: 'plan again and request a new approval' },
   ),
   CANCELLED: run(
     'a user cancelled the run',
-    'Changes already applied remain. Run `lockkeeper run undo <run>` to remove the resources that the run created.',
+    'Changes already applied remain.', { verb: 'undo', to: 'remove the resources that the run created' },
   ),
   RUN_OVER: refused(
     'the run is too far along to be cancelled or given a hotfix',
-    'Run `lockkeeper run undo <run>` to remove the resources that the run created.',
+    { verb: 'undo', to: 'remove the resources that the run created' },
   ),
   TOO_LATE: refused(
     'the decision cannot be withdrawn: it has taken effect, or is newer than the withdrawal comment',
-    'Run `lockkeeper run cancel <run>` to stop the run before its next change.',
+    { verb: 'cancel', to: 'stop the run before its next change' },
   ),
   QUESTION_UNKNOWN: refused(
     'no open approval request matches the digest',
-    'Run `lockkeeper run list` to see which runs are waiting for approval.',
+    { verb: 'list-runs', to: 'see which runs are waiting for approval' },
   ),
   APPROVER_NOT_A_PERSON: refused(
     'the caller cannot be identified as a GitHub user',
@@ -229,7 +231,7 @@ export const codes = {
     'a parameter is unknown to the adapter or has an invalid value',
     'Correct the parameter in the plan file.',
   ),
-  USAGE: refused('a flag or argument is invalid', 'Run `lockkeeper <command> --help`.'),
+  USAGE: refused('a flag or argument is invalid', { verb: 'help' }),
   STATE_MOVED: refused(
     'the repository’s state was moved to another store, or is being copied',
     'Use the store that has the state now. To bring it back, see docs/guides/state.md#move-the-state.',
@@ -264,7 +266,7 @@ export const codes = {
   ),
   STACK_UNKNOWN: refused(
     'no Lockkeeper installation has that name in this account and region',
-    'Check --installation, AWS_PROFILE and AWS_REGION, or run `lockkeeper doctor --installation <name>`.',
+    'Check --installation, AWS_PROFILE and AWS_REGION.', { verb: 'doctor', to: 'test them' },
   ),
   COMMIT_NOT_PUSHED: refused(
     'an installation can only run commits that have been pushed',
@@ -304,15 +306,15 @@ export const codes = {
   ),
   STATE_MANAGED: line(
     'a line manages the database that holds the state, or receives its address',
-    'Keep the state in a database that no plan uses. To move it there, run `lockkeeper state copy --from postgres --to postgres:new`.',
+    'Keep the state in a database that no plan uses.', { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move it there' },
   ),
   STATE_EXPOSED: note(
     'the state is in a project whose databases the plan copies or can reach',
-    'Keep the state in a project of its own. To move it there, run `lockkeeper state copy --from postgres --to postgres:new`.',
+    'Keep the state in a project of its own.', { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move it there' },
   ),
   RELEASE_MISSED: note(
     'the default branch has an unreleased commit that the scheduled job leaves to you',
-    'To release it, run `lockkeeper apply`.',
+    { verb: 'apply', to: 'release it' },
   ),
   TOKEN_TOO_BROAD: note(
     'the GitLab token that merge requests can read has more than the Reporter role',
@@ -324,7 +326,7 @@ export const codes = {
   ),
   STATE_SHARED: note(
     'a protected environment shares its database role with previews',
-    'Run `lockkeeper state init` with the URL of the database’s administrator.',
+    { verb: 'state-init', how: 'with the URL of the database’s administrator' },
   ),
   OTHER_RUN_ENDED: note(
     'another run wrote or failed during a local command or CI job, such as one that had waited',
@@ -338,34 +340,34 @@ export const codes = {
     'the clean-up could not check or remove a preview',
     'Fix the cause that it names. The next clean-up tries again.',
   ),
-  NOT_FOUND: refused('the requested item was not found', 'Run `lockkeeper run list` to list recorded runs.'),
+  NOT_FOUND: refused('the requested item was not found', { verb: 'list-runs', to: 'list recorded runs' }),
   RUN_NOT_OVER: refused(
     'the run has not finished, so it cannot be retried or undone',
-    'Wait for the run to finish. Run `lockkeeper run log <run>` to see its progress.',
+    'Wait for the run to finish.', { verb: 'log', to: 'see its progress' },
   ),
   ADOPT_REQUIRED: line(
     'the line would change an existing resource that Lockkeeper does not manage',
-    'Run `lockkeeper resource adopt <line>` to manage the resource, leave it unchanged with `{ keep: true }`, or use a different resource.',
+    'Leave the resource unchanged with `{ keep: true }`, or use a different one.', { verb: 'adopt', to: 'manage it instead' },
   ),
   NOTHING_TO_ACCEPT: line(
     'the line has no drift to accept',
-    'This line needs no override. Run `lockkeeper apply`. Future drift will still be reported.',
+    'Future drift will still be reported.', { verb: 'apply', to: 'release the line without an override' },
   ),
   NOTHING_TO_ADOPT: line(
     'the line has no existing resource to adopt',
-    'This line needs no override. Run `lockkeeper apply`. Resources that appear later will still need adopting.',
+    'Resources that appear later will still need adopting.', { verb: 'apply', to: 'release the line without an override' },
   ),
   DRIFT_CHANGED: line(
     'the resource was changed or replaced outside Lockkeeper',
-    'Run `lockkeeper drift reconcile <line>` to revert the change, `lockkeeper drift accept <line> --until 7d --reason "why"` to allow it for now, or `lockkeeper drift absorb <line>` to copy it into the plan file.',
+    { verb: 'reconcile', to: 'revert the change' }, { verb: 'absorb', to: 'copy it into the plan file' }, { verb: 'accept', to: 'allow it for now' },
   ),
   DRIFT_FOUND: run(
     'drift was detected and `--fail-on-drift` is set',
-    'Review the drift. Run `lockkeeper plan --reconcile` to preview reverting it, `lockkeeper drift absorb <line>` to copy it into the plan file, or `lockkeeper drift accept <line> --until 7d --reason "why"` to allow it temporarily.',
+    'Review the drift.', { verb: 'plan', flags: { reconcile: true }, to: 'preview reverting it' }, { verb: 'absorb', to: 'copy it into the plan file' }, { verb: 'accept', to: 'allow it for now' },
   ),
   DRIFT_NOT_READ: run(
     'the drift check cannot run with the given options',
-    'Run `lockkeeper drift --help` for the supported options.',
+    'Fix the cause that the message names, then scan again.',
   ),
   DRIFT_RECORD_INVALID: run('a drift record is invalid', 'Fix the record, or the tool that produced it.'),
   DRIFT_INPUT_INVALID: run(
@@ -374,7 +376,7 @@ export const codes = {
   ),
   PASSWORD_SHARED: note(
     'a Neon connection string holds the password of a parent, default or protected branch',
-    'Reset the role’s password in Neon’s console, then run `lockkeeper apply`.',
+    { verb: 'apply', first: 'reset the role’s password in Neon’s console' },
   ),
   PARAM_IGNORED: note(
     'a parameter that applies only on creation differs from the existing resource',
@@ -436,7 +438,7 @@ export const codes = {
   ),
   MANUAL_STEP_PENDING: refused(
     'a line is waiting for a manual step',
-    'Follow the instructions, then run `lockkeeper run confirm <line>` to resume the run.',
+    { verb: 'confirm', first: 'follow the instructions' },
   ),
   MANUAL_STEP_REVERTED: note(
     'a manual step is back at its confirmed instructions, but a run showed others, or its undo, in between',
@@ -448,19 +450,19 @@ export const codes = {
   ),
   ROLLBACK_REFUSED: refused(
     '`rollback` has no release to return to, can take nothing back, or the environment has changed since it was requested',
-    'Run `lockkeeper status --history` to see the releases.',
+    { verb: 'status', flags: { history: true }, to: 'see the releases' },
   ),
   ROLLED_BACK: note(
     'a scan or repair after a rollback uses the live commit of each line instead of the latest one',
-    'Run `lockkeeper status` to see those commits. The next complete release ends this.',
+    'The next complete release ends this.', { verb: 'status', to: 'see those commits' },
   ),
   ROLLBACK_FAILED: line(
     'a newly created resource could not be rolled back',
-    'The listed resources still exist. Run `lockkeeper run undo <run>` to remove them.',
+    'The listed resources still exist.', { verb: 'undo', to: 'remove them' },
   ),
   DESTROY_FAILED: line(
     'a resource could not be deleted',
-    'The listed resources are still managed. When the provider is available, run `lockkeeper run retry <run>`.',
+    'The listed resources are still managed.', { verb: 'retry', when: 'When the provider is available' },
   ),
   LINE_TOO_LARGE: line(
     'the line’s state exceeds the size limit of a ledger item, or its plan that of a stack',
@@ -480,7 +482,7 @@ export const codes = {
   ),
   COMMAND_INTERRUPTED: line(
     'a command was interrupted, so its outcome is unknown',
-    'Check what it did. Run `lockkeeper run confirm <line>` if it finished, or `lockkeeper resource recreate <line>` to run it again.',
+    'Check what it did.', { verb: 'confirm', when: 'If it finished' }, { verb: 'recreate', to: 'run it again' },
   ),
   MIGRATIONS_CHANGED: line(
     'a migration that has run was edited or removed, or an older one was added, and the database is not rebuilt',
@@ -488,7 +490,7 @@ export const codes = {
   ),
   TOOL_DIFFERED: note(
     'an infrastructure tool reported changes that differ from the approved plan',
-    'Check the listed resources and run `lockkeeper run output <run> <line>`. These changes are not rolled back automatically.',
+    'Check the listed resources. These changes are not rolled back automatically.', { verb: 'output', to: 'read the tool’s output' },
   ),
   INIT_INCOMPLETE: note(
     '`init` found something that it could not put in the plan',
@@ -516,7 +518,7 @@ export const codes = {
   ),
   STATE_CHANGED: line(
     'a stack’s state is not the one that Lockkeeper recorded, or holds resources that Lockkeeper must not delete',
-    'Correct the backend or restore the state, then run again. To start over with this state, run `lockkeeper resource forget <line>` first.',
+    'Correct the backend or restore the state, then run again.', { verb: 'forget', to: 'start over with this state instead' },
   ),
   STATE_NOT_KEPT: line(
     'the stack’s state would be lost when the job ends, leaving its resources unmanaged',
@@ -536,7 +538,7 @@ export const codes = {
   ),
   ROLE_REFUSED: line(
     'an IAM role in the policy cannot be assumed',
-    'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows. Run `lockkeeper doctor` for details.',
+    'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows.', { verb: 'doctor', when: 'For details' },
   ),
   PROVIDER_TRANSIENT: line('the provider is overloaded or failing', 'Try again later.'),
   PROVIDER_CONFLICT: line(
@@ -564,21 +566,21 @@ export const codes = {
     exit: 1,
     consequence: 'again',
     when: 'the provider asked Lockkeeper to retry later',
-    hint: 'No action needed. The line is retried automatically.',
+    advice: ['No action needed. The line is retried automatically.'],
   },
   INTERRUPTED: line(
     'the job crashed repeatedly and reached the retry limit',
-    'Check `lockkeeper run log <run>`, then run again. The next run completes or rolls back the unfinished work.',
+    { verb: 'log', to: 'see what happened' }, { verb: 'retry', to: 'complete or roll back the unfinished work' },
   ),
   HEAD_UNVERIFIED: note(
     'GitHub was unavailable, so the approval check used the data stored when approval was requested',
-    'Check whether the branch or pull request has a newer commit. To release it, push again or run `lockkeeper run retry <run>`.',
+    'Check whether the branch or pull request has a newer commit, and push again to release it.',
   ),
   STALE: {
     exit: 0,
     consequence: 'note',
     when: 'the commit is older than the last one applied to this scope',
-    hint: 'The newer commit stays. To return to an earlier release of the default branch, use `rollback` instead of `apply`. In a preview, push a revert.',
+    advice: ['The newer commit stays. To return to an earlier release of the default branch, use `rollback` instead of `apply`. In a preview, push a revert.'],
   },
   MERGE_PREVIEW: note(
     'a plan from a branch shows what its merge would change in the default branch’s scope',
@@ -599,11 +601,11 @@ export const codes = {
   ),
   RECEIPT_CORRUPT: run(
     'a stored receipt or item is corrupt',
-    'Resources are still treated as managed. Run `lockkeeper state recover` to preview a restore from the latest valid receipt.',
+    'Resources are still treated as managed.', { verb: 'recover', to: 'preview a restore from the latest valid receipt' },
   ),
   LEDGER_LOST: run(
     'the scope’s receipts list resources that are missing from the ledger',
-    'Resources are still treated as managed. Run `lockkeeper state recover` to preview a restore from the latest receipt.',
+    'Resources are still treated as managed.', { verb: 'recover', to: 'preview a restore from the latest receipt' },
   ),
   RECEIPT_VERSION: run('a stored receipt or item has a newer format', 'Update Lockkeeper.'),
   STORE_UNREACHABLE: run(
@@ -635,7 +637,7 @@ export const codes = {
     exit: 1,
     consequence: 'again',
     when: 'a queue message is not valid JSON or has an unknown format',
-    hint: 'The message is kept in the dead-letter queue. Deploy the version that sent it and redrive it. If Lockkeeper did not send it, review who can write to the queue.',
+    advice: ['The message is kept in the dead-letter queue. Deploy the version that sent it and redrive it. If Lockkeeper did not send it, review who can write to the queue.'],
   },
   SEAL_UNREADABLE: run(
     'an encrypted value cannot be decrypted',
@@ -643,7 +645,7 @@ export const codes = {
   ),
   KEY_CHANGED: run(
     'a key that the stored state was written with is missing or was replaced',
-    'After a state copy, use the secret that it wrote. Otherwise restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper state keys reset` to see how to continue without it.',
+    'After a state copy, use the secret that it wrote. Otherwise restore the key from a backup or an earlier version of its secret.', { verb: 'keys', name: 'reset', when: 'If it is lost', to: 'see how to continue without it' },
   ),
   KEY_INVALID: run(
     'the fingerprint key or the sealing key cannot be used',

@@ -1,3 +1,4 @@
+import { type Advice, type Advised, type AdviceParts, advised } from './advice.ts';
 import { type Code, codes } from './codes.ts';
 import type { Details } from './detail-fields.ts';
 import { diskFault } from './disk-fault.ts';
@@ -9,12 +10,11 @@ export interface Position {
   readonly column: number;
 }
 
-/** An error or warning, in the form that all layers report. */
-export interface Problem {
+/** An error or warning, in the form that all layers report. Without advice of its own, it has that of its code. */
+export interface Problem extends Advised {
   readonly code: Code;
-  /** A redacted, human-readable sentence. */
+  /** A redacted, human-readable sentence. It says what happened, and names no command. */
   readonly message: string;
-  readonly hint?: string;
   readonly at?: Position;
   /** Machine-readable details. Must not contain secrets. Read them through details.ts. */
   readonly details?: Readonly<Record<string, unknown>>;
@@ -31,7 +31,7 @@ export class LockkeeperError<C extends Code = Code> extends Error {
   constructor(problem: CodedProblem<C>, options?: ErrorOptions) {
     super(problem.message, options);
     // mutation-point: error.code
-    this.problem = { hint: codes[problem.code].hint, ...problem };
+    this.problem = problem;
   }
 
   get code(): Code {
@@ -39,11 +39,25 @@ export class LockkeeperError<C extends Code = Code> extends Error {
   }
 }
 
-/** Without a hint, the error has its code's default hint. */
-export const codedError = (code: Code, message: string, hint?: string): LockkeeperError =>
-  new LockkeeperError({ code, message, ...(hint !== undefined && { hint }) });
+export const codedError = (code: Code, message: string, ...advice: AdviceParts): LockkeeperError =>
+  new LockkeeperError({ code, message, ...advised(...advice) });
 
-export const usageError = (message: string, hint?: string): LockkeeperError => codedError('USAGE', message, hint);
+export const usageError = (message: string, ...advice: AdviceParts): LockkeeperError =>
+  codedError('USAGE', message, ...advice);
+
+export const hasOwnAdvice = ({ hint, next }: Advised): boolean => hint !== undefined || next !== undefined;
+
+/** The problem's own advice, or else that of its code. A newer installation may report a code that this version does not know. */
+export const adviceOf = (problem: Advised & Pick<Problem, 'code'>): Advice =>
+  hasOwnAdvice(problem) ? ownAdviceOf(problem) : (codes[problem.code]?.advice ?? []);
+
+export const ownAdviceOf = ({ hint, next = [] }: Advised): Advice => [...(hint ? [hint] : []), ...next];
+
+/** The same problem with other advice. To add to it, pass `...adviceOf(problem)` too. */
+export function withAdvice<P extends Advised>(problem: P, ...advice: AdviceParts): P {
+  const { hint: _hint, next: _next, ...rest } = problem;
+  return { ...rest, ...advised(...advice) } as P;
+}
 
 /** Whether a thrown value is an expected failure with one of these codes. */
 export const hasCode = (thrown: unknown, ...wanted: Code[]): boolean =>
@@ -90,15 +104,14 @@ export function problemOf(thrown: unknown): Problem {
     return {
       code: 'WRITE_FAILED',
       message: `${(error as { path?: string }).path ?? 'A file'} cannot be written: ${fault}.`,
-      hint: codes.WRITE_FAILED.hint,
     };
-  return { code: 'INTERNAL', message: error.message, hint: codes.INTERNAL.hint, details: { name: error.name } };
+  return { code: 'INTERNAL', message: error.message, details: { name: error.name } };
 }
 
 /** The provider's response is not what the request should have given. */
 export const badResponse = (message: string, details?: Details<'PROVIDER_RESPONSE'>): LockkeeperError =>
   new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, ...(details && { details }) });
 
-/** The same problem with other advice. */
-export const withHint = (error: LockkeeperError, hint: string): LockkeeperError =>
-  new LockkeeperError({ ...error.problem, hint }, { cause: error });
+/** The same error with other advice. */
+export const withHint = (error: LockkeeperError, ...advice: AdviceParts): LockkeeperError =>
+  new LockkeeperError(withAdvice(error.problem, ...advice), { cause: error });

@@ -1,6 +1,8 @@
-/** What a drift notice tells its reader to do. Each step is a sentence or two of Markdown. */
+/** What a drift notice tells its reader to do. Plain text with code in backticks. */
+
+import { type Reader } from '../advice/reader.ts';
+import { type Advice, adviceFrom } from '../errors/advice.ts';
 import type { RowCheckboxKind } from '../model/dashboard/requested-changes.ts';
-import { type CommandContext, completeCommand } from '../model/run/complete-commands.ts';
 import { partsAdvice, staysAdvice } from './dashboard/row-text.ts';
 
 /** What reverts a resource's drift: a checkbox, or `drift reconcile`. */
@@ -8,10 +10,8 @@ export type Remedy = RowCheckboxKind | 'reconcile';
 
 /** Where a notice's reader can act. */
 export interface NoticeTarget {
-  /** Completes the suggested commands. */
-  readonly commands: CommandContext;
-  /** The state is in CI, so commands run there. */
-  readonly inCi?: boolean | undefined;
+  /** Each format sets the channel. */
+  readonly reader: Reader;
   readonly dashboardUrl?: string | undefined;
 }
 
@@ -26,57 +26,45 @@ export interface AdvisedDrift {
   readonly remedy: Remedy | undefined;
 }
 
-/** Formats untrusted text as code. */
-export type Code = (text: string, longest?: number) => string;
-
-type Command = (words: string) => string;
-
-const revertSteps: Readonly<Record<Remedy, (command: Command) => string>> = {
-  repair: () => 'select **Repair** on the dashboard.',
-  apply: () => 'select **Apply** on the dashboard, which also releases the row’s pending changes.',
-  reconcile: (command) => `run ${command('drift reconcile <line>')}, which also releases any pending changes.`,
+const checkboxes: Readonly<Record<RowCheckboxKind, string>> = {
+  repair: 'select Repair on the dashboard.',
+  apply: 'select Apply on the dashboard, which also releases the row’s pending changes.',
 };
 
 const maxNamed = 3;
 
-const commandFor =
-  ({ commands }: NoticeTarget, line: string | undefined, as: Code): Command =>
-  (words) =>
-    as(completeCommand(`lockkeeper ${words}`, { ...commands, line }), 600);
-
 /** One step for each remedy. If it does not cover all of the drift, it names its lines. */
-export function stepsToRevert(news: readonly AdvisedDrift[], at: NoticeTarget, as: Code): string[] {
+export function stepsToRevert(news: readonly AdvisedDrift[]): Advice[] {
   const remedies = [...new Set(news.flatMap(({ remedy }) => remedy ?? []))];
-  const steps = remedies.map((remedy) => {
+  const steps = remedies.map((remedy): Advice => {
     const lines = [...new Set(news.filter((one) => one.remedy === remedy).map(({ line }) => line))];
-    const named = lines.slice(0, maxNamed).map((line) => as(line));
+    const named = lines.slice(0, maxNamed).map((line) => `\`${line}\``);
     const where = news.some(({ line }) => !lines.includes(line))
       ? ` in ${named.join(', ')}${lines.length > maxNamed ? ' and others' : ''}`
       : '';
-    const others = remedy === 'reconcile' && lines.length > 1 ? ' Do the same for the other lines.' : '';
-    return `To revert the drift${where}, ${revertSteps[remedy](commandFor(at, lines[0], as))}${others}`;
+    if (remedy !== 'reconcile') return [`To revert the drift${where}, ${checkboxes[remedy]}`];
+    const note = `That also releases any pending changes.${lines.length > 1 ? ` ${likewise}` : ''}`;
+    return [{ verb: 'reconcile', line: lines[0], to: `revert the drift${where}`, note }];
   });
   return [
     ...steps,
-    ...(at.inCi && remedies.includes('reconcile') ? [inCiAdvice] : []),
-    ...(news.some(({ hasParts }) => hasParts) ? [partsAdvice] : []),
-    ...(news.some(({ stays, hasParts }) => stays && !hasParts) ? [staysAdvice] : []),
+    ...(news.some(({ hasParts }) => hasParts) ? [[partsAdvice]] : []),
+    ...(news.some(({ stays, hasParts }) => stays && !hasParts) ? [[staysAdvice]] : []),
   ];
 }
 
-const inCiAdvice = 'Run the command in CI: with Run workflow on GitHub, or in the manual job on GitLab.';
+const likewise = 'Do the same for the other lines.';
 
 /** Suggests absorb or accept, which both refuse a missing resource. A stack's drift has to be absorbed in its own source files. */
-export function stepsToKeep(news: readonly AdvisedDrift[], at: NoticeTarget, as: Code): string[] {
+export function stepsToKeep(news: readonly AdvisedDrift[]): Advice {
   const reverted = news.filter(({ remedy }) => remedy !== undefined);
   if (reverted.length === 0) return [];
   if (reverted.every(({ isStack }) => isStack)) return ['To keep it, update the stack’s source files.'];
   const lines = [...new Set(reverted.filter((one) => !one.isStack && !one.isMissing).map(({ line }) => line))];
   if (lines.length === 0) return ['If a missing resource is no longer needed, remove it from the plan file.'];
-  const command = commandFor(at, lines[0], as);
-  const others = lines.length > 1 ? ' Do the same for the other lines.' : '';
-  return [
-    `To copy it into the plan file, run ${command('drift absorb <line>')}.`,
-    `To allow it temporarily, run ${command('drift accept <line> --until 7d --reason "why"')}.${others}`,
-  ];
+  return adviceFrom(
+    { verb: 'absorb', line: lines[0], to: 'copy it into the plan file' },
+    { verb: 'accept', line: lines[0], to: 'allow it temporarily' },
+    lines.length > 1 && likewise,
+  );
 }

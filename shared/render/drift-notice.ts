@@ -1,21 +1,19 @@
+import { type Channel } from '../advice/reader.ts';
+import { say } from '../advice/sentences.ts';
 import type { ChatMessage } from '../ports/chat.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { driftedLabels, driftedText } from './dashboard/row-text.ts';
-import {
-  type AdvisedDrift,
-  type Code,
-  type NoticeTarget,
-  type Remedy,
-  stepsToKeep,
-  stepsToRevert,
-} from './drift-advice.ts';
+import { type AdvisedDrift, type NoticeTarget, type Remedy, stepsToKeep, stepsToRevert } from './drift-advice.ts';
 import type { Comment } from './github/comment.ts';
 import { context, section } from './slack/block-kit.ts';
-import { code as slackCode } from './slack/mrkdwn.ts';
+import { code as slackCode, message as slackMessage } from './slack/mrkdwn.ts';
 import { dashboardPage, pageLink } from './text/console-page.ts';
-import { code, plain } from './text/escape.ts';
+import { code, message, plain } from './text/escape.ts';
 import { countOf, type Grouping, groupEqual } from './text/group-changes.ts';
 import { count } from './text/labels.ts';
+
+/** Formats untrusted text as code. */
+type Code = (text: string, longest?: number) => string;
 
 const maxResources = 10;
 
@@ -89,12 +87,14 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
 /** The headline, the resources and how to revert them, in at most `maxRows` rows without markup. */
 export function driftSummary(drift: DriftNotice, maxRows: number): string[] {
   const news = findNewDrift(drift);
-  const steps = stepsToRevert(news, drift.at, (text) => `\`${text}\``).map((step) => step.replaceAll('**', ''));
+  const steps = stepsToRevert(news).map((advice) => say(drift.at.reader, ...advice));
   return [headline(drift.findings, news, plain), ...listed(news, plain, maxRows - steps.length - 2), ...steps];
 }
 
-const nextStepsText = (news: readonly NewDrift[], at: NoticeTarget, as: Code): string =>
-  [...stepsToRevert(news, at, as), ...stepsToKeep(news, at, as)].join(' ');
+const maxStepsLength = 2500;
+
+const nextStepsText = (news: readonly NewDrift[], { reader }: NoticeTarget, channel: Channel): string =>
+  say({ ...reader, channel }, ...stepsToRevert(news).flat(), ...stepsToKeep(news));
 
 /** Lets a retried step find its comment instead of posting a duplicate. */
 const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
@@ -106,7 +106,7 @@ export function renderDriftNotice(drift: DriftNotice): Comment {
   const marker = driftNoticeMarker(findings.run);
   const rows = listed(news, code).map((row) => `- ${row}`);
   const foot = `<sub>Commit ${code(findings.commit.slice(0, 7))} · scan ${code(findings.run, 40)}${pageLink(dashboardPage(at.dashboardUrl), ' · ')}</sub>`;
-  const body = `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${nextStepsText(news, at, code)}\n\n${foot}\n`;
+  const body = `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${message(nextStepsText(news, at, 'dashboard'), maxStepsLength)}\n\n${foot}\n`;
   return { marker, body };
 }
 
@@ -117,6 +117,6 @@ export function slackDriftNotice(id: string, drift: DriftNotice): ChatMessage {
   const { owner, name } = findings.repository;
   const head = `🔀 ${headline(findings, news, slackCode)} of ${slackCode(`${owner}/${name}`, 140)}`;
   const text = [head, ...listed(news, slackCode).map((row) => `• ${row}`)].join('\n');
-  const steps = nextStepsText(news, at, slackCode).replaceAll('**', '*');
+  const steps = slackMessage(nextStepsText(news, at, 'slack'), maxStepsLength);
   return { text: head, blocks: [section(text, id), context(steps)] };
 }

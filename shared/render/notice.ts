@@ -1,5 +1,6 @@
 /** What a chat notification says, whatever the service. */
 
+import { hintSentences } from '../advice/problem.ts';
 import type { RunReport } from '../model/run/report.ts';
 import { formatUtc } from '../time/timestamps.ts';
 import { type DriftNotice, driftSummary } from './drift-notice.ts';
@@ -7,8 +8,7 @@ import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf } from './text/outcome.ts';
 import { overwritesTitle, overwriteTexts } from './text/overwrite-text.ts';
-import { placeOf, qualifyCommands, qualifyReport } from './text/qualify-commands.ts';
-import type { ShownReport } from './text/shown-report.ts';
+import { readIn, type ShownReport } from './text/shown-report.ts';
 
 /** Masked text without markup. All of it is untrusted, and each format escapes it. */
 export interface Notice {
@@ -88,12 +88,10 @@ function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {
 
 /** Describes a line that waits for a person. */
 export function waitNotice(report: ShownReport, line: string, by: string | undefined): Notice {
-  const qualified = qualifyReport(report, report.installation !== undefined);
-  const { problem } = qualified.lines.find(({ id }) => id === line) ?? {};
+  const { lines, reader } = readIn('notification', report);
+  const { problem } = lines.find(({ id }) => id === line) ?? {};
   // One sentence a row, so that no command is cut.
-  const advice = qualifyCommands(problem?.hint ?? '', placeOf(qualified))
-    .split(/(?<=\.) (?=[A-Z])/)
-    .filter(Boolean);
+  const advice = problem ? hintSentences(problem, { ...reader, line }).map(({ text }) => text) : [];
   const rows = [`Waiting for a person: line ${line}`, problem?.message ?? [], advice].flat();
   return noticeOf('✋', { ...report, plan: report.plan.name }, rows, by);
 }

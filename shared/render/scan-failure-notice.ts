@@ -1,7 +1,8 @@
 /** The notice that scans keep failing, for the dashboard, Slack and the policy's receivers. */
-import { codes } from '../errors/codes.ts';
+
+import { hintOf } from '../advice/problem.ts';
+import { type Channel, type Reader } from '../advice/reader.ts';
 import type { Problem } from '../errors/error.ts';
-import { type CommandContext, completeCommands } from '../model/run/complete-commands.ts';
 import type { FailureStreak } from '../model/scan/failure-streak.ts';
 import type { ChatMessage } from '../ports/chat.ts';
 import type { Repository } from '../ports/code-host.ts';
@@ -20,7 +21,8 @@ export interface ScanFailureNotice {
   readonly plan: string | undefined;
   /** The problems must be masked. */
   readonly failures: readonly (FailureStreak & { readonly problem: Problem })[];
-  readonly commands: CommandContext;
+  /** Each format sets the channel. */
+  readonly reader: Reader;
   readonly dashboardUrl: string | undefined;
 }
 
@@ -33,26 +35,29 @@ const headline = ({ environment, plan = 'main' }: ScanFailureNotice): string =>
 const consequence = 'Drift there can go unnoticed. This notice is not repeated until a scan has succeeded.';
 
 /** For each failure, what failed, why, and the next step. Plain text, with code in backticks. */
-function rowsOf({ failures, commands }: ScanFailureNotice): string[][] {
+function rowsOf({ failures, reader }: ScanFailureNotice, channel: Channel): string[][] {
   const causes = failures.filter(({ problem }) => problem.code !== 'DEPENDENCY_BLOCKED');
   const rows = (causes.length > 0 ? causes : failures).slice(0, maxFailures).map(({ line, times, since, problem }) => {
     const how = times === 1 ? 'failed' : `failed ${times} times in a row since ${formatUtc(since)}`;
     return [
       `${line === undefined ? 'The scan' : `Line \`${line}\``} ${how}.`,
       `\`${problem.code}\`: ${sentence(problem.message)}`,
-      `Next: ${problem.hint ?? codes[problem.code].hint}`,
-    ].map((text) => completeCommands(text, { ...commands, line }));
+      `Next: ${hintOf(problem, { ...reader, channel, line })}`,
+    ];
   });
   const more = failures.length - rows.length;
   return more > 0 ? [...rows, [`${count(more, 'other line')} could not be scanned either.`]] : rows;
 }
 
-const escapedRows = (notice: ScanFailureNotice, escaped: (text: string, longest: number) => string): string[] =>
-  rowsOf(notice).map((parts) => parts.map((part) => escaped(part, maxRowLength)).join(' '));
+const escapedRows = (
+  notice: ScanFailureNotice,
+  channel: Channel,
+  escaped: (text: string, longest: number) => string,
+): string[] => rowsOf(notice, channel).map((parts) => parts.map((part) => escaped(part, maxRowLength)).join(' '));
 
 export function renderScanFailure(notice: ScanFailureNotice): Comment {
   const marker = `<!-- lockkeeper failing scans: ${notice.id} -->`;
-  const rows = escapedRows(notice, message).map((row) => `- ${row}`);
+  const rows = escapedRows(notice, 'dashboard', message).map((row) => `- ${row}`);
   const foot = `<sub>${consequence}${pageLink(dashboardPage(notice.dashboardUrl), ' ')}</sub>`;
   return { marker, body: `${marker}\n⚠️ ${message(headline(notice))}.\n\n${rows.join('\n')}\n\n${foot}\n` };
 }
@@ -61,12 +66,12 @@ export function renderScanFailure(notice: ScanFailureNotice): Comment {
 export function slackScanFailure(id: string, notice: ScanFailureNotice): ChatMessage {
   const { owner, name } = notice.repository;
   const head = `⚠️ ${slackMessage(`${headline(notice)} of \`${owner}/${name}\``)}`;
-  const rows = escapedRows(notice, slackMessage).map((row) => `• ${row}`);
+  const rows = escapedRows(notice, 'slack', slackMessage).map((row) => `• ${row}`);
   return { text: head, blocks: [section(head, id), ...sections(rows), context(consequence)] };
 }
 
 export const scanFailureSummary = (notice: ScanFailureNotice): Notice => ({
   title: plain(`⚠️ ${notice.repository.owner}/${notice.repository.name}: ${notice.environment}`, noticeLimits.title),
-  rows: [headline(notice), ...rowsOf(notice).flat()].map((row) => plain(row, noticeLimits.row)),
+  rows: [headline(notice), ...rowsOf(notice, 'notification').flat()].map((row) => plain(row, noticeLimits.row)),
   footer: consequence,
 });

@@ -2,6 +2,8 @@
 
 import { demo } from '../../infra/simulator/seed.ts';
 import { covers } from '../../infra/simulator/wire/glob.ts';
+import { hintOf } from '../../shared/advice/problem.ts';
+import { type Problem } from '../../shared/errors/error.ts';
 import { reportCodec } from '../../shared/model/run/report-codec.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';
 import { countChecked, dashboardComments, dashboardIssueOf, dashboardRequestsOf, rowsOf } from './dashboard.ts';
@@ -60,20 +62,18 @@ function checkCommand({ exit, code, says, http }: Expectation, { outcome }: Obse
   return [
     ...differences(exit, outcome.exit, 'exit'),
     ...differences(code, problem?.code, 'code'),
-    ...partDifferences(says, `${printed}\n${problem?.message ?? ''} ${problem?.hint ?? ''}`, 'says'),
+    ...partDifferences(says, `${printed}\n${problem?.message ?? ''} ${problem ? hintOf(problem) : ''}`, 'says'),
     ...differences(http, outcome.http, 'http'),
   ];
 }
 
-type ProblemLike = { readonly code: string; readonly message: string; readonly hint?: string } | undefined;
-
-function problemDifferences(expected: Expectation['problem'], actual: ProblemLike, at: string): string[] {
+function problemDifferences(expected: Expectation['problem'], actual: Problem | undefined, at: string): string[] {
   if (expected === undefined) return [];
   if (expected === null || typeof expected === 'string') return differences(expected, actual?.code, at);
   return [
     ...differences(expected.code, actual?.code, `${at}.code`),
     ...partDifferences(expected.says, actual?.message ?? '', `${at}.says`),
-    ...partDifferences(expected.hint, actual?.hint ?? '', `${at}.hint`),
+    ...partDifferences(expected.hint, actual ? hintOf(actual) : '', `${at}.hint`),
   ];
 }
 

@@ -3,6 +3,8 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
+import { problemSentences } from '../../shared/advice/problem.ts';
+import { anyReader } from '../../shared/advice/reader.ts';
 import { hasPurpose, scanOf, selectedBy } from '../../shared/model/run/purpose.ts';
 import type { LineReport, RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
@@ -171,7 +173,7 @@ export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | u
   };
 }
 
-export const textOfLine = ({ problem }: LineReport): string => `${problem?.message ?? ''} ${problem?.hint ?? ''}`;
+export const textOfLine = ({ problem }: LineReport): string => (problem ? problemSentences(problem, anyReader) : '');
 
 /** The newest card, the number of cards, thread replies, the newest notice of a hold or soak, and the last ephemeral message. */
 export function slackOutput({ house }: ScenarioFixture) {

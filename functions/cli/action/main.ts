@@ -2,6 +2,8 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import manifest from '../../../package.json' with { type: 'json' };
+import { spellProblem } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { type LockkeeperError, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { pluginsVariable } from '../../../shared/input/plugins-variable.ts';
@@ -12,7 +14,7 @@ import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { ciFacts, isForkEvent } from '../checkout/ci-variables.ts';
 import { stateUrlOf, unwrapStateVariables } from '../checkout/state-variables.ts';
 import type { CommentOutcome } from '../ci/comment-result.ts';
-import { withHostAdvice } from '../ci/host-advice.ts';
+import { withSharing } from '../ci/host-form.ts';
 import { execute } from '../execute.ts';
 import type { Context } from '../model/context.ts';
 import { Interrupted, interruptedExit } from '../model/interrupted.ts';
@@ -20,6 +22,7 @@ import type { CommandResult } from '../model/result.ts';
 import { type Console, createConsole, type OutputStream } from '../output/console.ts';
 import { failureResult } from '../output/failure-result.ts';
 import { printDiagnostics } from '../output/print-result.ts';
+import { readerOf } from '../output/reader.ts';
 import { redirectConsole } from '../output/redirect-console.ts';
 import { needsOutput } from '../output/standard-streams.ts';
 import { onInterrupt } from '../signals.ts';
@@ -48,6 +51,7 @@ export async function main(stdout: OutputStream, { clock, ...runner }: Runner = 
   const context: Context = {
     ...runner,
     reporter: console,
+    reader: anyReader,
     redactor,
     log: () => undefined,
     version: manifest.version,
@@ -55,10 +59,9 @@ export async function main(stdout: OutputStream, { clock, ...runner }: Runner = 
   // What a plugin prints must be masked too.
   if (runner.environment[pluginsVariable]) redirectConsole(context);
   const outcome = await withCommandsStopped(stdout, async () => {
-    const finished = await addHostAdvice(await checkDriftRead(await runStep(context, console)), context);
+    const finished = await checkDriftRead(await runStep(context, console));
     console.result(finished.result.text(console.screen));
     printDiagnostics(console, finished.result);
-    if (finished.result.hostAdvice) console.note(finished.result.hostAdvice);
     console.end();
     return { ...finished, comment: await commentOn(finished, context, clock) };
   });
@@ -74,6 +77,7 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
   try {
     step = readStep(workspace);
     const context = { ...workspace, cwd: step.root };
+    step = { ...step, invocation: await withSharing(step.invocation, context) };
     const { command, installation } = step.inputs;
     const skipped = skipReason(step, context.environment);
     if (command === 'validate' || skipped) {
@@ -90,22 +94,17 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
     if (stateUrlOf({}, context.environment) === undefined) throw noStateError(command);
     return { step, result: await (await import('./run-on-runner.ts')).runOnRunner(step, context) };
   } catch (error) {
-    if (!(error instanceof Interrupted)) return { step, result: failureResult(problemOf(error)) };
-    return { step, result: failureResult(cancellationProblem(error, step), interruptedExit) };
+    const reader = step ? readerOf(step.invocation) : anyReader;
+    if (!(error instanceof Interrupted)) return { step, result: failureResult(spellProblem(problemOf(error), reader)) };
+    return { step, result: failureResult(spellProblem(cancellationProblem(error, step), reader), interruptedExit) };
   }
-}
-
-async function addHostAdvice(outcome: StepOutcome, context: Context): Promise<StepOutcome> {
-  const { step, result, skipped } = outcome;
-  if (!step || skipped) return outcome;
-  return { ...outcome, result: await withHostAdvice(result, step.invocation, { ...context, cwd: step.root }) };
 }
 
 async function checkDriftRead(outcome: StepOutcome): Promise<StepOutcome> {
   const { step, result } = outcome;
   if (step?.inputs.command !== 'drift') return outcome;
   const { failIfUnread } = await import('../drift/all-plans.ts');
-  return { ...outcome, result: failIfUnread(result, step.invocation) };
+  return { ...outcome, result: failIfUnread(result) };
 }
 
 /** GitHub gives a fork's job no secrets or OIDC token, and gives Dependabot's jobs only Dependabot's own secrets. */
@@ -144,10 +143,7 @@ const cancellationProblem = ({ run }: Interrupted, step: Step | undefined): Prob
     step?.inputs.installation === undefined
       ? 'The job was cancelled. The next job for this scope and environment finishes a run that has started.'
       : 'The job was cancelled. A run that has started continues in the installation.',
-  hint:
-    run === undefined
-      ? 'Find it with `lockkeeper run list`.'
-      : `To stop it, run \`lockkeeper run cancel ${run.slice(0, 12)}\`.`,
+  next: [run === undefined ? { verb: 'list-runs', to: 'find it' } : { verb: 'cancel', run, to: 'stop it' }],
 });
 
 /** Tries every file, and warns about those that cannot be written. Returns whether later steps get the outputs and the result file. */

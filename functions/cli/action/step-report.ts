@@ -1,15 +1,15 @@
-import { codes } from '../../../shared/errors/codes.ts';
+import { hintOf } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import type { CommentOutcome } from '../ci/comment-result.ts';
-import { advisesCommand } from '../ci/host-advice.ts';
 import { deniedIn, type EnvironmentSummary } from '../commands/validate.ts';
 import type { CommandResult } from '../model/result.ts';
 import { maskedJson } from '../output/console.ts';
 import { buildEnvelope } from '../output/envelope.ts';
 import { findingsMarkdown, maxSummaryLength, resultMarkdown } from '../output/markdown.ts';
-import { envelopeWithFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
+import { readerOf } from '../output/reader.ts';
 import { collectFindings } from './findings.ts';
 import type { Step } from './inputs.ts';
 import type { Annotation } from './workflow-commands.ts';
@@ -34,6 +34,8 @@ export interface StepReport {
   readonly json: string;
 }
 
+const maxRowLength = 2000;
+
 const skipNotices = {
   fork: 'Pull requests from forks are validated, but not planned or applied.',
   dependabot: 'Dependabot’s pull requests are only validated, unless the state’s secrets are Dependabot secrets too.',
@@ -41,23 +43,25 @@ const skipNotices = {
 
 export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepReport {
   const { step, result, skipped, comment } = outcome;
-  const { installation, command = 'validate' } = step?.inputs ?? {};
+  const { command = 'validate' } = step?.inputs ?? {};
+  const reader = step ? readerOf(step.invocation, result.report) : anyReader;
   // Masked before rendering, because escaping or shortening a secret would hide it from the redactor.
   const { findings, report, title, commentWarnings } = redactor.maskJson({
     commentWarnings: comment?.warning ? [comment.warning] : [],
     findings: collectFindings(result, step?.root ?? '.'),
-    report: result.report && step ? reportWithFlags(result.report, step.invocation) : result.report,
+    report: result.report,
     title: titleOf(outcome),
   });
   const exit = report?.status === 'awaiting' && step?.inputs['if-approval-required'] === 'continue' ? 0 : result.exit;
-  const envelope = buildEnvelope(skipped ? 'validate' : command, result);
-  const annotate = (
-    level: Annotation['level'],
-    { code, message, hint = codes[code].hint, at }: Problem,
-  ): Annotation => {
-    const next = step ? redactor.mask(withFlags(hint, step.invocation, report)) : hint;
-    const advice = result.hostAdvice && advisesCommand(`${message} ${next}`) ? [redactor.mask(result.hostAdvice)] : [];
-    return { level, title: code, message: [message, next, ...advice].map((row) => plain(row)).join('\n'), at };
+  const envelope = buildEnvelope(skipped ? 'validate' : command, result, reader);
+  const annotate = (level: Annotation['level'], problem: Problem): Annotation => {
+    const rows = [problem.message, redactor.mask(hintOf(problem, reader))];
+    return {
+      level,
+      title: problem.code,
+      message: rows.map((row) => plain(row, maxRowLength)).join('\n'),
+      at: problem.at,
+    };
   };
   return {
     exit,
@@ -70,8 +74,8 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
     summary:
       step && (report || hasTextSummary(outcome))
         ? resultMarkdown(result, step.invocation, redactor, maxSummaryLength)
-        : findingsMarkdown(title, findings, installation),
-    json: maskedJson(step ? envelopeWithFlags(envelope, step.invocation) : { ...envelope, command: null }, redactor, 2),
+        : findingsMarkdown(title, findings, reader),
+    json: maskedJson(step ? envelope : { ...envelope, command: null }, redactor, 2),
   };
 }
 

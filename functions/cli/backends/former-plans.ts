@@ -8,7 +8,7 @@ import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { countManaged } from '../../../shared/model/ledger/entry.ts';
 import type { EnvironmentStatus, FormerPlan } from '../../../shared/model/run/environment-status.ts';
-import { flagsForPlan } from '../../../shared/model/run/move-command.ts';
+import { flagsForPlan } from '../../../shared/model/run/run-steps.ts';
 import type { PlanSource } from '../../../shared/model/run/plan-source.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { hintOf } from '../../../shared/advice/problem.ts';
 import { hasCode, type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
@@ -52,17 +53,17 @@ export async function commentResult(
       const path = pathOf(part.report?.plan.path ?? input.plan);
       return {
         label: redactor.maskJson({ environment, path, job, at: clock.now(), ...ledgerFacts(part.report) }),
-        render: (longest) =>
-          resultMarkdown({ ...part, ...definedFields({ hostAdvice: result.hostAdvice }) }, input, redactor, longest),
+        render: (longest) => resultMarkdown(part, input, redactor, longest),
       };
     });
     thread = await openThread(context, pullRequest);
     const { url } = await keepComment(thread, drafts, clock);
     return { url, ...definedFields({ warning: await thread.checkToken?.() }) };
   } catch (error) {
-    const { code, message, hint } = problemOf(error);
+    const problem = problemOf(error);
+    const { code, message } = problem;
     const isRefused = hasCode(error, 'PROVIDER_AUTH', 'PROVIDER_NOT_FOUND');
-    const next = thread ? (isRefused ? thread.accessHint : undefined) : hint;
+    const next = thread ? (isRefused ? thread.accessHint : undefined) : hintOf(problem);
     const text = `The pull request’s comment was not updated. ${code}: ${message}`;
     return { warning: { code: 'COMMENT_FAILED', message: text, ...definedFields({ hint: next }) } };
   }

@@ -2,7 +2,7 @@
 
 import { lstatSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { codes } from '../../../shared/errors/codes.ts';
+import { problemSentences, spellProblem } from '../../../shared/advice/problem.ts';
 import { problemOf, usageError } from '../../../shared/errors/error.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
@@ -12,9 +12,8 @@ import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { failureResult } from '../output/failure-result.ts';
 import { maxSummaryLength, resultMarkdown } from '../output/markdown.ts';
-import { problemWithFlags } from '../output/next-command.ts';
+import { readerOf } from '../output/reader.ts';
 import { commentResult } from './comment-result.ts';
-import { withHostAdvice } from './host-advice.ts';
 
 /**
  * Runs a command and reports it as its flags ask, also if it throws.
@@ -34,8 +33,7 @@ export async function withJobOutput(
   };
   const comment = async (result: CommandResult): Promise<void> => {
     const { warning } = input.comment ? await commentResult(result, input, context, systemClock) : {};
-    if (warning)
-      context.reporter.note(`${warning.code} ${warning.message} ${warning.hint ?? codes[warning.code].hint}`);
+    if (warning) context.reporter.note(`${warning.code} ${problemSentences(warning, readerOf(input))}`);
   };
   const path = digestFile === undefined ? undefined : resolve(start, digestFile);
   const isNew = path !== undefined && !writing(path, () => lstatSync(path, { throwIfNoEntry: false }));
@@ -44,16 +42,13 @@ export async function withJobOutput(
   // While the command runs, a new file would be an uncommitted one that changes before the approval.
   if (isNew) rmSync(path);
   const result: CommandResult = await run(isMarkdown ? { ...rest, text: true } : input)
-    .then((done) => withHostAdvice(done, input, context))
     .finally(() => isNew && writeDigest(''))
     .catch(async (error: unknown) => {
       if (error instanceof Interrupted) throw error;
-      const failure = await withHostAdvice(failureResult(problemOf(error)), input, context);
+      const failure = failureResult(spellProblem(problemOf(error), readerOf(input)));
       // stdout may be redirected, so the job's log gets the error too.
-      if (isMarkdown)
-        return { ...failure, diagnostics: () => ({ error: problemWithFlags(problemOf(error), input), notes: [] }) };
+      if (isMarkdown) return { ...failure, diagnostics: () => ({ error: failure.problem, notes: [] }) };
       await comment(failure);
-      if (failure.hostAdvice) context.reporter.note(failure.hostAdvice);
       throw error;
     });
   const { status, approvalRequest } = result.report ?? {};

@@ -1,5 +1,8 @@
 /** Who decides when a CI job runs `approve` or `reject`. All of it is what the host reports: none of it is verified. */
+
 import { z } from 'zod';
+import { commandOf } from '../../../shared/advice/command.ts';
+import { type Step } from '../../../shared/errors/advice.ts';
 import { codedError, hasCode, type LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { CiReport, Person } from '../../../shared/model/approval/decision.ts';
@@ -87,11 +90,13 @@ export async function approvingUser(
   // mutation-point: ci.reviewed
   if (user) return user;
   const others = approved.flatMap(({ environments }) => environments.map(({ name }) => name));
-  const own = plan.digest === undefined ? `env unhold ${plan.environment}` : `approve ${plan.digest.slice(0, 12)}`;
-  const command = context.reviewedCommand?.replace(/^\/?lockkeeper\s+/, '') ?? own;
+  const { environment: name, digest } = plan;
+  const own: Step =
+    digest === undefined ? { verb: 'unhold', scope: { environment: name } } : { verb: 'approve', digest };
+  const yourself = context.reviewedCommand === undefined ? `\`${commandOf(own)}\`` : 'the command';
   throw refusal(
     `Nobody reviewed this job for ${plan.environment}.${others.length > 0 ? ` GitHub has reviews only for ${listed(others)}.` : ''}`,
-    `Run it in a GitHub environment that has required reviewers and is named lockkeeper-${plan.environment}. Or run \`lockkeeper ${command}\` yourself, with that environment’s secrets.`,
+    `Run it in a GitHub environment that has required reviewers and is named lockkeeper-${plan.environment}. Or run ${yourself} yourself, with that environment’s secrets.`,
   );
 }
 

@@ -1,5 +1,7 @@
 /** Reads a pull request or merge request with the CI job's token. */
+
 import { z } from 'zod';
+import { type Advice, adviceFrom, advised, type Step } from '../../../shared/errors/advice.ts';
 import { hasCode, LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { providerHttp } from '../../../shared/http/client.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
@@ -21,19 +23,23 @@ export async function readPullRequest(context: JobContext, number: number): Prom
   } catch (cause) {
     const why = context.redactor.mask(problemOf(cause).message);
     const message = `Cannot read ${isGitlab ? 'merge request !' : 'pull request #'}${number}: ${why}`;
-    const hint = hintFor(cause, number, isGitlab);
-    throw new LockkeeperError({ code: 'CODE_HOST', message, hint, details: { permanent: true } }, { cause });
+    const advice = advised(...adviceFor(cause, number, isGitlab));
+    throw new LockkeeperError({ code: 'CODE_HOST', message, ...advice, details: { permanent: true } }, { cause });
   }
 }
 
-function hintFor(cause: unknown, number: number, isGitlab: boolean): string {
-  if (hasCode(cause, 'PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT')) return 'Run the job again later.';
+function adviceFor(cause: unknown, number: number, isGitlab: boolean): Advice {
+  if (hasCode(cause, 'PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT')) return ['Run the job again later.'];
   const access = isGitlab
     ? 'If the job token may not read merge requests, set LOCKKEEPER_GITLAB_TOKEN to a token with the scope `read_api`.'
     : 'The job’s token needs the permission `pull-requests: read`.';
-  return isNotFound(cause)
-    ? `${access} If it no longer exists, remove its preview with \`lockkeeper destroy --pr ${number}\`.`
-    : access;
+  const destroy: Step = {
+    verb: 'destroy',
+    scope: { pullRequest: number },
+    when: 'If it no longer exists',
+    to: 'remove its preview',
+  };
+  return adviceFrom(access, isNotFound(cause) && destroy);
 }
 
 const isNotFound = (error: unknown): boolean => hasCode(error, 'NOT_FOUND', 'PROVIDER_NOT_FOUND');

@@ -22,7 +22,7 @@ import { readPlanBytes } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';
 import type { Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, withFlags } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 

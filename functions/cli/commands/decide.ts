@@ -19,7 +19,7 @@ import { isSharedJob } from '../ci/shared-job.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
 import { asSuccess, type CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { type HintFlags, problemWithFlags } from '../output/next-command.ts';
+import { type HintFlags, problemWithFlags } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { mismatchNote } from '../selectors/filter.ts';
 import { resolveFilter } from '../selectors/resolve.ts';

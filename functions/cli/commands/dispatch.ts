@@ -18,7 +18,7 @@ import type { FrontEndContext } from '../model/context.ts';
 import type { Input, Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags } from '../output/next-command.ts';
+import { problemWithFlags } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 
 type DispatchInput = Input<'typed', 'reviewed'>;

@@ -9,7 +9,7 @@ import { parseUntil } from '../../../shared/store/overrides/until.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, withFlags } from '../output/reader.ts';
 import type { CommandHandler } from './command.ts';
 
 /** `freeze` and `unfreeze`. */

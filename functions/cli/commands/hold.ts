@@ -7,7 +7,7 @@ import { isSharedJob } from '../ci/shared-job.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, withFlags } from '../output/reader.ts';
 import type { CommandHandler } from './command.ts';
 
 type HoldInput = Input<'env', 'reason'>;

@@ -7,7 +7,7 @@ import { resolveRelease } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags } from '../output/next-command.ts';
+import { problemWithFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { checkRelease } from '../queries/missed-release.ts';
 import type { CommandContext } from './command.ts';

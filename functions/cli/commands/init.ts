@@ -28,7 +28,7 @@ import { stacksWithoutLines } from '../init/stack-lines.ts';
 import type { Context, FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/next-command.ts';
+import { withFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { createPrompt } from '../output/prompt.ts';
 import { ofRelease } from '../selectors/declarations.ts';

@@ -15,7 +15,7 @@ import { surveyKeys } from '../keys/survey.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/next-command.ts';
+import { withFlags } from '../output/reader.ts';
 
 /** `other` is the action. */
 type KeysInput = Input<never, 'other' | 'yes' | 'output'> & { readonly force?: boolean };

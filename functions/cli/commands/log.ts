@@ -9,7 +9,7 @@ import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../shared/store/runs/run-log.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemOfRunWithFlags } from '../output/next-command.ts';
+import { problemOfRunWithFlags } from '../output/reader.ts';
 import type { View } from '../queries/view.ts';
 import { readCommand } from './command.ts';
 import { listedRun, runRows } from './runs.ts';

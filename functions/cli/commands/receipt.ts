@@ -9,7 +9,7 @@ import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { type HintFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, reportWithFlags, withFlags } from '../output/reader.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import { type CommandHandler, readCommand } from './command.ts';

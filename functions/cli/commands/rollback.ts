@@ -5,7 +5,7 @@ import type { RollbackStart } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
-import { problemWithFlags } from '../output/next-command.ts';
+import { problemWithFlags } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 

@@ -6,7 +6,7 @@ import type { RunAction } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import type { Input } from '../model/input.ts';
 import { asSuccess, type CommandResult } from '../model/result.ts';
-import type { HintFlags } from '../output/next-command.ts';
+import type { HintFlags } from '../output/reader.ts';
 import { runResult } from '../output/run-result.ts';
 import { planFacts } from '../runs/outcome.ts';
 import { loadRunReport } from '../runs/run-report.ts';

@@ -13,7 +13,7 @@ import {
   selectionOptions,
   worksFromLedger,
 } from '../model/input.ts';
-import { problemWithFlags, withFlags } from '../output/next-command.ts';
+import { problemWithFlags, withFlags } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { leftByDestroy } from '../queries/left-by-destroy.ts';
 import type { CommandHandler } from './command.ts';

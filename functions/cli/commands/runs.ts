@@ -22,7 +22,7 @@ import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { approvalSections, type ListedApproval, placeText, toListedApproval } from '../output/approval-list.ts';
 import { freezeRows, listFreezes } from '../output/freeze-list.ts';
-import { type HintFlags, reportWithFlags } from '../output/next-command.ts';
+import { type HintFlags, reportWithFlags } from '../output/reader.ts';
 import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';

@@ -11,7 +11,7 @@ import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withInstallation } from '../output/next-command.ts';
+import { withInstallation } from '../output/reader.ts';
 import { confirm, createPrompt } from '../output/prompt.ts';
 import { isPlanSecret, readNeededSecrets } from '../secrets/needed-secrets.ts';
 import { createSecretStore, type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';

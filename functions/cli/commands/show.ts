@@ -18,7 +18,7 @@ import type { CommandResult, Screen } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { approvalSections } from '../output/approval-list.ts';
 import { freezeRows } from '../output/freeze-list.ts';
-import type { HintFlags } from '../output/next-command.ts';
+import type { HintFlags } from '../output/reader.ts';
 import { showPlan } from '../queries/plans.ts';
 import { previewRows, previewStatus } from '../queries/previews.ts';
 import { lockOf } from '../runs/outcome.ts';

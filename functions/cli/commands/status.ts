@@ -13,7 +13,7 @@ import { repositoryRoot } from '../checkout/project-folder.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, problemWithFlags, withFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { selectEnvironments } from '../queries/environments.ts';
 import { hiddenNotes } from '../queries/hidden-environments.ts';

@@ -13,7 +13,7 @@ import { sharingOf } from '../ci/shared-job.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/next-command.ts';
+import { withFlags } from '../output/reader.ts';
 import { loadPlugins } from '../plugins/load.ts';
 import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import { commitSources } from '../queries/release-history.ts';

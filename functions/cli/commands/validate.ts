@@ -32,7 +32,7 @@ import { booleanRuleWarnings, missingRegoWarnings, unmatchedPathWarnings } from 
 import type { Context } from '../model/context.ts';
 import type { Invocation, Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags } from '../output/next-command.ts';
+import { problemWithFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
 
 export interface EnvironmentSummary {

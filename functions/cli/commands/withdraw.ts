@@ -4,7 +4,7 @@ import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import type { HintFlags } from '../output/next-command.ts';
+import type { HintFlags } from '../output/reader.ts';
 import { runResult } from '../output/run-result.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';

@@ -73,7 +73,13 @@ function checkPreview(
   if (invocation.command === 'status' && !follows(job, 'push'))
     throw usageError(
       `status lists the releases of ${job.repository.defaultBranch}, and ${job.environment} is for pull requests.`,
-      `For a preview, run \`lockkeeper show --pr ${place.pullRequest ?? '<number>'}\`. For releases, choose another environment.`,
+      'For releases, choose another environment.',
+      {
+        verb: 'list-resources',
+        scope: { environment: job.environment, pullRequest: place.pullRequest },
+        when: 'For a preview',
+        how: place.pullRequest === undefined ? 'with --pr' : undefined,
+      },
     );
   if (place.pullRequest !== undefined || (rule.subject !== 'files' && rule.subject !== 'scope')) return;
   if (rule.subject === 'scope' && place.branch !== undefined) return;

@@ -1,7 +1,8 @@
 /** Reads a command that a user typed at the CI host. No shell sees it. */
+
 import { spelled } from '../../../events/command-spelling.ts';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
-import { alternativesFor } from '../ci/host-alternatives.ts';
+import { type VerbRow, verbs } from '../../../shared/errors/verbs.ts';
 import { type DispatchRule, dispatchRules } from '../model/dispatch-rules.ts';
 import type { Invocation } from '../model/input.ts';
 
@@ -53,7 +54,10 @@ export function readTypedCommand(text: string, parse: (argv: readonly string[]) 
   return { invocation, rule };
 }
 
-const instead = (command: string): string => alternativesFor(`lockkeeper ${spelled(command)}`)[0] ?? inTerminal;
+function instead(command: string): string {
+  const { inJob } = Object.values<VerbRow>(verbs).find((row) => row.command === spelled(command)) ?? {};
+  return typeof inJob === 'object' ? `No job runs it, because ${inJob.refused}. ${inTerminal}` : inTerminal;
+}
 
 const unavailable = (name: string): LockkeeperError =>
   name === 'tool-output' || name === 'words'

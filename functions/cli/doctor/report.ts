@@ -2,7 +2,7 @@ import type { Code } from '../../../shared/errors/codes.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { withInstallation } from '../output/next-command.ts';
+import { withInstallation } from '../output/reader.ts';
 import type { Finding } from './finding.ts';
 
 /**

@@ -2,6 +2,7 @@
 
 import { realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { codedError, LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
@@ -23,8 +24,8 @@ import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { type HintFlags, problemWithFlags } from '../output/next-command.ts';
 import { errorText, findingsText } from '../output/problem-text.ts';
+import { readerOf } from '../output/reader.ts';
 import { isInstallationScan } from './installation-scan.ts';
 import { type DriftOutcome, driftResult } from './result.ts';
 
@@ -53,7 +54,7 @@ export async function driftOfAllPlans(
     else {
       const outcome = await read(own);
       const result = driftResult(outcome, own, context);
-      results.push({ plan: name, result, problem: result.problem ?? unreadProblem(outcome.document, own) });
+      results.push({ plan: name, result, problem: result.problem ?? unreadProblem(outcome.document) });
     }
   }
   if (results.every(({ skipped }) => skipped)) assertHasState(input, context);
@@ -187,7 +188,7 @@ async function removedPlans(input: DriftInput, { cwd, environment, backend }: Pl
         .filter(([, { renamedTo }]) => renamedTo === undefined)
         .map(([plan, former]) => ({
           plan,
-          warning: problemWithFlags(removedPlanWarning(plan, former, place, current), input),
+          warning: spellProblem(removedPlanWarning(plan, former, place, current), readerOf(input)),
           isRead: input.installation === undefined && former.path !== undefined && isFile(cwd, former.path),
         }));
     })
@@ -213,19 +214,19 @@ async function whySkipped(
 }
 
 /** For a job that reads a single plan: fails a passed result as `--all-plans` would. */
-export function failIfUnread(result: CommandResult, input: HintFlags): CommandResult {
+export function failIfUnread(result: CommandResult): CommandResult {
   const { records = [] } = result.document as Partial<ReadDocument>;
-  const problem = result.exit === 0 && unreadProblem({ records }, input);
+  const problem = result.exit === 0 && unreadProblem({ records });
   return problem ? { ...result, exit: 1, problem } : result;
 }
 
 /** One expired credential must not hide drift from a job that nobody watches. */
-function unreadProblem({ records }: Pick<ReadDocument, 'records'>, input: HintFlags): Problem | undefined {
+function unreadProblem({ records }: Pick<ReadDocument, 'records'>): Problem | undefined {
   const failed = records.filter(
     ({ unobserved, fellBackFrom }) =>
       fellBackFrom !== undefined || /^(read|preview)-failed$/.test(unobserved?.reason ?? ''),
   );
   if (failed.length === 0) return undefined;
   const message = `${count(failed.length, 'resource')} could not be read, so drift there is unknown.`;
-  return problemWithFlags({ code: 'DRIFT_NOT_READ', message, hint: 'Fix the cause above, then run it again.' }, input);
+  return { code: 'DRIFT_NOT_READ', message, hint: 'Fix the cause above, then run it again.' };
 }

@@ -1,5 +1,5 @@
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, withHint } from '../../../shared/errors/error.ts';
 import { deriveMemberKey, type FingerprintKey, fingerprintKey } from '../../../shared/secrets/keys.ts';
 import type { Context } from '../model/context.ts';
 
@@ -22,7 +22,7 @@ export function memberKey(
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
     const hint = `Set ${variable} to at least 32 random characters, for example from \`openssl rand -hex 32\`.`;
-    throw new LockkeeperError({ ...error.problem, hint });
+    throw withHint(error, hint);
   }
 }
 

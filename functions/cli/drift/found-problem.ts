@@ -1,8 +1,8 @@
 import { hasDrift, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { type DriftRecord, type Engine, hasDrifted } from '../../../shared/drift/format/record.ts';
 import { isUnknownSection } from '../../../shared/drift/readers/parsing/unknown-sections.ts';
+import { type Advice, advised, type Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { partsAdvice } from '../../../shared/render/dashboard/row-text.ts';
 
 /** The failure of `--fail-on-drift`, if any. A section that no reader knows may hold drift, so it does not pass either. */
@@ -21,28 +21,35 @@ export function driftFound({ counts, records }: ReadDocument, engine: Engine = '
   const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter(
     (one) => !one.startsWith('0 '),
   );
-  const hint =
+  const advice =
     engine === 'lockkeeper'
-      ? hintForScan(records.filter((one) => hasDrifted(one) || one.status === 'unclaimed'))
-      : 'Review the records that are not in sync, and fix them with the tool that manages them.';
-  return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...definedFields({ hint }) };
+      ? adviceForScan(records.filter((one) => hasDrifted(one) || one.status === 'unclaimed'))
+      : ['Review the records that are not in sync, and fix them with the tool that manages them.'];
+  return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...advised(...advice) };
 }
 
-/** Undefined where the code's own hint works. It names `absorb` and `accept`, which refuse a stack and a missing resource. */
-function hintForScan(findings: readonly DriftRecord[]): string | undefined {
+/** Empty where the code's own advice works. It names `absorb` and `accept`, which refuse a stack and a missing resource. */
+function adviceForScan(findings: readonly DriftRecord[]): Advice {
   if (findings.every((one) => one.engine === 'lockkeeper' && hasDrifted(one)))
-    return findings.some(({ status }) => status === 'drifted') ? undefined : recreate;
-  return [...new Set(findings.flatMap(stepsFor))].join(' ');
+    return findings.some(({ status }) => status === 'drifted') ? [] : [recreate];
+  return [...new Set(findings.flatMap(stepsFor))];
 }
 
-const recreate =
-  'Run `lockkeeper plan --reconcile` to preview recreating what is missing, or remove it from the plan file.';
-const adopt = 'To manage an unclaimed resource, run `lockkeeper resource adopt <line>`.';
+const preview = { verb: 'plan', flags: { reconcile: true } } as const;
+const recreate: Step = {
+  ...preview,
+  to: 'preview recreating what is missing',
+  note: 'Or remove it from the plan file.',
+};
+const revert: Step = {
+  ...preview,
+  to: 'preview reverting the drift',
+  note: 'To keep it, set the same values in the repository.',
+};
+const adopt: Step = { verb: 'adopt', to: 'manage an unclaimed resource' };
 const applyImport = 'Release the stack to complete its pending import.';
-const revert =
-  'Run `lockkeeper plan --reconcile` to preview reverting the drift. To keep it, set the same values in the repository.';
 
-function stepsFor({ status, engine, attributes = [] }: DriftRecord): string[] {
+function stepsFor({ status, engine, attributes = [] }: DriftRecord): Advice {
   if (status === 'unclaimed') return [engine === 'lockkeeper' || engine === 'kubernetes' ? adopt : applyImport];
   return attributes.length === 0 ? [revert] : attributes.map(({ part }) => (part === undefined ? revert : partsAdvice));
 }

@@ -1,10 +1,13 @@
 /** An installation scans the default branch, whatever is checked out. */
+
+import { say } from '../../../shared/advice/sentences.ts';
+import { type Step } from '../../../shared/errors/advice.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import type { Backend } from '../backends/backend.ts';
 import { resolveCheckout, resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
-import { withFlags } from '../output/next-command.ts';
+import { readerOf } from '../output/reader.ts';
 import { filterOf } from '../selectors/filter.ts';
 
 /** `--read state` reads the ledger of any scope. */
@@ -25,8 +28,12 @@ export async function onDefaultBranch(
     .catch(async () => (await resolveCheckout(cwd, environment)).repository);
   const { scope = mainScope } = filterOf(input, defaultBranch);
   if (scope !== mainScope) {
-    const advice = `To see it, run \`lockkeeper plan\`${input.allPlans ? ' once for each plan, with --plan' : ''}.`;
-    reporter.note(`${notChecked(scope)} ${withFlags(advice, { ...input, plan: input.member ?? input.plan })}`);
+    const step: Step = {
+      verb: 'plan',
+      to: 'see it',
+      how: input.allPlans ? 'once for each plan, with --plan' : undefined,
+    };
+    reporter.note(say(readerOf({ ...input, plan: input.member ?? input.plan }), notChecked(scope), step));
   } else if (place && (place.pullRequest !== undefined || environment['LOCKKEEPER_CTX_BRANCH']))
     reporter.note(notChecked(place.scope));
   const { pr: _ignored, ...others } = input;

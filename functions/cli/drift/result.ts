@@ -1,4 +1,6 @@
 import { resolve } from 'node:path';
+import { spellProblem } from '../../../shared/advice/problem.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { chantDocument } from '../../../shared/drift/format/chant-form.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
@@ -10,6 +12,7 @@ import {
   encodeDriftLine,
   type ReadIdentity,
 } from '../../../shared/drift/format/stream.ts';
+import { type Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { replaceFile } from '../../../shared/platform/write-file.ts';
@@ -18,7 +21,7 @@ import { count } from '../../../shared/render/text/labels.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import { failureOf } from './found-problem.ts';
 import { unwritable } from './output-flags.ts';
 import { driftText, notesOf } from './text.ts';
@@ -48,7 +51,7 @@ export function driftResult(
       : masked;
   const finding = options.failOnDrift && !('problem' in outcome) ? failureOf(document, outcome.engine) : undefined;
   const cause = 'problem' in outcome ? outcome.problem : (outcome.unread ?? finding);
-  const problem = cause && problemWithFlags(cause, options);
+  const problem = cause && spellProblem(cause, readerOf(options));
   const isList = (screen: Screen): boolean =>
     options.text === true ||
     (screen.columns !== undefined && options.output === undefined && options.format === undefined);
@@ -90,22 +93,20 @@ function nextSteps(document: ReadDocument, outcome: DriftOutcome, options: HintF
       ),
   );
   if (lines.size === 0) return [];
-  const [only = '<line>', ...more] = lines;
-  const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : '<line>';
+  const [only = '', ...more] = lines;
+  const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : undefined;
   const canKeep = records.some(({ status, engine }) => engine === 'lockkeeper' && status === 'drifted');
-  const steps = {
-    'Revert the drift': `lockkeeper drift reconcile ${line}`,
-    ...(canKeep && {
-      'Update the plan file': `lockkeeper drift absorb ${line}`,
-      'Accept it for now': `lockkeeper drift accept ${line} --until 7d --reason "why"`,
-    }),
-  };
+  const keep: Step[] = [
+    { verb: 'absorb', line, to: 'update the plan file' },
+    { verb: 'accept', line, to: 'accept it for now' },
+  ];
+  const steps: Step[] = [{ verb: 'reconcile', line, to: 'revert the drift' }, ...(canKeep ? keep : [])];
   // A branch's scope can read the state of a stack that it does not manage.
   const mayBeShared =
     scope?.startsWith('branch-') && records.some(({ member }) => member !== plan && lines.has(member));
   return [
     ...(mayBeShared ? ['If the default branch manages the stack, check that branch out first.'] : []),
-    ...Object.entries(steps).map(([label, command]) => withFlags(`${label}: \`${command}\``, options)),
+    ...steps.map((step) => say(readerOf(options), step)),
   ];
 }
 

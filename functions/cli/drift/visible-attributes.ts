@@ -1,5 +1,5 @@
 import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError, withAdvice } from '../../../shared/errors/error.ts';
 import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -18,7 +18,7 @@ export function visibleAttributes({ show = [], env }: Pick<Invocation, 'show' | 
   const file = readPolicyFile(cwd);
   const [problem] = file?.problems ?? [];
   if (problem !== undefined)
-    throw new LockkeeperError({ ...problem, hint: `Fix ${policyPath}, which controls the values that may be shown.` });
+    throw new LockkeeperError(withAdvice(problem, `Fix ${policyPath}, which controls the values that may be shown.`));
   const listed = file?.policy === undefined ? [] : (environmentPolicy(file.policy, env).drift.show ?? []);
   return [...fromFlags, ...listed.flatMap((text) => parseShowPattern(text) ?? [])];
 }

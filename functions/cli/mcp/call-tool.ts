@@ -1,4 +1,6 @@
 import type { CallToolResult } from '@modelcontextprotocol/server';
+import { problemSentences, spellProblem } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { sharingOf } from '../ci/shared-job.ts';
 import type { Context, FrontEndContext } from '../model/context.ts';
@@ -6,7 +8,7 @@ import type { Input } from '../model/input.ts';
 import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import { maskedJson } from '../output/console.ts';
 import { buildEnvelope, type Envelope, failureEnvelope } from '../output/envelope.ts';
-import { envelopeWithFlags, problemWithFlags } from '../output/next-command.ts';
+import { readerOf } from '../output/reader.ts';
 import { createCallReporter, type SendProgress } from './call-reporter.ts';
 import type { Page, Pages } from './pages.ts';
 import { buildToolInput } from './tool-input.ts';
@@ -39,10 +41,10 @@ const needsPerson: ReadonlySet<string> = new Set([
 /** Runs a command for an agent. Failures become error envelopes, as with `--json`. */
 export async function callTool(call: ToolCall, server: ServerState): Promise<CallToolResult> {
   // stdin and stdout carry the protocol, so commands do not get them.
-  const { cwd, environment, redactor, log, version } = server.context;
+  const { cwd, environment, redactor, log, version, reader } = server.context;
   const reporter = createCallReporter(server.context, call.sendProgress);
   const readOnly = tools[call.tool].effect !== 'writes-providers';
-  const context = { cwd, environment, redactor, log, version, reporter, readOnly, signal: call.signal };
+  const context = { cwd, environment, redactor, log, version, reporter, reader, readOnly, signal: call.signal };
   const page = await runCommand(call, server, context);
   const notes = [...reporter.end()];
   if (!page.ok && needsPerson.has(page.error.code))
@@ -64,15 +66,15 @@ async function runCommand(
     const { cursor, ...input } = buildToolInput(tool, args, launch, context.cwd);
     if (cursor !== undefined) return pages.next(cursor);
     flags = input;
-    return firstPage(envelopeWithFlags(buildEnvelope(tool, await execute(tool, input, context)), input));
+    return firstPage(buildEnvelope(tool, await execute(tool, input, context), readerOf(input)));
   } catch (error) {
-    const problem = problemWithFlags(
+    const problem = spellProblem(
       error instanceof Interrupted
         ? interruptedProblem(error, sharingOf(flags, context.environment) !== undefined)
         : problemOf(error),
-      flags,
+      readerOf(flags),
     );
-    if (error instanceof Interrupted) context.reporter.note(`${problem.message} ${problem.hint}`);
+    if (error instanceof Interrupted) context.reporter.note(problemSentences(problem, anyReader));
     else context.log(`${tool} failed`, error);
     return firstPage(failureEnvelope(tool, problem));
   }

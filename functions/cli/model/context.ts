@@ -1,3 +1,4 @@
+import { type Reader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import type { Input, Invocation } from './input.ts';
@@ -22,6 +23,8 @@ export interface Context {
   readonly cwd: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly reporter: Reporter;
+  /** Who reads the notes. `execute` sets it from the command's flags. */
+  readonly reader: Reader;
   readonly redactor: Redactor;
   /** Aborting stops the wait for a run. It does not cancel the run. */
   readonly signal: AbortSignal;

@@ -1,3 +1,5 @@
+import { commandOf } from '../../../shared/advice/command.ts';
+import { type Step } from '../../../shared/errors/advice.ts';
 import type { Approvals } from '../../../shared/model/approval/approvals.ts';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
 import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
@@ -5,11 +7,11 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
-import { freezeText, hotfixCommand } from '../../../shared/store/freezes/active-freeze.ts';
+import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Screen } from '../model/result.ts';
-import { type HintFlags, withFlags } from './next-command.ts';
+import { type HintFlags, readerOf } from './reader.ts';
 
 /** A pending approval, as `runs` and `show` list it. */
 export interface ListedApproval {
@@ -77,28 +79,27 @@ function approvalRows(
 ): string[] {
   const { digest, expiresAt, run, kind, approvals, approved, frozen } = request;
   const row = `  ${paint('open', '?')} ${digest.slice(0, 12)}  ${kind.padEnd(7)}  ${place}  until ${formatUtc(expiresAt)}  run ${run.slice(0, 12)}`;
-  const command = (args: string): string => `      ${withFlags(`\`lockkeeper ${args}\``, flags).slice(1, -1)}`;
-  const short = digest.slice(0, 12);
+  const command = (step: Step): string => `      ${commandOf({ ...step, run, digest }, readerOf(flags))}`;
   if (!approved) {
     const some = approvals ? [`      approved by ${approvals.by.length} of ${approvals.required}`] : [];
-    return [row, ...some, command(`approve ${short}`), command(`reject ${short}`)];
+    return [row, ...some, command({ verb: 'approve' }), command({ verb: 'reject' })];
   }
   const by = approved.length > 0 ? `Approved by ${approved.map((name) => plain(name)).join(', ')}` : 'Approved';
   if (!frozen && flags.installation === undefined)
-    return [row, `      ${by}; to resume it:`, command(`run retry ${run.slice(0, 12)}`)];
+    return [row, `      ${by}; to resume it:`, command({ verb: 'retry' })];
   if (!frozen) return [row, `      ${by}; about to resume`];
   if (frozen.window)
     return [
       row,
       `      ${approved.length > 0 ? `${by}; ` : ''}${plain(freezeText(frozen))}`,
-      command(hotfixCommand(run).replace('lockkeeper ', '')),
+      command({ verb: 'hotfix' }),
     ];
   const expiry = Date.parse(frozen.until) > Date.parse(expiresAt) ? ', but the plan expires first' : '';
   return [
     row,
     `      ${by}; waiting for the freeze to end${expiry}`,
-    command(`env unfreeze ${frozen.environment}`),
-    command(`run withdraw ${short}`),
+    command({ verb: 'unfreeze', scope: { environment: frozen.environment } }),
+    command({ verb: 'withdraw' }),
   ];
 }
 

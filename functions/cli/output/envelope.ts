@@ -1,4 +1,5 @@
-import { codes } from '../../../shared/errors/codes.ts';
+import { hintOf, spellProblem } from '../../../shared/advice/problem.ts';
+import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -16,14 +17,16 @@ export type Envelope =
 export function buildEnvelope(
   command: string,
   { exit, problem, document }: Pick<CommandResult, 'exit' | 'problem' | 'document'>,
+  reader: Reader = anyReader,
 ): Envelope {
   // mutation-point: result.json-keys
-  const fields = Object.entries(withErrorCodes(documentCodec.encode(document))).filter(
-    ([name]) => !['ok', 'command', 'error'].includes(name),
-  );
+  const fields = Object.entries(
+    withErrorCodes(documentCodec.encode(spelled(document, reader) as CommandResult['document'])),
+  ).filter(([name]) => !['ok', 'command', 'error'].includes(name));
   if (exit === 0) return { ok: true, command, ...Object.fromEntries(fields) };
   const error = errorOf(
     problem ?? { code: 'INTERNAL', message: `The command exited with ${exit} without reporting an error.` },
+    reader,
   );
   return { ok: false, command, error, ...Object.fromEntries(fields) };
 }
@@ -40,13 +43,27 @@ function withErrorCodes(document: CommandResult['document']): CommandResult['doc
   };
 }
 
-export const failureEnvelope = (command: string | null, problem: Problem): Envelope => ({
+export const failureEnvelope = (command: string | null, problem: Problem, reader: Reader = anyReader): Envelope => ({
   ok: false,
   command,
-  error: errorOf(problem),
+  error: errorOf(problem, reader),
 });
 
-/** Details cannot overwrite the code, message or hint. A newer installation may report a code that this version does not know. */
-function errorOf({ code, message, hint = codes[code]?.hint, at, details }: Problem) {
-  return { ...details, ...(at ? { at } : {}), code, message, hint };
+/** Details cannot overwrite the code, message or hint. */
+function errorOf(problem: Problem, reader: Reader) {
+  const { code, message, at, details } = spellProblem(problem, reader);
+  return { ...details, ...(at ? { at } : {}), code, message, hint: hintOf(problem, reader) };
+}
+
+/** The fields that lead to problems. Others, such as `outputs`, hold the user's data. */
+const problemFields: ReadonlySet<string> = new Set(['lines', 'problem', 'warnings', 'plans', 'problems']);
+
+/** Spells the steps of every problem and report that a command has left as data. */
+function spelled(value: unknown, reader: Reader): unknown {
+  if (Array.isArray(value)) return value.map((item) => spelled(item, reader));
+  if (!isPlainMap(value)) return value;
+  if (typeof value['code'] === 'string' && typeof value['message'] === 'string')
+    return spellProblem(value as unknown as Problem, reader);
+  const found = Object.entries(value).filter(([name]) => problemFields.has(name));
+  return { ...value, ...Object.fromEntries(found.map(([name, inner]) => [name, spelled(inner, reader)])) };
 }

@@ -1,3 +1,4 @@
+import { advised } from '../../../shared/errors/advice.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { exitCodeByStatus } from '../../../shared/model/run/exit-code.ts';
@@ -9,13 +10,14 @@ import {
   blockingFreeze,
   expiresDuringFreeze,
   needsNobody,
-  retryApprovalHint,
+  outlastSteps,
 } from '../../../shared/render/text/approval-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
-import { frozenProblem, soonerText } from '../../../shared/store/freezes/active-freeze.ts';
+import { frozenProblem, soonerStep } from '../../../shared/store/freezes/active-freeze.ts';
 import { capitalize } from '../../../shared/text/quoted.ts';
-import { afterFreezeText, decisionCommands, type HintFlags } from './next-command.ts';
+import { afterFreezeAdvice } from './decisions.ts';
+import { type HintFlags } from './reader.ts';
 
 /** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
 export function exitOfReport(report: RunReport): number {
@@ -42,40 +44,49 @@ export function problemOfReport(report: RunReport, flags?: HintFlags): Problem {
 function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefined {
   const { status, kind, run, approvalRequest, decisions, stays, problem } = report;
   const plan = approvalRequest ? `plan ${approvalRequest.digest.slice(0, 12)}` : 'the plan';
+  const through = approvalRequest?.channels;
   const freeze = blockingFreeze(report);
   if (freeze) {
     const { code, message } = frozenProblem(freeze);
     return {
       code,
       message: `${capitalize(plan)} ${needsNobody(report) ? 'needs no approval' : 'is approved'}, but ${message}`,
-      hint: expiresDuringFreeze(report)
-        ? `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper env unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
-        : `${flags ? `${afterFreezeText(flags, freeze, run)} ` : ''}${soonerText(freeze, run)}`,
+      ...(expiresDuringFreeze(report)
+        ? advised(
+            `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends.`,
+            ...outlastSteps(freeze),
+          )
+        : advised(...(flags ? afterFreezeAdvice(flags, freeze, run) : []), { ...soonerStep(freeze, run), through })),
     };
   }
   if (status === 'awaiting') {
-    const commands = flags && approvalRequest && decisionCommands(approvalRequest.digest, flags);
-    const hint = commands ? { hint: `Run \`${commands.approve}\` or \`${commands.reject}\`.` } : {};
     const approved =
       approvalRequest && approvalRequest.approvedBy !== undefined ? approvalsText(approvalRequest) : undefined;
     const message =
       approved === undefined
         ? `${capitalize(plan)} is waiting for approval.`
         : `${capitalize(plan)} needs more approvals: ${approved}.`;
-    return { code: 'ENV_NOT_APPROVED', message, ...hint };
+    return {
+      code: 'ENV_NOT_APPROVED',
+      message,
+      next: [
+        { verb: 'approve', through, to: 'go on' },
+        { verb: 'reject', through, to: 'end the run' },
+      ],
+    };
   }
   const nothing = `Nothing was ${isRemoval(kind) ? 'removed' : 'applied'}.`;
-  const undo = report.rollback
-    ? ''
-    : ` To delete what the run created, run \`lockkeeper run undo ${run.slice(0, 12)}\`.`;
-  const before = stays ? `Changes applied earlier are kept.${undo}` : nothing;
-  const hint = `${before} To request approval again, run \`lockkeeper run retry ${run.slice(0, 12)}\`.`;
+  const advice = advised(
+    stays ? 'Changes applied earlier are kept.' : nothing,
+    stays && !report.rollback && { verb: 'undo', run, to: 'delete what the run created' },
+    { verb: 'retry', run, to: 'request approval again' },
+  );
   if (status === 'rejected') {
     const who = decisions?.find(({ verdict }) => verdict === 'reject')?.person ?? 'An approver';
-    return { code: 'REJECTED', message: `${who} rejected ${plan}.`, hint };
+    return { code: 'REJECTED', message: `${who} rejected ${plan}.`, ...advice };
   }
   if (status !== 'expired') return undefined;
-  return { code: 'EXPIRED', message: expiryMessage(plan, problem, decisions), hint };
+  return { code: 'EXPIRED', message: expiryMessage(plan, problem, decisions), ...advice };
 }
 
 /** If the plan was approved in time, the run's problem says what blocked it. */

@@ -1,4 +1,6 @@
 /** Results as Markdown, for a CI job's summary and comment, and for `--format markdown`. */
+
+import { type Reader } from '../../../shared/advice/reader.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -10,7 +12,7 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { type Block, shorten } from '../../../shared/render/text/shorten.ts';
 import type { Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags, reportWithFlags } from './next-command.ts';
+import { readerOf } from './reader.ts';
 
 export interface Findings {
   readonly errors: readonly Problem[];
@@ -29,33 +31,29 @@ export const resultsByPlan = (result: CommandResult): readonly CommandResult[] =
 /** Masks before rendering, because escaping or shortening a secret would hide it from the redactor. */
 export function resultMarkdown(result: CommandResult, input: Invocation, redactor: Redactor, longest: number): string {
   const parts = resultsByPlan(result);
-  const advice = result.hostAdvice ? `\n${message(redactor.mask(result.hostAdvice))}\n` : '';
   const render = (part: CommandResult): string =>
-    (part.report ? runMarkdown : textMarkdown)(part, input, redactor, (longest - advice.length) / parts.length);
-  return parts.map(render).join('\n') + advice;
+    (part.report ? runMarkdown : textMarkdown)(part, input, redactor, longest / parts.length);
+  return parts.map(render).join('\n');
 }
 
 function runMarkdown(result: CommandResult, input: Invocation, redactor: Redactor, longest: number): string {
   const { installation } = input;
-  const report = redactor.maskJson(reportWithFlags(result.report as NonNullable<typeof result.report>, input));
+  const report = redactor.maskJson(result.report as NonNullable<typeof result.report>);
+  const reader = readerOf(input, report);
   // An installation goes on after the command has timed out. Otherwise nothing does, and the reader must know.
   const timeout = !installation && result.problem?.code === 'WAIT_TIMEOUT' && redactor.maskJson(result.problem);
   const notes = [
-    ...(timeout ? [problemText(timeout)] : []),
+    ...(timeout ? [problemText(timeout, reader)] : []),
     ...(input.sim ? ['Simulated: no real provider was called.'] : []),
   ];
   const options = { longest, channel: 'summary', note: notes.join('\n\n') } as const;
-  const { sim, local, stateDir } = input;
-  return renderComment(
-    { ...report, ...(installation ? { installation } : { state: { sim, local, stateDir } }) },
-    options,
-  ).body;
+  return renderComment({ ...report, reader }, options).body;
 }
 
 /** For a command that failed before its run, or that reports no run. */
 function textMarkdown(result: CommandResult, input: Invocation, redactor: Redactor, longest: number): string {
   const { problem, document, exit } = result;
-  const errors = problem ? redactor.maskJson(everyProblem(problemWithFlags(problem, input))) : [];
+  const errors = problem ? redactor.maskJson(everyProblem(problem)) : [];
   const hasText = Object.keys(document).length > 0;
   const text = hasText ? redactor.mask(result.text({ paint: painter(false), colour: false, width: 100 })) : '';
   const rows = text.split('\n').flatMap((row) => (row.trim() ? [/^ */.exec(row)?.[0] + plain(row)] : []));
@@ -68,19 +66,19 @@ function textMarkdown(result: CommandResult, input: Invocation, redactor: Redact
   };
   const subject = hasText ? '' : ` for \`${input.plan}\``;
   const title = `${input.command}${input.env ? ` in \`${input.env}\`` : ''}${subject}`;
-  const blocks = [problemsBlock(errors, 'error', 0, input.installation), output];
+  const blocks = [problemsBlock(errors, 'error', 0, readerOf(input)), output];
   return framed(redactor.mask(`${title} ${exit === 0 ? 'finished' : 'failed'}.`), exit === 0, blocks, longest);
 }
 
 /** The summary of a step that has no run to show. Mask the arguments first. */
-export function findingsMarkdown(title: string, { errors, warnings }: Findings, stack: string | undefined): string {
-  const blocks = [problemsBlock(errors, 'error', 0, stack), problemsBlock(warnings, 'warning', 1, stack)];
+export function findingsMarkdown(title: string, { errors, warnings }: Findings, reader: Reader): string {
+  const blocks = [problemsBlock(errors, 'error', 0, reader), problemsBlock(warnings, 'warning', 1, reader)];
   return framed(title, errors.length === 0, blocks, maxSummaryLength);
 }
 
-const problemsBlock = (problems: readonly Problem[], noun: string, rank: number, installation?: string): Block => ({
+const problemsBlock = (problems: readonly Problem[], noun: string, rank: number, reader: Reader): Block => ({
   head: `\n**${count(problems.length, noun)}**\n\n`,
-  items: problems.map((problem) => `- ${problemText(problem, { installation })}`),
+  items: problems.map((problem) => `- ${problemText(problem, reader)}`),
   tail: '',
   left: (omitted) => count(omitted, noun),
   rank,

@@ -7,7 +7,7 @@ import {
   type HintFlags,
   problemOfRunWithFlags,
   withFlags,
-} from './next-command.ts';
+} from './reader.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);
 

@@ -2,8 +2,8 @@ import type { Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Console } from './console.ts';
 import { buildEnvelope } from './envelope.ts';
-import { envelopeWithFlags, type HintFlags } from './next-command.ts';
 import { errorText } from './problem-text.ts';
+import { type HintFlags, readerOf } from './reader.ts';
 
 /** Prints a command's result as text or as a JSON envelope. On a terminal, diagnostics come last so that they stay in view. */
 export function printResult(
@@ -15,11 +15,10 @@ export function printResult(
   const interactive = !json && screen.columns !== undefined;
   if (!interactive) printDiagnostics(console, result);
   // Without a subcommand's name, as after an error.
-  if (json) console.document(envelopeWithFlags(buildEnvelope(command.replace(/ .*/, ''), result), flags));
+  if (json) console.document(buildEnvelope(command.replace(/ .*/, ''), result, readerOf({ ...flags, command })));
   else for (const piece of result.pieces?.(screen) ?? [result.text(screen)]) console.result(piece);
   if (!json && result.commandOutput) console.result(result.commandOutput);
   if (interactive) printDiagnostics(console, result);
-  if (result.hostAdvice) console.note(result.hostAdvice);
 }
 
 export function printDiagnostics(console: Console, result: CommandResult): void {

@@ -1,3 +1,4 @@
+import { hintOf } from '../../../shared/advice/problem.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
@@ -5,13 +6,15 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
+const maxHintLength = 2000;
+
 /** Formats each problem as `file:line:column CODE message` with its hint. Consecutive identical hints are printed once. */
 export function findingsText(
   findings: readonly Problem[],
   { paint, columns }: Pick<Screen, 'paint' | 'columns'>,
   opening = '',
 ): string {
-  const hints = findings.map(({ code, hint }) => plain(hint ?? codes[code].hint));
+  const hints = findings.map((finding) => plain(hintOf(finding), maxHintLength));
   const text = ({ code, message, at: place }: Problem, at: number): string => {
     const where = place ? `${plain(place.file)}:${place.line}:${place.column} ` : '';
     const tone = codes[code].exit === 0 ? 'open' : 'bad';

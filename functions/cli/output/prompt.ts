@@ -36,10 +36,11 @@ export function createPrompt(
 }
 
 const severalLines = (): LockkeeperError =>
-  usageError(
-    'The input has several lines and was not used.',
-    'Pipe such a value to `lockkeeper aws secrets set <name>`.',
-  );
+  usageError('The input has several lines and was not used.', {
+    verb: 'set-secret',
+    to: 'store such a value',
+    how: 'and pipe the value to it',
+  });
 
 /** Asks a question whose default is no. */
 export const confirm = async (prompt: Prompt, question: string): Promise<boolean> =>

@@ -1,3 +1,7 @@
+import { spellProblem } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { spellReport } from '../../../shared/advice/report.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
@@ -11,38 +15,37 @@ import { waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
+import { afterFreezeAdvice, decisionCommands } from './decisions.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
-import {
-  afterFreezeText,
-  decisionCommands,
-  type HintFlags,
-  problemWithFlags,
-  reportWithFlags,
-  withFlags,
-} from './next-command.ts';
+import { type HintFlags, readerOf } from './reader.ts';
 
 /** Converts a run's report to a command result. */
 export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {
   // mutation-point: result.exit-code
   const exit = exitOfReport(report);
-  const shown = reportWithFlags(report, flags);
+  const reader = readerOf(flags, report);
+  const shown = spellReport(report, reader);
   const pending = report.status === 'awaiting' ? report.approvalRequest : undefined;
   const commands = pending && decisionCommands(pending.digest, flags);
   return {
     exit,
     report,
-    ...(exit === 0 ? {} : { problem: problemWithFlags(problemOfReport(shown, flags), flags, report) }),
+    ...(exit === 0 ? {} : { problem: spellProblem(problemOfReport(shown, flags), reader) }),
     document: {
       ...documentOf(shown, facts),
       ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}),
     },
     text: (screen) =>
-      renderTerminal(shown, {
+      renderTerminal(report, {
         ...screen,
         listsUnmanaged: flags.unmanaged,
-        asTyped: (text) => withFlags(text, flags, report),
+        reader,
         ...(commands
-          ? { commands, goesOn: afterFreezeText(flags, report.frozen, report.run), ...approverOption(pending, flags) }
+          ? {
+              commands,
+              goesOn: say(reader, ...afterFreezeAdvice(flags, report.frozen, report.run)),
+              ...approverOption(pending, flags),
+            }
           : {}),
       }) +
       (report.status === 'partial' && !waitsForManualStep(report) ? resumeHint(report, flags) : '') +
@@ -56,7 +59,7 @@ export const withTimeout = (result: CommandResult, problem: Problem): CommandRes
   ...result,
   exit: codes[problem.code].exit,
   problem,
-  text: (screen) => `${result.text(screen)}${screen.paint('bad', '!')} ${problemText(problem)}\n`,
+  text: (screen) => `${result.text(screen)}${screen.paint('bad', '!')} ${problemText(problem, anyReader)}\n`,
 });
 
 function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandResult['document'] {
@@ -86,7 +89,7 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
 /** Local runs receive no webhooks, so the user must resume them. Repeating `--replace` would replace again. */
 const resumeHint = (report: RunReport, flags: HintFlags): string =>
   report.selection?.replace
-    ? withFlags('Once the event has happened, run `lockkeeper run retry <run>`.\n', flags, report)
+    ? `${say(readerOf(flags, report), { verb: 'retry', when: 'Once the event has happened' })}\n`
     : 'Run the same command again once the event has happened, or use apply with --wait.\n';
 
 /** Explains why a release changed nothing and requested no approval. */

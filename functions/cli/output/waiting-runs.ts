@@ -1,9 +1,11 @@
-import { stateFlags } from '../../../shared/model/run/complete-commands.ts';
+import { commandOf } from '../../../shared/advice/command.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import { type Step } from '../../../shared/errors/advice.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import type { Reporter } from '../model/context.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { WaitingRun } from '../model/session.ts';
-import type { HintFlags } from './next-command.ts';
+import { type HintFlags, readerOf } from './reader.ts';
 
 const reasons: Readonly<Record<WaitingRun['reason'], string>> = {
   interrupted: 'was interrupted',
@@ -19,13 +21,18 @@ export function withWaitingRuns(
   { note }: Reporter,
 ): CommandResult {
   if (runs.length === 0) return result;
+  const reader = readerOf(flags);
+  const steps = (run: string): [Step, Step] => [
+    { verb: 'retry', run, to: 'continue it' },
+    { verb: 'cancel', run, to: 'drop it' },
+  ];
+  for (const { run, intent, environment, scope, reason } of runs) {
+    const what = `Run ${run.slice(0, 12)} (${intent} of ${plain(environment)}, ${plain(scope)}) ${reasons[reason]}.`;
+    note(say({ ...reader, environment }, what, 'This command leaves it waiting.', ...steps(run)));
+  }
   const waiting = runs.map((one) => {
-    const rest = `${one.run.slice(0, 12)}${stateFlags(flags)}`;
-    return { ...one, commands: { continue: `lockkeeper run retry ${rest}`, cancel: `lockkeeper run cancel ${rest}` } };
+    const [retry, cancel] = steps(one.run);
+    return { ...one, commands: { continue: commandOf(retry, reader), cancel: commandOf(cancel, reader) } };
   });
-  for (const { run, intent, environment, scope, reason, commands } of waiting)
-    note(
-      `Run ${run.slice(0, 12)} (${intent} of ${plain(environment)}, ${plain(scope)}) ${reasons[reason]}. This command leaves it waiting. To continue it, run \`${commands.continue}\`. To drop it, run \`${commands.cancel}\`.`,
-    );
   return { ...result, document: { ...result.document, waiting } };
 }

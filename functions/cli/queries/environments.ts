@@ -1,3 +1,4 @@
+import { spellStatus } from '../../../shared/advice/status.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
@@ -6,6 +7,7 @@ import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { readStatus } from '../../../shared/reporting/status/read-status.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { type CurrentPlans, withFormerPlans } from '../backends/former-plans.ts';
+import { readerOf } from '../output/reader.ts';
 import { hiddenAmong } from './hidden-environments.ts';
 import type { View } from './view.ts';
 
@@ -28,7 +30,7 @@ export async function selectEnvironments(
   plan?: string,
   plans?: CurrentPlans,
 ): Promise<SelectedEnvironments> {
-  const read = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
+  const read = (await readStatus(store, repository.id, policy)).map((status) => spellStatus(status, readerOf(flags)));
   const found = await withFormerPlans({ store, repository }, read, plans);
   // The default branch has no preview.
   const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
@@ -51,6 +53,7 @@ function select(
   const known = [...new Set(all.map((one) => one[field]))];
   const omit = `Omit ${field === 'plan' ? '--plan' : '--env'}`;
   const hint = known.length > 0 ? `${omit}, or choose from ${listed(known)}.` : `${omit}.`;
-  const preview = field === 'environment' ? 'For a pull request or another branch, run `lockkeeper show`. ' : '';
-  throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, preview + hint);
+  const preview =
+    field === 'environment' && ({ verb: 'list-resources', when: 'For a pull request or another branch' } as const);
+  throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, hint, preview);
 }

@@ -1,8 +1,9 @@
 /** Says what to try if `--sim` had nothing to show, as in a repository that has only Terraform roots. */
+
 import { registry } from '../../../shared/adapters/registry.ts';
+import { commandOf } from '../../../shared/advice/command.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { stackOpOf } from '../../../shared/model/op/line-kind.ts';
-import { completeCommand } from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
@@ -23,12 +24,15 @@ export function withAdviceInsteadOfSim(result: CommandResult, report: RunReport,
   const hasStacks = linesIn(environment).some(({ adapter, op }) => stackOpOf(registry.find(adapter, op)) !== undefined);
   if (!hasStacks && environment === report.environment) return result;
   const pullRequest = environment === report.environment ? report.pullRequest : undefined;
-  const command = completeCommand('lockkeeper plan', {
-    environment,
-    pullRequest,
-    plan: report.plan.path,
-    sim: !hasStacks,
-  });
+  const command = commandOf(
+    { verb: 'plan' },
+    {
+      environment,
+      pullRequest,
+      plan: report.plan.path,
+      sim: !hasStacks,
+    },
+  );
   const advice = hasStacks ? forStacks : `The plan has lines for ${plain(environment)}:`;
   return {
     ...result,

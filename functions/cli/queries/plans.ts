@@ -1,9 +1,11 @@
+import { sentencesOf } from '../../../shared/advice/sentences.ts';
 import { codedError } from '../../../shared/errors/error.ts';
 import { comparePlans } from '../../../shared/model/approval/compare-plans.ts';
 import { isWrite } from '../../../shared/model/approval/effect.ts';
 import { effectsDigest } from '../../../shared/model/approval/plan-document.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import { comparisonText, planText } from '../../../shared/render/terminal/plan-text.ts';
+import { sentenceRows } from '../../../shared/render/terminal/terminal-problem.ts';
 import { shortDigest } from '../../../shared/render/text/approval-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { isToolLine, onlyHandsOver, valuesHint } from '../../../shared/render/text/values-hint.ts';
@@ -14,7 +16,7 @@ import { readPlanDiff } from '../../../shared/store/runs/plan-diffs.ts';
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/next-command.ts';
+import { readerOf } from '../output/reader.ts';
 import { diffText, readEncrypted } from '../output/tool-text.ts';
 import type { View } from './view.ts';
 
@@ -24,7 +26,7 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
   const { document, approvalRequests, shown } = plan;
   const outcomes = await describeClosedRequests(store, plan);
   const diffs = full ? await diffsOf(store, plan) : undefined;
-  const hint = shown && !full ? valuesHint(shown, plan.digest) : undefined;
+  const hint = shown && !full ? valuesHint(shown, plan.digest) : [];
   return {
     exit: 0,
     document: {
@@ -46,11 +48,13 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
     text: ({ paint, columns }) =>
       [
         wrapLines(
-          planText(plan, paint, (run, q) => outcomes.get(`${run}#${q}`), full),
+          planText(plan, { paint, reader: readerOf(flags, shown) }, (run, q) => outcomes.get(`${run}#${q}`), full),
           columns,
         ),
-        ...(hint
-          ? [`${wrapLines(hint.text, columns)}\n  ${withFlags(hint.commands.join(), flags).slice(1, -1)}\n`]
+        ...(hint.length > 0
+          ? [
+              `${sentenceRows(sentencesOf(hint, readerOf(flags)), '', columns ?? Number.POSITIVE_INFINITY).join('\n')}\n`,
+            ]
           : []),
         ...(diffs ?? []).map(({ line, diff }) => `Complete diff of line ${plain(line)}:\n\n${diffText(diff, paint)}\n`),
       ].join('\n'),
@@ -74,7 +78,8 @@ async function diffsOf(
       throw codedError(
         'NOT_FOUND',
         `Plan ${shortDigest(digest)} has no complete diff for line ${line}: it is older than 90 days, or was made by an earlier version.`,
-        `Plan again to get one, or read the summary with \`lockkeeper show ${shortDigest(digest)}\`.`,
+        'Plan again to get one.',
+        { verb: 'show', digest, to: 'read the summary' },
       );
     }),
   );

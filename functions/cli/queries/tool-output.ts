@@ -33,7 +33,8 @@ export async function toolOutput(
     throw codedError(
       'NOT_FOUND',
       found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      `Tool output is kept for 90 days, and only for lines that run a command or a stack. A \`destroy\` command keeps it only if it fails. See what the run did with \`lockkeeper run log ${id}\`.`,
+      'Tool output is kept for 90 days, and only for lines that run a command or a stack. A `destroy` command keeps it only if it fails.',
+      { verb: 'log', run: id, to: 'see what the run did' },
     );
   }
   // After a rollback, the result still names the output of the apply that failed.

@@ -1,6 +1,6 @@
 import type { State } from '../backends/backend.ts';
 import type { Invocation } from '../model/input.ts';
-import type { HintFlags } from '../output/next-command.ts';
+import type { HintFlags } from '../output/reader.ts';
 
 /** The open state and the arguments of a read-only command. */
 export interface View extends State, Pick<Invocation, 'run' | 'digest' | 'other' | 'full' | 'output'> {

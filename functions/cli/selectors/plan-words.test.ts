@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { cloned } from '../checkout/clone.fixture.ts';
 import { resolveProjectFolder } from '../checkout/project-folder.ts';
 import { parseInvocation } from '../command-line.ts';
-import { withFlags } from '../output/next-command.ts';
+import { withFlags } from '../output/reader.ts';
 import { withPlanWords } from './plan-words.ts';
 
 const plans = { main: '', platform: 'services/', billing: 'services/billing/' };

@@ -1,3 +1,5 @@
+import { flagWords, stateFlags } from '../../../shared/advice/command.ts';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { hasEnded } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
@@ -9,7 +11,7 @@ import { maxReceiptsSearched } from '../../../shared/store/receipts/releases.ts'
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { Backend, State } from '../backends/backend.ts';
 import type { VerdictCommand } from '../model/input.ts';
-import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import { toolOutput } from '../queries/tool-output.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
@@ -37,7 +39,7 @@ interface QuerySource extends Project {
   readonly notes?: readonly string[];
 }
 
-/** What `lockkeeper ui` also acts on. */
+/** What the local console also acts on. */
 export interface UiSource extends QuerySource {
   /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
   decide(verdict: VerdictCommand, digest: string): Promise<RunReport>;
@@ -56,7 +58,9 @@ export type Routes = ReadonlyMap<string, Handler<unknown>>;
 
 export function createQueries(source: QuerySource, cache: SummaryCache): Handlers<Queries> {
   const read = <T>(use: (view: View) => Promise<T>): Promise<T> =>
-    source.read(({ store, repository }) => use({ store, repository, flags: source.flags }));
+    source.read(({ store, repository }) =>
+      use({ store, repository, flags: { ...source.flags, reader: { channel: 'console' } } }),
+    );
   return {
     session: () => sessionView(source),
     overview: () => read((view) => overview(view, source, cache)),
@@ -99,7 +103,7 @@ function withHintFlags(handler: Handler<unknown>, flags: HintFlags): Handler<unk
       return await handler(query, body);
     } catch (cause) {
       const problem = problemOf(cause);
-      throw new LockkeeperError(problemWithFlags(problem, flags), { cause });
+      throw new LockkeeperError(spellProblem(problem, readerOf(flags)), { cause });
     }
   };
 }
@@ -128,11 +132,12 @@ function requireFile({ file }: QuerySource): DriftInput {
 }
 
 export function sessionView({ flags, file, notes = [] }: Pick<QuerySource, 'flags' | 'file' | 'notes'>): SessionView {
-  const example = 'lockkeeper run list';
   return {
     target: flags.installation ?? (flags.sim ? 'Simulated providers' : 'Local state'),
     isLocal: flags.installation === undefined,
-    flags: withFlags(`\`${example}\``, flags).slice(example.length + 1, -1),
+    flags: flagWords(stateFlags(flags))
+      .map((word) => ` ${word}`)
+      .join(''),
     file: file?.name,
     ...(notes.length > 0 && { notes }),
     now: systemClock.now(),

@@ -114,11 +114,11 @@ async function readBody(request: AsyncIterable<Buffer>): Promise<Buffer> {
     if (room >= 0) chunks.push(chunk);
   }
   if (room >= 0) return Buffer.concat(chunks);
-  const hint = 'Open it with `lockkeeper ui <file>`.';
+  const hint = 'Start the console with the file’s path as its argument.';
   throw usageError(`The file is larger than ${formatSize(maxBytes.consoleRequest)}.`, hint);
 }
 
 function refusal(status: number, message: string): Reply {
-  const hint = 'Open the address that `lockkeeper ui` printed.';
+  const hint = 'Open the address that the `ui` command printed.';
   return { status, type: 'application/json', body: JSON.stringify({ code: 'USAGE', message, hint }) };
 }

@@ -1,7 +1,9 @@
 import { demo } from '../../../infra/simulator/seed.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { hasPurpose } from '../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { rollbackTexts } from '../../../shared/render/text/rollback-text.ts';
+import { rollbackAdvice } from '../../../shared/render/text/rollback-text.ts';
 import { anyCheckout, sendCommand } from '../../cli/backends/remote/command.ts';
 import { approveInSlack, installationFor } from '../actions/approvals.ts';
 import { couponLines, planWithBanner } from '../actions/gates.ts';
@@ -39,7 +41,7 @@ export const rollback: Chapter = {
     );
     page.step(
       'alex runs `lockkeeper rollback --env production`, and robin approves: no rule covers a rollback',
-      rollbackTexts(await reportOf(context, back)).join(' '),
+      say(anyReader, ...rollbackAdvice(await reportOf(context, back)).flat()),
     );
 
     const unrelated = await pushToMain(context, 'Fix a typo', { 'README.md': 'The storefront.\n' });

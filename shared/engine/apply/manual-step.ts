@@ -8,7 +8,7 @@ import type { ResourceChange } from '../../model/op/resource.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
-import { confirmCommand } from '../../model/run/suggested-commands.ts';
+import { confirmCommand } from '../../model/run/run-steps.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';

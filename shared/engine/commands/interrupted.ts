@@ -6,7 +6,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { confirmCommand, rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { confirmCommand, rollbackCommand } from '../../model/run/run-steps.ts';
 import { fingerprintOfStep } from '../apply/manual-step.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';

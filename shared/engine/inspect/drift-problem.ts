@@ -1,5 +1,5 @@
 import type { CodedProblem, Problem } from '../../errors/error.ts';
-import { driftHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
+import { driftHint, type SuggestedCommands } from '../../model/run/run-steps.ts';
 import { listed } from '../../text/quoted.ts';
 
 /** A resource that was changed outside Lockkeeper. */

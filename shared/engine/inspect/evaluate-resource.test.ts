@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { suggestCommands } from '../../model/run/suggested-commands.ts';
+import { suggestCommands } from '../../model/run/run-steps.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import { type Evidence, evaluateResource, matchesIntent, type Ownership } from './evaluate-resource.ts';

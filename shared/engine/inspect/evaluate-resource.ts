@@ -4,7 +4,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
-import { adoptionHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
+import { adoptionHint, type SuggestedCommands } from '../../model/run/run-steps.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { startOfSecond } from '../../time/timestamps.ts';

@@ -13,7 +13,7 @@ import { hasPlaceholder } from '../../model/run/complete-commands.ts';
 import { type Run, reconciles } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
-import { suggestCommands } from '../../model/run/suggested-commands.ts';
+import { suggestCommands } from '../../model/run/run-steps.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';

@@ -1,7 +1,7 @@
 import { isText, type Params } from '../../model/config/plan.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
+import { scopeFlagsOf } from '../../model/run/run-steps.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';

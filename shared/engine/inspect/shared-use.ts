@@ -2,7 +2,7 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
-import { moveCommand } from '../../model/run/move-command.ts';
+import { moveCommand } from '../../model/run/run-steps.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { type Claim, isUser } from '../../store/lease/claim.ts';
 import { readPreviewHolders } from '../../store/lease/preview-holders.ts';

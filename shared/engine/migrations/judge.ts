@@ -9,7 +9,7 @@ import {
   migrationsChanged,
 } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
-import { suggestCommands } from '../../model/run/suggested-commands.ts';
+import { suggestCommands } from '../../model/run/run-steps.ts';
 import { listed } from '../../text/quoted.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { doubtAlternatives } from './alternatives.ts';

@@ -5,7 +5,7 @@ import { type ActionEntry, lacksUndo, undoRequestsOf } from '../../model/ledger/
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { confirmCommand } from '../../model/run/suggested-commands.ts';
+import { confirmCommand } from '../../model/run/run-steps.ts';
 import { undoIdempotencyKey } from '../apply/action.ts';
 import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
 import { confirmsText, fingerprintOfStep, readConfirmation } from '../apply/manual-step.ts';

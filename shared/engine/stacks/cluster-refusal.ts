@@ -6,7 +6,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import { isDashboardRun, reconciles } from '../../model/run/run.ts';
-import { suggestCommands } from '../../model/run/suggested-commands.ts';
+import { suggestCommands } from '../../model/run/run-steps.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { inStack } from './effects.ts';

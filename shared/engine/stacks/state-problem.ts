@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
+import { scopeFlagsOf } from '../../model/run/run-steps.ts';
 import { type StateHolder, withoutPlan } from '../../store/lease/state-index.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { ownerText } from '../inspect/ownership-conflict.ts';

@@ -7,7 +7,7 @@ import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
-import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { rollbackCommand } from '../../model/run/run-steps.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository, TipQuery } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -13,7 +13,7 @@ import { purposeIf } from '../../model/run/purpose.ts';
 import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { rollbackCommand } from '../../model/run/run-steps.ts';
 import { isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';

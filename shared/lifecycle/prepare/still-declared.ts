@@ -7,7 +7,7 @@ import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
-import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
+import { flagsForPlan, moveCommand } from '../../model/run/run-steps.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';

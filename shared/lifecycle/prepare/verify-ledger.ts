@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { hasLostEntries, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
+import { scopeFlagsOf } from '../../model/run/run-steps.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';

@@ -5,7 +5,7 @@ import { type Declaration, declaresKey, matchesPattern } from '../../engine/insp
 import type { Problem } from '../../errors/error.ts';
 import { countManaged, type Entry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { flagsForPlan, type PlanLineRef } from '../../model/run/move-command.ts';
+import { flagsForPlan, type PlanLineRef } from '../../model/run/run-steps.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';

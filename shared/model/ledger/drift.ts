@@ -1,3 +1,4 @@
+import { type Step } from '../../errors/advice.ts';
 import type { EditedPath } from '../iac/edited-paths.ts';
 
 /** How a live resource differs from the ledger. */
@@ -22,6 +23,8 @@ export interface DriftItem {
   /** A recheck found the drift, and the plan did not read it. */
   readonly rechecked?: true;
   readonly message: string;
+  /** What to do about it. In output, `message` also spells these. */
+  readonly next?: readonly Step[];
 }
 
 /** A line reports at most this many unmanaged resources. */

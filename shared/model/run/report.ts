@@ -1,3 +1,4 @@
+import { type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Approvals } from '../approval/approvals.ts';
 import type { Person } from '../approval/decision.ts';
@@ -271,6 +272,8 @@ export interface RunReport {
   readonly stays?: readonly string[];
   /** Resources that a destroy or rollback stopped managing but did not delete, with reasons. */
   readonly kept: readonly string[];
+  /** What to do about `notUndone`, `kept` and the lines' notes. Absent only in older reports, whose sentences spell their commands. */
+  readonly next?: readonly Step[];
   /** The approval request. */
   readonly approvalRequest?: ReportedApprovalRequest;
   /** What the environment's rules say about the plan. Absent without rules. */

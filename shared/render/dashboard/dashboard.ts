@@ -1,16 +1,17 @@
 /** Renders the dashboard issue. The output is deterministic, with no relative times, so unchanged data causes no update. */
 
-import { codes } from '../../errors/codes.ts';
+import { commandOf } from '../../advice/command.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { say } from '../../advice/sentences.ts';
+import { respellStored } from '../../advice/stored.ts';
+import { type Code, codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
-import { hasPlaceholder } from '../../model/run/complete-commands.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
 import { compareTexts } from '../../text/compare.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc, sentence } from '../text/labels.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
 import { driftLine, omittedDeletionsNote, overwriteNotes, pendingLines } from './change-lines.ts';
 import type { CommandTarget, DashboardData } from './dashboard-data.ts';
 import { environmentParts } from './environments.ts';
@@ -21,12 +22,11 @@ import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
 import {
   byText,
   commitLink,
-  contextOfRow,
   driftSuffix,
   driftText,
-  installationFlag,
   notesOf,
   pendingText,
+  readerOfRow,
   rowName,
   runName,
 } from './row-text.ts';
@@ -87,8 +87,12 @@ export function renderDashboard(data: DashboardData, longest = maxDashboardLengt
   const text = sections.reduce((body, { state, title }) => withEmpty(body, title, byState[state] ?? [], left), placed);
   const hidden = parts.filter((part) => left.includes(part)).reduce((all, { rows: of = [] }) => all + of.length, 0);
   if (hidden === 0) return text.trimEnd();
-  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment> --branch ${shellQuote(data.at.branch)}${installationFlag(data.at)}`)} or ${code(`lockkeeper drift --env <environment> --branch ${shellQuote(data.at.branch)}${installationFlag(data.at)}`)} to see pending changes or drift.`;
+  const scope = { environment: blankEnvironment, branch: data.at.branch };
+  const commands = (['plan', 'scan'] as const).map((verb) => code(commandOf({ verb, scope }, data.at)));
+  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${commands.join(' or ')} to see pending changes or drift.`;
 }
+
+const blankEnvironment = 'ENVIRONMENT';
 
 /** Space reserved for the notes about omitted rows. */
 const omissionNoteLength = 900;
@@ -221,10 +225,13 @@ function headOf(row: Row, { at, environments }: DashboardData): string {
 /** The hint for a failed plan. Empty for an error code that this version does not know. */
 function nextOf({ failed, ...row }: Row, at: CommandTarget): string {
   if (failed === undefined || !Object.hasOwn(codes, failed.code)) return '';
-  const place = { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line };
-  const hint = qualifyCommands(failed.hint ?? codes[failed.code].hint, place);
-  // Older rows do not name the line that failed.
-  return ` **Next:** ${message(hasPlaceholder(hint) ? qualifyCommands('Run `lockkeeper run log <run>` for details.', place) : hint)}`;
+  const reader = { ...readerOfRow(row, at), run: failed.run, line: failed.line ?? row.line };
+  const hint = hintOf({ ...failed, code: failed.code as Code }, reader);
+  // Older rows do not name the line that failed, and spell their commands.
+  if (failed.next || failed.hint === undefined) return ` **Next:** ${message(hint)}`;
+  const stored =
+    reader.line === undefined && hint.includes('<line>') ? say(reader, { verb: 'log', when: 'For details' }) : hint;
+  return ` **Next:** ${message(respellStored(stored, reader))}`;
 }
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */
@@ -328,5 +335,5 @@ export const renderDisabledDashboard = ({
     rootMarker,
     `**This dashboard is disabled** as of ${formatUtc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,
     '',
-    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${qualifyCommands('`lockkeeper run list`', { installation })} to list recent runs.`,
+    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${code(commandOf({ verb: 'list-runs' }, { installation }))} to list recent runs.`,
   ].join('\n');

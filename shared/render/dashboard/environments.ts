@@ -1,4 +1,5 @@
-import { completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
+import { commandOf } from '../../advice/command.ts';
+import { spellStatus } from '../../advice/status.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
 import { approvalPage, consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
@@ -6,7 +7,7 @@ import { count } from '../text/labels.ts';
 import { type StatusRow, statusRows, statusTitle } from '../text/status-rows.ts';
 import type { CommandTarget } from './dashboard-data.ts';
 import { fixedPart, type Part } from './layout.ts';
-import { commitLink, installationFlag } from './row-text.ts';
+import { commitLink, dashboardReader } from './row-text.ts';
 
 const glyphs: Readonly<Record<StatusRow['kind'], string>> = {
   released: '✅',
@@ -22,12 +23,12 @@ const tableHead = '\n| Environment | State | Commit | Details |\n|---|---|---|--
 export function environmentParts(statuses: readonly EnvironmentStatus[], at: CommandTarget, rank: number): Part[] {
   if (statuses.length === 0) return [];
   const blocks = statuses.map((status) =>
-    statusRows(status)
+    statusRows(spellStatus(status, dashboardReader(at)))
       .map((row, index) => tableRow(index === 0 ? `**${prose(statusTitle(status, statuses))}**` : '', row, at))
       .join(''),
   );
   const omitted = (n: number): string =>
-    `\n${count(n, 'environment')} omitted for length. Run ${code(`lockkeeper status${installationFlag(at)}`)}.\n`;
+    `\n${count(n, 'environment')} omitted for length. Run ${code(commandOf({ verb: 'status' }, at))}.\n`;
   function render(room: number): string | undefined {
     let left = room - tableHead.length - omitted(blocks.length).length;
     const end = blocks.findIndex((block) => {
@@ -44,9 +45,8 @@ export function environmentParts(statuses: readonly EnvironmentStatus[], at: Com
 }
 
 function tableRow(title: string, row: StatusRow, at: CommandTarget): string {
-  const { installation } = at;
-  const { label, kind, commit, text, command, run, digest } = row;
+  const { label, kind, commit, text, details: step, run, digest } = row;
   const page = digest ? approvalPage(at.console, digest) : run ? consolePage(at.console, run) : undefined;
-  const details = command === undefined ? '' : ` Details: ${code(completeCommand(command, { installation }))}`;
-  return `| ${title} | ${glyphs[kind]}&nbsp;${label} | ${commit ? commitLink(commit) : ''} | ${message(completeCommands(text, { installation }))}${details}${pageLink(page, ' ')} |\n`;
+  const details = step ? ` Details: ${code(commandOf(step, at))}` : '';
+  return `| ${title} | ${glyphs[kind]}&nbsp;${label} | ${commit ? commitLink(commit) : ''} | ${message(text)}${details}${pageLink(page, ' ')} |\n`;
 }

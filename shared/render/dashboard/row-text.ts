@@ -1,8 +1,9 @@
+import { commandOf } from '../../advice/command.ts';
+import { type Reader, readerAt } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
 import { causeText } from '../../drift/format/causes.ts';
 import type { DriftCause } from '../../drift/format/record.ts';
-import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { consolePage, linked } from '../text/console-page.ts';
 import { code, message } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
@@ -58,24 +59,19 @@ export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>):
   return `${both === 0 ? '' : ` (${both} also drifted)`}${drift ? `; drift: ${driftText(drift.counts)}` : ''}`;
 }
 
-/** The `--installation` flag for a suggested command, if there is an installation. */
-export const installationFlag = ({ installation }: CommandTarget): string =>
-  installation === undefined ? '' : ` --installation ${shellQuote(installation)}`;
+/** The dashboard's reader. Comments on a merged pull request act on the default branch. */
+export const dashboardReader = ({ branch, installation }: CommandTarget): Reader =>
+  readerAt({ mode: 'installation', installation }, 'dashboard', { branch, takesLineComments: true });
 
-/** The scope of a row, for suggested commands. */
-export function contextOfRow(
+/** The reader of what a row says. */
+export function readerOfRow(
   { plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>,
-  { branch, installation, plans }: CommandTarget,
-): CommandContext {
+  at: CommandTarget,
+): Reader {
+  const { plans } = at;
+  const amongPlans = plans && plans.length > 1;
   const path = plans && (plans.find(({ name }) => name === plan)?.path ?? plan);
-  return {
-    environment,
-    branch,
-    installation,
-    line,
-    plan: path,
-    planName: plans && plans.length > 1 ? plan : undefined,
-  };
+  return { ...dashboardReader(at), environment, line, plan: path, planName: amongPlans ? plan : undefined, amongPlans };
 }
 
 /** Notes shown under a row's name, such as a failed run or orphans. */
@@ -91,7 +87,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
       '❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.',
     );
   if (isSummarized(row) && row.lastRead) {
-    const command = `lockkeeper run receipt ${row.lastRead.run.slice(0, 12)}${installationFlag(at)}`;
+    const command = commandOf({ verb: 'receipt', run: row.lastRead.run }, at);
     notes.push(`📋 Long lists are summarized. List every resource: ${code(command)}`);
   }
   if (drift?.resources.some(({ hasParts }) => hasParts)) notes.push(`✋ ${partsAdvice}`);
@@ -101,7 +97,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (lastFailed) {
     const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(
-      `❌ The last run, ${runName(lastFailed.run, at)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper run receipt ${lastFailed.run.slice(0, 12)}${installationFlag(at)}`)}`,
+      `❌ The last run, ${runName(lastFailed.run, at)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(commandOf({ verb: 'receipt', run: lastFailed.run }, at))}`,
     );
   }
   if (check) {
@@ -118,7 +114,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
-      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Once the whole plan is released, run ${code(completeCommand('lockkeeper resource prune', contextOfRow(row, at)), 1000)} to list ${orphans === 1 ? 'it' : 'them'}.`,
+      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. ${message(say(readerOfRow(row, at), { verb: 'list-orphans', when: 'Once the whole plan is released', to: `list ${orphans === 1 ? 'it' : 'them'}` }))}`,
     );
   }
   return notes;

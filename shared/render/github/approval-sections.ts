@@ -1,4 +1,10 @@
+import { commandOf } from '../../advice/command.ts';
+import { commentOf } from '../../advice/comment.ts';
+import { type Reader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
+import { type Step } from '../../errors/advice.ts';
 import type { ApprovalChannel } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
 import {
@@ -7,7 +13,7 @@ import {
   blockingFreeze,
   changedValueTexts,
   decisionTexts,
-  freezeConsequenceText,
+  freezeAdvice,
   needsNobody,
   orphanNames,
   resourceLabelsOf,
@@ -23,17 +29,16 @@ import { leftOutText } from '../text/left-out.ts';
 import { effectOf, removalOf } from '../text/outcome.ts';
 import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { listedChanges, type PlannedChange } from '../text/planned-changes.ts';
-import { placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import { carriedTexts } from '../text/review-text.ts';
 import type { Block } from '../text/shorten.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { type ReadReport } from '../text/shown-report.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
 
 /** Where the approval request is displayed. That channel's instructions come first. */
 export type GitHubChannel = 'check' | 'comment' | 'summary';
 
 /** Renders an open approval request: destructive changes, instructions, expiry, approvers and digest. */
-export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
+export function approvalSection(report: ReadReport, on: GitHubChannel): Block {
   const request = report.status === 'awaiting' ? report.approvalRequest : undefined;
   const approved = request && approvalsText(request);
   const unreleased = unreleasedText(request);
@@ -41,16 +46,12 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
   const items = request
     ? [
         ...(page ? [pageLink(page, '- ')] : []),
-        ...carriedTexts(report).map(
-          (text, at) => `- ${at === 0 ? message(qualifyCommands(text, placeOf(report))) : prose(text)}`,
-        ),
+        ...carriedTexts(report).map((text) => `- ${message(text)}`),
         ...leftOutNote(report),
         ...destructiveChanges(report),
         ...(unreleased?.rejections ?? []).map((text) => `- ⛔ **Rejected before:** ${prose(text)}`),
         ...(report.frozen
-          ? [
-              `- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}${report.state ? resumedByHand : ''}`, placeOf(report)))}`,
-            ]
+          ? [`- 🧊 ${message(say(report.reader, freezeText(report.frozen), ...freezeAdvice(report)))}`]
           : []),
         ...alreadyApplied(report),
         ...orphanNote(report),
@@ -83,23 +84,20 @@ export function overwritesSection({ overwrites = [] }: RunReport): Block {
   return { head, items, tail: '', left: (n) => count(n, 'overwritten change'), rank: 0, share: 1 / 4 };
 }
 
-/** Without an installation, no timer wakes the run. */
-const resumedByHand = ' Nothing resumes the run by itself: when the wait is over, run `lockkeeper run retry <run>`.';
-
 /** How to decide, until when, and who may. */
-function decisionNotes(report: ShownReport, request: ReportedApprovalRequest, on: GitHubChannel): string[] {
+function decisionNotes(report: ReadReport, request: ReportedApprovalRequest, on: GitHubChannel): string[] {
   if (needsNobody(report) || blockingFreeze(report)?.window)
     return [
-      `- To stop the run: ${message(qualifyCommands(`\`lockkeeper run cancel ${report.run.slice(0, 12)}\``, placeOf(report)))}. A later commit can release the same changes. To prevent that, reject the plan instead.`,
+      `- ${message(say(report.reader, { verb: 'cancel', to: 'stop the run' }))} A later commit can release the same changes. To prevent that, reject the plan instead.`,
     ];
   const expiry = `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${effectOf(report)}`;
   // Without an installation, nothing receives a comment or a button.
-  if (report.state) {
-    const typed = qualifyCommands(`\`lockkeeper approve ${shortDigest(request.digest)}\``, placeOf(report));
-    return [`- Start the pipeline’s approval job if it has one, or run ${message(typed)} with the same state`, expiry];
+  if (!modeOf(report.reader).receivesEvents) {
+    const typed = code(commandOf({ verb: 'approve' }, report.reader), 1000);
+    return [`- Start the pipeline’s approval job if it has one, or run ${typed} with the same state`, expiry];
   }
   return [
-    `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.installation) : approvalInstructions(shortDigest(request.digest), on, report.installation)}`,
+    `- ${request.channels ? channelInstructions(request.channels, report.reader) : approvalInstructions(on, report.reader)}`,
     expiry,
     `- Approvers: ${prose(approversText(request))}`,
   ];
@@ -162,27 +160,28 @@ function alreadyApplied({ done = [] }: RunReport): string[] {
   return [text];
 }
 
-const decisionCommands = (digest: string, installation: string | undefined): string =>
-  `run ${message(qualifyCommands(`\`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\``, { installation }))}`;
+const decisions: readonly Step[] = [{ verb: 'approve' }, { verb: 'reject' }];
 
-function approvalInstructions(digest: string, on: GitHubChannel, installation: string | undefined): string {
-  const typed = decisionCommands(digest, installation);
+const decisionCommands = (reader: Reader): string =>
+  `run ${decisions.map((step) => code(commandOf(step, reader), 1000)).join(' or ')}`;
+
+const decisionComments = (reader: Reader): string =>
+  decisions.map((step) => code(commentOf(step, reader)?.comment ?? '')).join(' or ');
+
+function approvalInstructions(on: GitHubChannel, reader: Reader): string {
+  const typed = decisionCommands(reader);
   if (on === 'summary') return `Use the buttons on the commit’s Lockkeeper check, or ${typed}`;
   if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
-  return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
+  return `Comment ${decisionComments(reader)} here, use the buttons on the check, or ${typed}`;
 }
 
-export function channelInstructions(
-  channels: readonly ApprovalChannel[],
-  digest: string,
-  installation: string | undefined,
-): string {
+export function channelInstructions(channels: readonly ApprovalChannel[], reader: Reader): string {
   if (channels.length === 0)
     return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
   const ways: Record<ApprovalChannel, string> = {
-    aws: decisionCommands(digest, installation),
+    aws: decisionCommands(reader),
     check: 'press **Approve** or **Reject** on the check',
-    comment: `comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} on the pull request`,
+    comment: `comment ${decisionComments(reader)} on the pull request`,
     console: 'press **Approve** or **Reject** in the console',
     dashboard: 'select the checkbox in the dashboard issue',
     slack: 'use the buttons in Slack',

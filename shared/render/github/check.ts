@@ -1,5 +1,8 @@
+import { commandOf } from '../../advice/command.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { type Reader, type StateOptions, type Topic } from '../../advice/reader.ts';
+import { spellReport } from '../../advice/report.ts';
 import type { Problem } from '../../errors/error.ts';
-import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isReadOnly, type RunKind } from '../../model/run/run-kind.ts';
@@ -8,10 +11,9 @@ import { asciiJson, code, jsonBlock, message, plain, prose } from '../text/escap
 import { count } from '../text/labels.ts';
 import { manualStepsSection } from '../text/manual-steps.ts';
 import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/outcome.ts';
-import { qualifyReport } from '../text/qualify-commands.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { shorten } from '../text/shorten.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { approvalSection, decisionsSection, overwritesSection, replanSection } from './approval-sections.ts';
 import { checkActions } from './check-actions.ts';
 import { omissionNote } from './comment.ts';
@@ -24,6 +26,7 @@ import {
   keptSection,
   linesTable,
   listBlock,
+  nextSection,
   notUndoneSection,
   previewsSection,
   problemsSection,
@@ -56,7 +59,7 @@ export type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
  * @param note Markdown placed first, such as the response to a button click.
  */
 export function renderCheck(shown: ShownReport, note = ''): Check {
-  const whole = qualifyReport(shown, shown.pullRequest !== undefined);
+  const whole = readIn('check', shown);
   const report = onlyDifference(whole);
   const { glyph, title } = outcomeOf(whole);
   const top = shorten(
@@ -73,6 +76,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
       alreadyAppliedSection,
       decisionsSection,
       keptSection,
+      nextSection,
     ].map((section) => section(report)),
     MAX_SUMMARY_BYTES,
   );
@@ -96,7 +100,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
     name: checkName(report.plan.name, report.environment, report.kind),
     title: plain(title, 200),
     summary,
-    text: `${rest.text}${omissionNote(left, report)}\n${statusBlock(whole)}\n`,
+    text: `${rest.text}${omissionNote(left, report)}\n${statusBlock(spellReport(shown, { ...whole.reader, channel: 'terminal' }))}\n`,
     conclusion: conclusionOf(report),
     actions: checkActions(report),
   };
@@ -106,7 +110,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
 export const slackFailureNote = (why: string): string =>
   `⚠️ **Slack was not updated.** Lockkeeper tries again every 15 minutes. ${prose(why)}\n`;
 
-const approval = (report: ShownReport) => approvalSection(report, 'check');
+const approval = (report: ReadReport) => approvalSection(report, 'check');
 
 /** The check run at the start of a run. */
 export function renderInProgress(run: {
@@ -141,9 +145,9 @@ export function renderQueued(
 }
 
 /** Ends the check of a run that has no report, because its own item is damaged. */
-export const renderDamagedRun = (problem: Problem): Omit<Check, 'name'> => ({
+export const renderDamagedRun = (problem: Problem, reader: Reader): Omit<Check, 'name'> => ({
   title: 'Stopped, the run is damaged',
-  summary: `❌ ${code(problem.code)} ${message(problem.message)} **Next:** ${message(problem.hint ?? '')}`,
+  summary: `❌ ${code(problem.code)} ${message(problem.message)} **Next:** ${message(hintOf(problem, reader))}`,
   text: 'Lockkeeper cannot tell which lines were applied. The next run reads that from the ledger.',
   conclusion: 'failure',
 });
@@ -155,7 +159,7 @@ export interface StillManaged {
   readonly commit: string;
   readonly ofPullRequest: boolean;
   /** The scope and installation, for suggested commands. */
-  readonly at?: CommandContext;
+  readonly at?: Topic & StateOptions;
   /** The resource keys in the ledger, by line. */
   readonly lines: readonly { readonly id: string; readonly keys: readonly string[] }[];
 }
@@ -175,7 +179,7 @@ export function renderStillManaged(shown: StillManaged): Check {
     commit,
     managed: resources,
   };
-  const show = code(completeCommand('lockkeeper show', { ...at, environment, plan: plan.path }), 1000);
+  const show = code(commandOf({ verb: 'list-resources' }, { ...at, environment, plan: plan.path }), 1000);
   const left =
     rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run ${show} for the full list.\n`;
   return {

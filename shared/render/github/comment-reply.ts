@@ -5,7 +5,6 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Run } from '../../model/run/run.ts';
 import { approvalPage, type ConsolePage, consolePage, type InConsole, linked } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
 import type { Comment } from './comment.ts';
 
 /** A run, named by its id or by its plan's digest. */
@@ -116,12 +115,8 @@ export const onlyFirstText =
   'Lockkeeper read only the first command and its first argument. Post each other one as a new comment.\n';
 
 /** @param texts plain sentences on what `hold` or `unhold` did. */
-export function holdReplyText(
-  { sender, comment }: InboundEventOf<'issue_comment'>,
-  texts: readonly string[],
-  installation: string | undefined,
-): string {
-  const items = texts.map((text) => `- ${message(qualifyCommands(text, { installation, comments: 'run' }))}\n`);
+export function holdReplyText({ sender, comment }: InboundEventOf<'issue_comment'>, texts: readonly string[]): string {
+  const items = texts.map((text) => `- ${message(text)}\n`);
   return `${prose(sender.login)}’s ${code(comment.hold?.verb ?? 'reject')} was accepted.\n\n${items.join('')}`;
 }
 

@@ -1,3 +1,4 @@
+import { say } from '../../advice/sentences.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { consolePage, linked, pageLink } from '../text/console-page.ts';
@@ -5,10 +6,9 @@ import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { manualStepsSection } from '../text/manual-steps.ts';
 import { outcomeOf } from '../text/outcome.ts';
-import { qualifyCommands, qualifyReport } from '../text/qualify-commands.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { shorten } from '../text/shorten.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import {
   approvalSection,
   decisionsSection,
@@ -25,6 +25,7 @@ import {
   driftSection,
   keptSection,
   linesTable,
+  nextSection,
   notUndoneSection,
   previewsSection,
   problemsSection,
@@ -60,7 +61,7 @@ export interface Comment {
  * in that order, and notes the omission.
  */
 export function renderComment(shown: ShownReport, options: CommentOptions = {}): Comment {
-  const report = qualifyReport(onlyDifference(shown), options.channel !== 'summary');
+  const report = readIn(options.channel === 'summary' ? 'terminal' : 'comment', onlyDifference(shown));
   const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
   const blocks = [
     selectionSection,
@@ -77,6 +78,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     decisionsSection,
     driftSection,
     keptSection,
+    nextSection,
     warningsSection,
     detailsSection,
     unmanagedSection,
@@ -125,15 +127,14 @@ function pair(plan: string, environment: string): string {
 /** Says what was omitted and where to find it. Empty if everything fits. */
 export function omissionNote(
   left: readonly string[],
-  report: Pick<ShownReport, 'run' | 'installation' | 'consoleUrl' | 'repository'>,
+  report: Pick<ReadReport, 'run' | 'reader' | 'consoleUrl' | 'repository'>,
 ): string {
   if (left.length === 0) return '';
-  const { run, installation } = report;
-  const page = consolePage(report, run);
-  const open = page ? `${linked('open the run in the console', page)} or ` : '';
-  const suggested = `\`lockkeeper run receipt ${run.slice(0, 12)}\` and \`lockkeeper run log ${run.slice(0, 12)}\``;
-  const commands = qualifyCommands(suggested, { installation });
-  return `\nOmitted for length: ${left.join(', ')}. For the full output, ${open}run ${message(commands)}.\n`;
+  const page = consolePage(report, report.run);
+  const whole = page
+    ? `For the full output, ${linked('open the run in the console', page)}.`
+    : message(say(report.reader, { verb: 'receipt', run: report.run, when: 'For the full output' }));
+  return `\nOmitted for length: ${left.join(', ')}. ${whole}\n`;
 }
 
 function headline(report: ShownReport): string {

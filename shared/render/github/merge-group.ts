@@ -1,6 +1,7 @@
+import { commandOf } from '../../advice/command.ts';
+import { anyReader } from '../../advice/reader.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
-import { completeCommand } from '../../model/run/complete-commands.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { shorten } from '../text/shorten.ts';
@@ -23,7 +24,7 @@ export const renderMissingInQueue = (path: string): QueueCheck => ({
 });
 
 function errorList(path: string, problem: Problem): string {
-  const items = everyProblem(problem).map((each) => `- ${problemText(each, { plan: path })}`);
+  const items = everyProblem(problem).map((each) => `- ${problemText(each, { ...anyReader, plan: path })}`);
   const { text, left } = shorten(
     [{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }],
     MAX_CHECK_TEXT_BYTES,
@@ -39,6 +40,6 @@ export const renderInvalidAfterMerge = (path: string, environment: string, probl
 });
 
 export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
-  const summary = `${code(path)} is invalid in this merge group. Update the branch, run ${code(completeCommand('lockkeeper validate', { plan: path }), 1000)}, and queue the pull request again.\n${errorList(path, problem)}`;
+  const summary = `${code(path)} is invalid in this merge group. Update the branch, run ${code(commandOf({ verb: 'validate' }, { plan: path }), 1000)}, and queue the pull request again.\n${errorList(path, problem)}`;
   return { title: 'The merged plan file is invalid', summary, conclusion: 'failure' };
 }

@@ -1,9 +1,9 @@
 /** What only a merged pull request is told about its release. */
+import { say } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
-import { commentFlags } from '../text/comment-flags.ts';
-import { code } from '../text/escape.ts';
+import { code, message } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { readIn, type ShownReport } from '../text/shown-report.ts';
 import type { Comment } from './comment.ts';
 import { renderInvalidPolicy } from './policy-check.ts';
 
@@ -22,12 +22,17 @@ export function replacedNote(
 }
 
 /** A release never deletes, so a revert that removes a resource from the plan is green and changes nothing. */
-export function orphansNote({ status, drift, environment, plan, amongPlans }: ShownReport): string {
+export function orphansNote(report: ShownReport): string {
+  const { status, drift, reader } = readIn('comment', report);
   const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
   if (status !== 'complete' || orphans === 0) return '';
   const [are, them] = orphans === 1 ? ['is', 'it'] : ['are', 'them'];
-  const flags = commentFlags({ environment, plan: plan.path, amongPlans: amongPlans === true });
-  return `**${count(orphans, 'resource')} ${are} no longer in the plan but may still be live**, as listed under Drift. To remove ${them}, comment ${code(`/lockkeeper prune --all${flags}`, 1000)} here, unless that list names another step.`;
+  const prune = say(reader, {
+    verb: 'prune-all',
+    to: `remove ${them}`,
+    how: 'here, unless that list names another step',
+  });
+  return `**${count(orphans, 'resource')} ${are} no longer in the plan but may still be live**, as listed under Drift. ${message(prune)}`;
 }
 
 export function renderInvalidPolicyComment(commit: string, problem: Problem): Comment {

@@ -1,3 +1,4 @@
+import { anyReader } from '../../advice/reader.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { policyPath } from '../../policy/policy-file.ts';
@@ -13,7 +14,7 @@ const name = 'lockkeeper / policy';
 /** Renders a failed check that lists the policy's errors and their positions. */
 export function renderInvalidPolicy(broken: Problem): Check {
   const all = everyProblem(broken);
-  const rows = all.map((problem) => `- ${problemText(problem)}`);
+  const rows = all.map((problem) => `- ${problemText(problem, anyReader)}`);
   const { text, left } = shorten([listBlock(rows, 'error')], MAX_SUMMARY_BYTES);
   const cut = left.length === 0 ? '' : `\nOmitted for length: ${left.join(', ')}.\n`;
   const summary = `${code(policyPath)} on the default branch is invalid, so no runs were started. Fix it on that branch, then re-run this check.\n${text}${cut}`;

@@ -1,5 +1,5 @@
+import { readerAt, type Topic } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { CommandContext } from '../../model/run/complete-commands.ts';
 import { code, prose } from '../text/escape.ts';
 import { problemText } from './sections.ts';
 
@@ -13,7 +13,7 @@ export interface RefusedCommand {
   /** The installation name for suggested commands. */
   readonly installation?: string | undefined;
   /** The scope, run or line that the command was about, if known. */
-  readonly about?: CommandContext;
+  readonly about?: Topic;
   /** Set if the refusal applies to only one plan and environment. */
   readonly place?: { readonly plan: { readonly path: string }; readonly environment: string } | undefined;
 }
@@ -23,6 +23,7 @@ export function refusedCommandText(
   { author, asked, problem, installation, about, place }: RefusedCommand,
   onPullRequest: boolean,
 ): string {
+  const reader = readerAt({ mode: 'installation', installation }, onPullRequest ? 'comment' : 'check', about);
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';
-  return `⛔ ${prose(author)}’s ${code(asked)} was not accepted${where}.\n\n- ${problemText(problem, { ...about, installation, comments: onPullRequest ? 'run' : undefined })}\n`;
+  return `⛔ ${prose(author)}’s ${code(asked)} was not accepted${where}.\n\n- ${problemText(problem, reader)}\n`;
 }

@@ -3,7 +3,7 @@ import { approversText, missingApprovalsText, offersChannel, shortDigest } from 
 import { code, prose } from '../text/escape.ts';
 import { formatUtc } from '../text/labels.ts';
 import { reviewTexts } from '../text/review-text.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { channelInstructions } from './approval-sections.ts';
 
 /** Slack and the dashboard show only releases. */
@@ -26,7 +26,7 @@ function instructions(report: ShownReport): string[] {
   const channels = previewChannels.filter((channel) => offersChannel(report, channel));
   const missing = missingApprovalsText(request);
   return [
-    channelInstructions(channels, digest, report.installation),
+    channelInstructions(channels, readIn('check', report).reader),
     `Approvers: ${prose(approversText(request))}`,
     ...(missing === undefined ? [] : [`Still needed: ${prose(missing)}`]),
     `Expires ${formatUtc(request.expiresAt)}. A push, another base branch, reopening or a re-run withdraws every decision`,

@@ -1,9 +1,11 @@
-import { codes } from '../../errors/codes.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { type Reader } from '../../advice/reader.ts';
+import { driftMessage, readerOfRunProblem } from '../../advice/report.ts';
+import { say } from '../../advice/sentences.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
-import { completeCommands } from '../../model/run/complete-commands.ts';
 import {
   excludedStackNote,
   isSkippedStack,
@@ -13,6 +15,7 @@ import {
 } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { isLinkable } from '../../plan/preview-address.ts';
+import { expirySteps } from '../text/approval-text.ts';
 import { consolePage, diffPage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { countOf, groupDrift } from '../text/group-changes.ts';
@@ -26,14 +29,13 @@ import {
   sentence,
   standaloneDriftMessage,
   statusStyles,
-  undoCommand,
+  undoStep,
 } from '../text/labels.ts';
 import { failedLines, isProblemOf } from '../text/outcome.ts';
 import { countByChangeType, groupedChanges, lineChanges } from '../text/planned-changes.ts';
 import { releaseTexts } from '../text/promotion.ts';
-import { expiryHints, type Place, placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import type { Block } from '../text/shorten.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { type ReadReport } from '../text/shown-report.ts';
 import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
 import { isToolLine, isWide, valuesHintSentences } from '../text/values-hint.ts';
 import { changeText, lineDetails } from './line-details.ts';
@@ -44,25 +46,28 @@ export function listBlock(items: readonly string[], noun: string, rank = 0, head
 }
 
 /** Comes first, so that nobody takes a partial release for a whole one. */
-export function selectionSection(report: ShownReport): Block {
-  const say = (text: string): string => message(qualifyCommands(text, placeOf(report)));
-  const items = releaseTexts(report, code, say).map((text) => `- ${text}`);
+export function selectionSection(report: ReadReport): Block {
+  const items = releaseTexts(report, code, message).map((text) => `- ${text}`);
   return { ...listBlock(items, 'selection note'), share: 1 / 4 };
 }
 
 /** Lists errors with their hints, run-level errors first. */
-export function problemsSection(report: ShownReport): Block {
+export function problemsSection(report: ReadReport): Block {
   const bad = failedLines(report);
   const ofRun = report.problem
     ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
     : [];
-  const format = (problem: Problem) => problemText(problem, placeOf(report));
+  const format = (problem: Problem, line: string) => problemText(problem, { ...report.reader, line });
   const ofLines = bad.map(
     (line) =>
-      `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}${pageLink(consolePage(report, report.run, line.id), ' ')}`,
+      `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem, line.id)}` : '.'}${pageLink(consolePage(report, report.run, line.id), ' ')}`,
   );
-  const hints = expiryHints(report).map((hint) => `- ${message(hint)}`);
-  const items = [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines, ...hints];
+  const hints = expirySteps(report).map((step) => `- ${message(say(report.reader, step))}`);
+  const items = [
+    ...ofRun.map((problem) => `- ${problemText(problem, readerOfRunProblem(report, report.reader))}`),
+    ...ofLines,
+    ...hints,
+  ];
   return { ...listBlock(items, 'error'), share: 2 / 3 };
 }
 
@@ -76,11 +81,9 @@ export const notUndoneSection = (report: RunReport): Block =>
   );
 
 /** Lists the changes that a run applied before it ended early. */
-export const alreadyAppliedSection = (report: ShownReport): Block =>
+export const alreadyAppliedSection = (report: ReadReport): Block =>
   list(
-    report.rollback
-      ? '**Already applied.**'
-      : `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, placeOf(report)))}:`,
+    report.rollback ? '**Already applied.**' : `**Already applied.** ${message(say(report.reader, undoStep))}`,
     report.stays ?? [],
     (n) => count(n, 'applied resource'),
     1,
@@ -93,6 +96,14 @@ export const keptSection = (report: RunReport): Block =>
     report.kept,
     (n) => count(n, 'kept resource'),
     3,
+  );
+
+/** What to do about the lists above. */
+export const nextSection = ({ next = [], reader }: ReadReport): Block =>
+  listBlock(
+    next.map((step) => `- ${message(say(reader, step), maxHintLength)}`),
+    'next step',
+    1,
   );
 
 export function linesTable(report: RunReport): Block {
@@ -124,8 +135,9 @@ function plannedStyle(line: LineReport, report: RunReport): Pick<StatusStyle, 'g
 const planned: ReadonlySet<LineReport['status']> = new Set(['create', 'update', 'delete', 'adopt']);
 
 /** Lists the resources that differ from the ledger. */
-export function driftSection(report: RunReport): Block {
-  const row = (item: DriftItem) => {
+export function driftSection(report: ReadReport): Block {
+  const row = (found: DriftItem) => {
+    const item = { ...found, message: driftMessage(found, report.reader) };
     const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${code(item.line)})`];
     if (whole !== undefined) return `- ${message(whole)}${where}.`;
     return `- ${code(item.resource.label ?? item.resource.key)} ${driftLabels[item.kind]}${where}: ${message(item.message)}`;
@@ -154,10 +166,8 @@ export function previewsSection({ previews = [] }: RunReport): Block {
 const previewLink = ({ url, commitUrl }: PreviewAddress): string =>
   `<${url}>${isLinkable(commitUrl) ? ` ([this commit](${commitUrl}))` : ''}`;
 
-export function warningsSection(report: ShownReport): Block {
-  const items = report.warnings.map(
-    (warning) => `- ${problemText(warning, { ...placeOf(report), comments: undefined })}`,
-  );
+export function warningsSection(report: ReadReport): Block {
+  const items = report.warnings.map((warning) => `- ${problemText(warning, report.reader)}`);
   return listBlock(items, 'warning', 4, '\n**Warnings**\n');
 }
 
@@ -174,7 +184,7 @@ export function detailsSection(report: RunReport): Block {
 }
 
 /** Where to read the values that the details leave out. */
-export function valuesNote(report: ShownReport): Block {
+export function valuesNote(report: ReadReport): Block {
   const items = valuesHintSentences(report).map((text) => `${message(text)}${pageLink(diffPage(report), ' ')}`);
   return listBlock(items, 'hint', 1);
 }
@@ -199,10 +209,10 @@ const named = ({ changes }: LineReport): string => `${count(changes.length, 'res
 const maxHintLength = 2000;
 
 /** Formats a problem with its next step. */
-export function problemText(problem: Problem, place: Place = {}): string {
+export function problemText(problem: Problem, reader: Reader): string {
   const { file, line, column } = problem.at ?? {};
   const at = file === undefined ? '' : ` at ${code(`${file}:${line}:${column}`)}`;
-  return `**${problem.code}**${at}: ${message(sentence(completeCommands(problem.message, place)))} **Next:** ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, place), maxHintLength)}`;
+  return `**${problem.code}**${at}: ${message(sentence(problem.message))} **Next:** ${message(hintOf(problem, reader), maxHintLength)}`;
 }
 
 function list(title: string, entries: readonly string[], left: Block['left'], rank: number): Block {

@@ -1,4 +1,4 @@
-import { codes } from '../../errors/codes.ts';
+import { hintOf } from '../../advice/problem.ts';
 import { codec } from '../../json/codec.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LineReport, PlanStale, ReportedDecision, RunReport } from '../../model/run/report.ts';
@@ -103,7 +103,7 @@ function blockOf(report: RunReport, lines: readonly LineReport[], hints: boolean
     commit: short(commit),
     managed,
     ...(report.selection && { only: report.selection.only.slice(0, 10).map((line) => line.slice(0, 64)) }),
-    ...(problem ? { code: problem.code, hint: short(problem.hint ?? codes[problem.code].hint) } : {}),
+    ...(problem ? { code: problem.code, hint: short(hintOf(problem)) } : {}),
     ...approvalFields(report, short),
     lines: lines.map((line) => stateOf(line, hints)),
     omitted: report.lines.length - lines.length,
@@ -156,6 +156,6 @@ function stateOf({ id, status, problem, waitingFor, waitingOn }: LineReport, hin
     status,
     ...(problem ? { code: problem.code } : {}),
     ...definedFields({ waitingFor, waitingOn }),
-    ...(problem && hints ? { hint: problem.hint ?? codes[problem.code].hint } : {}),
+    ...(problem && hints ? { hint: hintOf(problem) } : {}),
   };
 }

@@ -1,3 +1,4 @@
+import { say } from '../../advice/sentences.ts';
 import { clusterNotes, type PlanStale, type RunReport, setupNote } from '../../model/run/report.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isGuardWarning } from '../../policy/guards/doubt.ts';
@@ -7,7 +8,7 @@ import {
   approversText,
   blockingFreeze,
   changedValueTexts,
-  freezeConsequenceText,
+  freezeAdvice,
   missingApprovalsText,
   offersChannel,
   orphanNames,
@@ -26,10 +27,9 @@ import { effectOf, removalOf } from '../text/outcome.ts';
 import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { isDestructive, listedChanges, type PlannedChange } from '../text/planned-changes.ts';
 import { releaseTexts } from '../text/promotion.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
 import { carriedTexts, onlyDifference } from '../text/review-text.ts';
 import { reviewTexts } from '../text/ruling-text.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
 import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
@@ -85,7 +85,7 @@ export const buttonIds = { approve: 'lockkeeper-approve', reject: 'lockkeeper-re
 
 /** Renders an open approval request: the changes, expiry, approvers and buttons. Deterministic. */
 export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
-  const report = onlyDifference(whole);
+  const report = readIn('slack', onlyDifference(whole));
   const planned = listedChanges(report);
   const shown = rowsOf(planned).slice(0, maxCardRows);
   const left = countOf(planned.slice(shown.length));
@@ -100,7 +100,7 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
         `${blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${cardTitle(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`}\n${sourceLine(report, card)}\n${counts}${slackPageLink(requestPage(report), '\n')}`,
         card.id,
       ),
-      ...releaseTexts(report).map((text) => context(mrkdwn(text, 500))),
+      ...releaseTexts(report).map((text) => context(message(text, 500))),
       ...(leftOut === undefined ? [] : [section(`❌ *Some lines are left out.* ${mrkdwn(leftOut, 2500)}`)]),
       ...overwriteBlocks(report),
       ...carriedBlocks(report),
@@ -119,7 +119,7 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
       ...(report.frozen
         ? [
             context(
-              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), { installation: report.installation }), 600)}`,
+              `🧊 ${message(freezeText(report.frozen), 400)} ${message(say(report.reader, ...freezeAdvice(report)), 600)}`,
             ),
           ]
         : []),
@@ -139,8 +139,8 @@ function overwriteBlocks({ overwrites }: RunReport): ChatBlock[] {
   return sections([`⚠️ *${overwritesTitle(overwrites.length)}*`, ...rows]);
 }
 
-function carriedBlocks(report: ShownReport): ChatBlock[] {
-  const texts = carriedTexts(report).map((text) => qualifyCommands(text, { installation: report.installation }));
+function carriedBlocks(report: ReadReport): ChatBlock[] {
+  const texts = carriedTexts(report);
   const more = texts.length > maxListed ? ['…and more. See the check run.'] : [];
   return texts.length === 0 ? [] : [context(...texts.slice(0, maxListed).map((text) => message(text, 600)), ...more)];
 }

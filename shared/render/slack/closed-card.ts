@@ -1,13 +1,16 @@
 /** Slack cards for closed approval requests. They keep the list of changes but cannot be decided. */
 
 import { type RollbackTarget, rollbackButtonId } from '../../../events/slack.ts';
-import { codes } from '../../errors/codes.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { anyReader, type Reader } from '../../advice/reader.ts';
+import { readerOfRunProblem } from '../../advice/report.ts';
+import { say } from '../../advice/sentences.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { decisionTexts } from '../text/approval-text.ts';
+import { decisionTexts, expirySteps } from '../text/approval-text.ts';
 import { consolePage } from '../text/console-page.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
@@ -20,9 +23,8 @@ import {
   withGroupedChanges,
 } from '../text/planned-changes.ts';
 import { promotionTexts } from '../text/promotion.ts';
-import { expiryHints, qualifyReport } from '../text/qualify-commands.ts';
 import { rollbackOffer } from '../text/rollback-offer.ts';
-import type { ShownReport } from '../text/shown-report.ts';
+import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
 import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
@@ -90,14 +92,17 @@ export function invalidPolicyCard(
   const source = `${mrkdwn(`${owner}/${name}`, 200)}, commit ${link(`${card.repositoryUrl}/commit/${commit}`, commit.slice(0, 7))}`;
   return {
     text: fallback(`${owner}/${name}: ${title}.`),
-    blocks: [section(`❌ *${title}*\n${source}`, card.id), ...problemSections(everyProblem(problem).map(problemText))],
+    blocks: [
+      section(`❌ *${title}*\n${source}`, card.id),
+      ...problemSections(everyProblem(problem).map((each) => problemText(each, anyReader))),
+    ],
   };
 }
 
 /** Replaces the card of a run that has no report, because its own item is damaged. */
-export const damagedRunCard = (id: string, problem: Problem): ChatMessage => ({
+export const damagedRunCard = (id: string, problem: Problem, reader: Reader): ChatMessage => ({
   text: 'Stopped, the run is damaged.',
-  blocks: [section('❌ *Stopped, the run is damaged*', id), ...problemSections([problemText(problem)])],
+  blocks: [section('❌ *Stopped, the run is damaged*', id), ...problemSections([problemText(problem, reader)])],
 });
 
 /** Replaces a duplicate card that was posted when Slack's response was lost. */
@@ -109,11 +114,12 @@ export const duplicateCard = (id: string): ChatMessage => ({
 });
 
 function closed(
-  report: ShownReport,
+  given: ShownReport,
   card: CardContext,
   { glyph, title }: { readonly glyph: string; readonly title: string },
   rows: readonly string[],
 ): ChatMessage {
+  const report = readIn('slack', given);
   const shown = rowsThatFit(rows, maxCardRows, maxLength.rows);
   const left = rows.length - shown.length;
   const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
@@ -122,8 +128,8 @@ function closed(
     text: fallback(`${report.environment} of ${nameOf(report)}: ${title}.`),
     blocks: [
       section(`${glyph} *${mrkdwn(report.environment, 60)}: ${mrkdwn(title)}*\n${sourceLine(report, card)}`, card.id),
-      ...problems(qualifyReport(report, false)),
-      ...promotionTexts(report).map((text) => context(mrkdwn(text, 500))),
+      ...problems(report),
+      ...promotionTexts(report).map((text) => context(message(text, 500))),
       ...sections([...shown, ...more]),
       ...sections(rowsThatFit(decided, maxItems.decisions, maxLength.decisions)),
       context(footer(report, card)),
@@ -154,17 +160,21 @@ function resultRows(line: LineReport, report: ShownReport): { readonly text: str
 }
 
 /** The errors of the run and its lines, with hints. */
-function problems(report: ShownReport): ChatBlock[] {
+function problems(report: ReadReport): ChatBlock[] {
   const bad = failedLines(report);
   const own = report.problem
     ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
     : [];
   const opens = (line: string): string => slackPageLink(consolePage(report, report.run, line), '\n');
   const ofLines = bad.flatMap(({ id, problem }) =>
-    problem ? [`${code(id, 60)} ${problemText(problem)}${opens(id)}`] : [],
+    problem ? [`${code(id, 60)} ${problemText(problem, { ...report.reader, line: id })}${opens(id)}`] : [],
   );
-  const hints = expiryHints(report).map((hint) => message(hint));
-  return problemSections([...own.map((problem) => problemText(problem)), ...ofLines, ...hints]);
+  const hints = [...expirySteps(report), ...(report.next ?? [])].map((step) => message(say(report.reader, step), 1000));
+  return problemSections([
+    ...own.map((problem) => problemText(problem, readerOfRunProblem(report, report.reader))),
+    ...ofLines,
+    ...hints,
+  ]);
 }
 
 function problemSections(all: readonly string[]): ChatBlock[] {
@@ -173,5 +183,5 @@ function problemSections(all: readonly string[]): ChatBlock[] {
   return sections([...shown, ...more]);
 }
 
-const problemText = (problem: Problem): string =>
-  `${code(problem.code)} ${message(problem.message, 300)}\n*Next:* ${message(problem.hint ?? codes[problem.code].hint, 1000)}`;
+const problemText = (problem: Problem, reader: Reader): string =>
+  `${code(problem.code)} ${message(problem.message, 300)}\n*Next:* ${message(hintOf(problem, reader), 1000)}`;

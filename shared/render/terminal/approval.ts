@@ -1,5 +1,7 @@
+import { commandOf } from '../../advice/command.ts';
+import { type Step } from '../../errors/advice.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { freezeText, hotfixCommand } from '../../store/freezes/active-freeze.ts';
+import { freezeText } from '../../store/freezes/active-freeze.ts';
 import {
   approvalsText,
   blockingFreeze,
@@ -13,6 +15,7 @@ import {
 import { plain } from '../text/escape.ts';
 import { formatUtc } from '../text/labels.ts';
 import { leftOutText } from '../text/left-out.ts';
+import { type ReadReport } from '../text/shown-report.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
 import { wrap } from '../text/wrap.ts';
 
@@ -22,15 +25,13 @@ export interface ApprovalDisplayOptions {
   readonly goesOn?: string;
   /** Describes who can approve. */
   readonly decides?: string;
-  /** Adds the flags that the user needs to the commands in a text. */
-  readonly asTyped: (text: string) => string;
 }
 
 /** A labeled row. Commands are never wrapped. */
 type Row = readonly [name: string, text: string, command?: 'command'];
 
 /** Renders an open approval request and the commands to approve or reject it. */
-export function approvalRequestRows(report: RunReport, options: ApprovalDisplayOptions, width: number): string[] {
+export function approvalRequestRows(report: ReadReport, options: ApprovalDisplayOptions, width: number): string[] {
   const { approvalRequest } = report;
   if (report.status !== 'awaiting' || !approvalRequest) return [];
   const earlier =
@@ -50,9 +51,9 @@ export function approvalRequestRows(report: RunReport, options: ApprovalDisplayO
 }
 
 function rowsOf(
-  report: RunReport,
+  report: ReadReport,
   request: NonNullable<RunReport['approvalRequest']>,
-  { commands, goesOn, decides, asTyped }: ApprovalDisplayOptions,
+  { commands, goesOn, decides }: ApprovalDisplayOptions,
 ): Row[] {
   const { frozen, done = [] } = report;
   const kept = blockingFreeze(report);
@@ -71,9 +72,7 @@ function rowsOf(
     ...(unreleased?.rejections ?? []).map((text): Row => ['Rejected', text]),
     decides !== undefined && !kept ? ['Approver', decides] : undefined,
     approved !== undefined && !needsNobody(report) ? ['Approved', approved] : undefined,
-    ...(frozen
-      ? frozenRows(report, frozen, kept ? goesOn : undefined, (command) => asTyped(`\`${command}\``).slice(1, -1))
-      : []),
+    ...(frozen ? frozenRows(report, frozen, kept ? goesOn : undefined) : []),
     commands && !kept ? ['Approve', commands.approve, 'command'] : undefined,
     commands && !kept ? ['Reject', commands.reject, 'command'] : undefined,
   ];
@@ -81,18 +80,14 @@ function rowsOf(
 }
 
 /** Describes the freeze and, for an approved plan, the commands that end the wait. */
-function frozenRows(
-  report: RunReport,
-  frozen: NonNullable<RunReport['frozen']>,
-  goesOn: string | undefined,
-  typed: (command: string) => string,
-): Row[] {
-  const { approvalRequest, run } = report;
+function frozenRows(report: ReadReport, frozen: NonNullable<RunReport['frozen']>, goesOn: string | undefined): Row[] {
+  const { approvalRequest, reader } = report;
+  const typed = (step: Step): string => commandOf(step, reader);
   if (frozen.window)
     return [
       ['Window', freezeText(frozen)],
       ['Next', (frozen.window.opens && goesOn) ?? windowConsequenceText(frozen)],
-      ['Hotfix', typed(hotfixCommand(run)), 'command'],
+      ['Hotfix', typed({ verb: 'hotfix' }), 'command'],
     ];
   const then: Row[] = expiresDuringFreeze(report)
     ? [
@@ -100,15 +95,15 @@ function frozenRows(
           'Next',
           `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`,
         ],
-        ['', typed(`lockkeeper run retry ${run.slice(0, 12)}`), 'command'],
+        ['', typed({ verb: 'retry' }), 'command'],
       ]
     : [['Next', goesOn ?? 'Approved changes wait until the freeze ends.']];
   const ways: Row[] = blockingFreeze(report)
     ? [
-        ['Unfreeze', typed(`lockkeeper env unfreeze ${frozen.environment}`), 'command'],
+        ['Unfreeze', typed({ verb: 'unfreeze', scope: { environment: frozen.environment } }), 'command'],
         approvalRequest?.required === 0
-          ? ['Cancel', typed(`lockkeeper run cancel ${run.slice(0, 12)}`), 'command']
-          : ['Withdraw', typed(`lockkeeper run withdraw ${shortDigest(approvalRequest?.digest ?? '')}`), 'command'],
+          ? ['Cancel', typed({ verb: 'cancel' }), 'command']
+          : ['Withdraw', typed({ verb: 'withdraw' }), 'command'],
       ]
     : [];
   return [['Frozen', freezeText(frozen)], ...then, ...ways];

@@ -1,5 +1,7 @@
 /** Terminal output for a stored plan and for a comparison of two plans. Shows only values that the approval request showed. */
 
+import { anyReader, type Reader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
 import type { PlanComparison, ResourceComparison } from '../../model/approval/compare-plans.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
 import type { Action, Effect, PathEffect } from '../../model/approval/effect.ts';
@@ -11,7 +13,7 @@ import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
 import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
-import { rollbackTexts } from '../text/rollback-text.ts';
+import { rollbackAdvice } from '../text/rollback-text.ts';
 import { selectionTexts } from '../text/selection.ts';
 import { sideText } from '../text/side.ts';
 import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
@@ -42,7 +44,7 @@ const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> &
  */
 export function planText(
   plan: PlanWithRequests,
-  paint: Painter,
+  { paint, reader = anyReader }: { readonly paint: Painter; readonly reader?: Reader },
   closedOutcome?: (run: string, q: number) => string | undefined,
   diffFollows = false,
 ): string {
@@ -53,7 +55,7 @@ export function planText(
   const rows = [
     `Plan ${shortDigest(digest)} of ${document.kind ? `a ${document.kind}` : plain(document.plan.path)} in ${plain(document.environment)}, scope ${plain(document.scope)}, commit ${plain(document.commit.slice(0, 7))}`,
     ...selectionTexts(plan.shown?.selection ?? document.selection).map((text) => `  ${text}`),
-    ...(plan.shown ? rollbackTexts(plan.shown) : []).map((text) => `  ${plain(text)}`),
+    ...(plan.shown ? rollbackAdvice(plan.shown) : []).map((advice) => `  ${plain(say(reader, ...advice))}`),
     `  Digest   ${digest}`,
     `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
     `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,

@@ -1,3 +1,9 @@
+import { commandOf } from '../../advice/command.ts';
+import { anyReader, type Reader } from '../../advice/reader.ts';
+import { driftMessage, readerOfRunProblem } from '../../advice/report.ts';
+import { say, sentencesOf } from '../../advice/sentences.ts';
+import { topicOfReport } from '../../advice/topic.ts';
+import { type Advice, adviceFrom } from '../../errors/advice.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
@@ -12,7 +18,7 @@ import {
   lineStyle,
   lineType,
   standaloneDriftMessage,
-  undoCommand,
+  undoStep,
 } from '../text/labels.ts';
 import { instructionLines } from '../text/manual-steps.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
@@ -20,16 +26,18 @@ import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
 import { previewText } from '../text/preview-state.ts';
 import { releaseTexts } from '../text/promotion.ts';
 import { carriedTexts, onlyDifference, reviewTexts } from '../text/review-text.ts';
+import { type ReadReport, readIn } from '../text/shown-report.ts';
 import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
-import { isToolLine, summaryHint, type ValuesHint, valuesHint } from '../text/values-hint.ts';
+import { isToolLine, summaryHint, valuesHint } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';
 import { type ApprovalDisplayOptions, approvalRequestRows } from './approval.ts';
 import { allChangeRows, summaryChangeRows } from './change-rows.ts';
 import { type Painter, painter } from './paint.ts';
 import { rulingRows } from './ruling.ts';
-import { problemRows, problemText } from './terminal-problem.ts';
+import { problemRows, problemText, sentenceRows } from './terminal-problem.ts';
 
-export interface TerminalOptions extends Partial<ApprovalDisplayOptions> {
+export interface TerminalOptions extends ApprovalDisplayOptions {
+  readonly reader?: Reader;
   readonly colour: boolean;
   /** The wrap width in columns. Values and commands are never split. */
   readonly width: number;
@@ -48,13 +56,13 @@ export function renderTerminal(
     colour,
     width,
     columns = Number.POSITIVE_INFINITY,
-    asTyped = (text) => text,
+    reader = { ...anyReader, ...topicOfReport(whole) },
     listsUnmanaged,
     listsAll,
     ...approval
   }: TerminalOptions,
 ): string {
-  const report = onlyDifference(whole);
+  const report = readIn('terminal', { ...onlyDifference(whole), reader });
   const { overwrites = [] } = report;
   const paint = painter(colour);
   const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
@@ -65,42 +73,41 @@ export function renderTerminal(
       '  ',
       columns,
     ),
-    ...releaseTexts(report, plain, (text) => plain(asTyped(text))).flatMap((text) => wrap(text, '  ', columns)),
+    ...releaseTexts(report).flatMap((text) => wrap(text, '  ', columns)),
     ...verdictTexts(report, paint, columns),
-    ...carriedTexts(report).flatMap((text) => wrap(plain(asTyped(text)), '  ', width)),
+    ...carriedTexts(report).flatMap((text) => wrap(plain(text), '  ', width)),
     ...previewRows(report),
     ...(report.lines.length > 0 ? [''] : []),
     ...report.lines.flatMap((line) => lineText(line, changeRows(line), report, widest, paint, width)),
-    ...hintRows(listsAll ? undefined : summaryHint(report), asTyped, width),
-    ...hintRows(valuesHint(report), asTyped, width),
+    ...adviceRows(listsAll ? [] : summaryHint(report), reader, width),
+    ...adviceRows(valuesHint(report), reader, width),
     ...section(
       stopsHeading(report),
       (report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
       width,
     ),
     ...todoTexts(report),
-    ...section('Recovery', recoveryTexts(report).map(asTyped), width),
-    ...section('Drift', driftTexts(listsAll ? report.drift : groupDrift(report.drift, isToolLine)), width),
-    ...(listsUnmanaged ? unmanagedList(report, width) : unmanagedCount(report, asTyped)),
+    ...section('Recovery', recoveryTexts(report), width),
+    ...section('Drift', driftTexts(listsAll ? report.drift : groupDrift(report.drift, isToolLine), reader), width),
+    ...(listsUnmanaged ? unmanagedList(report, width) : unmanagedCount(report)),
     ...section(
       report.rollback ? 'Written before the failure' : 'Not undone (these updates remain in effect)',
       report.notUndone,
       width,
     ),
+    ...section('Already applied', report.stays ?? [], width),
+    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed here' : 'Kept', report.kept, width),
+    ...adviceRows(adviceFrom(report.stays && !report.rollback && undoStep, ...(report.next ?? [])), reader, width),
+    ...rulingRows(report, paint, width, listsAll),
     ...section(
-      report.rollback
-        ? 'Already applied'
-        : asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`),
-      report.stays ?? [],
+      'Warnings',
+      report.warnings.map((warning) => problemText(warning, reader)),
       width,
     ),
-    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed here' : 'Kept', report.kept, width),
-    ...rulingRows(report, paint, width, listsAll),
-    ...section('Warnings', report.warnings.map(problemText), width),
     ...section('Decisions', decisionTexts(report), width),
     ...ownProblems(report).flatMap((problem, at) => [
       ...(at === 0 ? [''] : []),
-      ...problemRows(problem, '  ', width, `${paint('bad', '!')} `),
+      ...problemRows(problem, readerOfRunProblem(report, reader), '  ', width, `${paint('bad', '!')} `),
     ]),
     ...section('Approval on the pull request', reviewTexts(report), width),
     ...previewStateRows(report, width),
@@ -109,7 +116,7 @@ export function renderTerminal(
       overwriteTexts(overwrites, listsAll ? overwrites.length : maxOverwrites),
       width,
     ),
-    ...approvalRequestRows(report, { ...approval, asTyped }, width),
+    ...approvalRequestRows(report, approval, width),
     '',
     ...wrap(`${outcomeOf(whole).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
   ];
@@ -123,16 +130,8 @@ function previewStateRows({ previewState }: RunReport, width: number): string[] 
   return text === '' ? [] : ['', ...wrap(text, '', width)];
 }
 
-/** Each command has a row of its own, so that it can be copied. */
-function hintRows(hint: ValuesHint | undefined, asTyped: ApprovalDisplayOptions['asTyped'], width: number): string[] {
-  return hint
-    ? [
-        '',
-        ...wrap(hint.text, '', width),
-        ...hint.commands.map((command) => `  ${plain(asTyped(command).slice(1, -1))}`),
-      ]
-    : [];
-}
+const adviceRows = (advice: Advice, reader: Reader, width: number): string[] =>
+  advice.length === 0 ? [] : ['', ...sentenceRows(sentencesOf(advice, reader), '', width)];
 
 function stopsHeading(report: RunReport): string {
   if (report.stops?.every(({ waited }) => waited)) return 'Planned in stages';
@@ -165,13 +164,13 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
 }
 
 /** Renders manual steps. Instructions are not wrapped, because they can contain commands. */
-function todoTexts(report: RunReport): string[] {
+function todoTexts(report: ReadReport): string[] {
   return report.lines.flatMap(({ id, manual }) => {
     if (!manual) return [];
     const undoing = manual.action === 'undo' ? 'Undo: ' : '';
     const seen = manual.observable ? ' (unless detected automatically)' : '';
     const then = acceptsConfirmation(report)
-      ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper run confirm ${id}`)}`]
+      ? [`  When done${seen}, run: ${plain(commandOf({ verb: 'confirm', line: id }, report.reader))}`]
       : [];
     const heading = `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`;
     return ['', heading, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
@@ -189,7 +188,7 @@ const managedText = ({ kind, managed }: RunReport): string =>
 function lineText(
   line: LineReport,
   changes: readonly string[],
-  report: RunReport,
+  report: ReadReport,
   widest: number,
   paint: Painter,
   width: number,
@@ -207,7 +206,9 @@ function lineText(
     first,
     ...changes,
     ...noteTexts(line, width),
-    ...(line.problem && !isShownAsManualStep(line, report) ? problemRows(line.problem, '    ', width) : []),
+    ...(line.problem && !isShownAsManualStep(line, report)
+      ? problemRows(line.problem, { ...report.reader, line: line.id }, '    ', width)
+      : []),
   ];
 }
 
@@ -221,7 +222,7 @@ const noteTexts = ({ notes }: LineReport, width: number): string[] =>
   );
 
 /** Describes a recovery: its source receipt, each line's result and anything skipped. */
-function recoveryTexts({ recovery }: RunReport): string[] {
+function recoveryTexts({ recovery, reader }: ReadReport): string[] {
   if (!recovery) return [];
   const { from, skipped, lines, head, lease, dry } = recovery;
   const verbs = {
@@ -240,14 +241,15 @@ function recoveryTexts({ recovery }: RunReport): string[] {
     ),
     ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
     ...(dry && (lease || head === 'restore' || lines.some(({ does }) => does === 'restore'))
-      ? ['no changes made; run `lockkeeper state recover --yes` to restore']
+      ? [say(reader, 'No changes were made.', { verb: 'recover', flags: { yes: true }, to: 'restore' })]
       : []),
   ];
 }
 
-const driftTexts = (drift: RunReport['drift']): string[] =>
+const driftTexts = (drift: RunReport['drift'], reader: Reader): string[] =>
   drift
     .filter((item) => !isUnmanaged(item))
+    .map((item) => ({ ...item, message: driftMessage(item, reader) }))
     .map((item) => {
       const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
       return whole === undefined
@@ -259,9 +261,9 @@ const driftTexts = (drift: RunReport['drift']): string[] =>
 const previewRows = ({ previews = [] }: RunReport): string[] =>
   previews.map(({ line, url }) => `Preview${previews.length > 1 ? ` (${plain(line)})` : ''}: ${plain(url)}`);
 
-function unmanagedCount({ drift }: RunReport, asTyped: ApprovalDisplayOptions['asTyped']): string[] {
+function unmanagedCount({ drift, reader }: ReadReport): string[] {
   const unmanaged = drift.filter(isUnmanaged);
-  const command = plain(asTyped('`lockkeeper plan --unmanaged`'));
+  const command = plain(`\`${commandOf({ verb: 'plan', flags: { unmanaged: true } }, reader)}\``);
   return unmanaged.length === 0 ? [] : ['', `${unmanagedText(unmanaged)}. List: ${command}`];
 }
 

@@ -1,13 +1,16 @@
 /** Approval wording shared by all renderers. These functions return plain text, which the caller must escape. */
 
+import { type Advice, type Step } from '../../errors/advice.ts';
 import type { CiReport } from '../../model/approval/decision.ts';
 import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
+import { type Freeze } from '../../model/approval/freeze.ts';
 import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { PlanStale, ReportedApprovalRequest, ReportedDecision, RunReport } from '../../model/run/report.ts';
-import { howToHotfix } from './hotfix-advice.ts';
 import { hotfixTexts } from './hotfix-text.ts';
 import { formatUtc } from './labels.ts';
 import { placeText } from './review-text.ts';
+import { type ReadReport } from './shown-report.ts';
 import { sideText } from './side.ts';
 
 export const shortDigest = (digest: string): string => digest.slice(0, 12);
@@ -84,29 +87,45 @@ export const expiresDuringFreeze = ({
   Date.parse(frozen.until) > Date.parse(approvalRequest.expiresAt);
 
 /** Explains how a freeze affects the approval request. Follows {@link freezeText}. */
-export function freezeConsequenceText(
-  report: Pick<RunReport, 'frozen' | 'approvalRequest' | 'run' | 'dashboardRequest'>,
-): string {
-  if (report.frozen?.window) {
-    const how = howToHotfix(report.approvalRequest?.channels, report.run);
-    return `${windowConsequenceText(report.frozen)}${how ? ` In an emergency, an approver can ${how}.` : ''}`;
-  }
-  if (!expiresDuringFreeze(report)) return 'Approved changes wait until the freeze ends.';
-  const { approvalRequest, frozen } = report;
-  const ends = `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}`;
-  return `${ends}. To end the freeze early, run \`lockkeeper env unfreeze ${frozen?.environment}\`. Otherwise, ${retryApprovalHint(report)}`;
+export function freezeAdvice({ frozen, approvalRequest, reader }: ReadReport): Advice {
+  if (!frozen) return [];
+  const byHand: Advice = modeOf(reader).hasTimers
+    ? []
+    : ['Nothing resumes the run by itself.', { verb: 'retry', when: 'When the wait is over' }];
+  if (frozen.window)
+    return [
+      windowConsequenceText(frozen),
+      ...byHand,
+      { verb: 'hotfix', when: 'In an emergency', through: approvalRequest?.channels },
+    ];
+  if (!expiresDuringFreeze({ frozen, ...(approvalRequest && { approvalRequest }) }))
+    return ['Approved changes wait until the freeze ends.', ...byHand];
+  return [
+    `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}.`,
+    ...outlastSteps(frozen),
+  ];
 }
+
+/** For a request that expires before the freeze ends. */
+export const outlastSteps = ({ environment }: Freeze): Step[] => [
+  { verb: 'unfreeze', scope: { environment }, to: 'end the freeze early' },
+  { verb: 'retry', when: 'Otherwise', how: 'after the freeze' },
+];
 
 export const windowConsequenceText = ({ window }: NonNullable<RunReport['frozen']>): string =>
   window?.opens
     ? 'A plan that needs no further approval waits until then, and does not expire meanwhile.'
     : 'Unless `windows` in lockkeeper.yaml changes, the request expires.';
 
-/** How to request approval again after a freeze. Continues a sentence. */
-export const retryApprovalHint = ({ run, dashboardRequest }: Pick<RunReport, 'run' | 'dashboardRequest'>): string =>
-  dashboardRequest
-    ? 'select the dashboard checkbox again after the freeze.'
-    : `run \`lockkeeper run retry ${run.slice(0, 12)}\` after the freeze.`;
+/**
+ * The next step after an approval request expired, unless the run's problem gives one, or after a rejection that every later commit would
+ * inherit. The dashboard gives it for its own requests.
+ */
+export function expirySteps({ status, decisions, problem, dashboardRequest }: RunReport): Step[] {
+  const isInherited = decisions?.some(({ verdict, from }) => verdict === 'reject' && from !== undefined);
+  const isDue = (status === 'expired' || isInherited) && !problem && !dashboardRequest;
+  return isDue ? [{ verb: 'retry', to: 'request approval again' }] : [];
+}
 
 /** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
 export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[] =>

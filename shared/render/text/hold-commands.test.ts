@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import { anyReader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import { policyFrom } from '../../policy/read.ts';
-import { liveText } from './hold-commands.ts';
+import { liftingAdvice, liveAdvice } from './hold-commands.ts';
 
 const hold = {
   environment: 'staging',
@@ -16,5 +18,18 @@ it.each([
 ])('the rollback that a hold suggests fits the plans %j', (names, command) => {
   const plans = names.map((name) => ({ name, path: `${name}.yaml` }));
   const policy = policyFrom(JSON.stringify({ version: 1, plans }));
-  expect(liveText(policy, hold)).toContain(command);
+  expect(say(anyReader, ...liveAdvice(policy, hold))).toContain(command);
+});
+
+it.each([
+  [undefined, 'run `lockkeeper env unhold staging`'],
+  [['console'], 'press Lift hold in the console'],
+  [['comment', 'check'], 'comment `/lockkeeper unhold --env staging` on any pull request'],
+  [['slack'], 'press Lift hold in Slack'],
+  [['check'], 'Approving the next release that changes something lifts the hold.'],
+])('with the channels %j, the advice for lifting a hold is: %s', (channels, advice) => {
+  const staging = { protected: true, approvers: [{ github: 'ada' }], approval_channels: channels };
+  const policy = policyFrom(JSON.stringify({ version: 1, environments: { staging } }));
+  const held = { ...hold, plan: 'main', votes: [], authors: [] };
+  expect(say({ channel: 'terminal', mode: 'installation' }, ...liftingAdvice(policy, held))).toContain(advice);
 });

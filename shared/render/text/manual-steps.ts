@@ -1,11 +1,10 @@
-import { completeCommand } from '../../model/run/complete-commands.ts';
+import { say } from '../../advice/sentences.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
-import { code, plain, preformatted, prose } from './escape.ts';
+import { code, message, plain, preformatted, prose } from './escape.ts';
 import { count } from './labels.ts';
 import { acceptsConfirmation } from './outcome.ts';
-import { flagsOfLineComment, placeOf } from './qualify-commands.ts';
 import type { Block } from './shorten.ts';
-import type { ShownReport } from './shown-report.ts';
+import { type ReadReport } from './shown-report.ts';
 
 /** The receipt holds the full instructions. */
 const maxLines = 100;
@@ -24,12 +23,12 @@ const indentOf = (row: string): number => Math.min(40, row.length - row.trimStar
  * Renders manual steps. Instructions are untrusted, so they are shown verbatim and cannot mention users, hide text, disguise links or imitate
  * Lockkeeper's output.
  */
-export function manualStepsSection(report: ShownReport): Block {
+export function manualStepsSection(report: ReadReport): Block {
   const items = report.lines.flatMap(({ id, manual }) => (manual ? [todoText(id, manual, report)] : []));
   return { head: '', items, tail: '', left: (n) => `the instructions of ${count(n, 'line')}`, rank: 0, share: 2 / 3 };
 }
 
-function todoText(line: string, manual: ManualTodo, report: ShownReport): string {
+function todoText(line: string, manual: ManualTodo, report: ReadReport): string {
   const what = manual.action === 'undo' ? 'Manual undo' : 'Manual step';
   const head = `\n✋ **${what}** for line ${code(line)}: ${prose(manual.title)}\n`;
   const body = `\n${preformatted(instructionLines(manual))}\n`;
@@ -37,12 +36,6 @@ function todoText(line: string, manual: ManualTodo, report: ShownReport): string
   if (report.started) return `${head}${body}\nThe run will wait for this step.`;
   if (report.status === 'awaiting') return `${head}${body}\nOnce the plan is approved, the run waits for this step.`;
   if (!acceptsConfirmation(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
-  const isMerged = report.comments === 'merged';
-  const comment =
-    report.state || (report.pullRequest === undefined && !isMerged)
-      ? ''
-      : `, or comment ${code(`/lockkeeper confirm ${line}${flagsOfLineComment(placeOf(report))}`, 1000)}`;
   const seen = manual.observable ? ' Each run also checks automatically whether the step is done.' : '';
-  const typed = completeCommand(manual.confirm ?? 'lockkeeper run confirm <line>', { ...placeOf(report), line });
-  return `${head}${body}\nWhen the step is done, run ${code(typed, 1000)}${comment}.${seen}`;
+  return `${head}${body}\n${message(say(report.reader, { verb: 'confirm', line, when: 'When the step is done' }))}${seen}`;
 }

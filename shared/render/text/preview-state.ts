@@ -1,3 +1,5 @@
+import { commentOf } from '../../advice/comment.ts';
+import { type Topic } from '../../advice/reader.ts';
 import type { ActivePreview, PreviewState, SkippedPreview, WithheldPreview } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { quoted } from '../../text/quoted.ts';
@@ -21,9 +23,11 @@ function stateTitle(preview: WithheldPreview, { lines }: Pick<RunReport, 'lines'
   return `${lines.length === 0 ? 'No preview' : 'Preview removed'}: ${causes[preview.reason]}`;
 }
 
+const anyPullRequest: Topic = { pullRequest: 1, takesLineComments: true };
+
 /** What counts as activity, for a reader on the pull request and for one in a terminal or job summary. */
 const activities = {
-  github: 'push a commit or comment `/lockkeeper retry`',
+  github: `push a commit or comment \`${commentOf({ verb: 'apply' }, anyPullRequest)?.comment}\``,
   cli: 'push a commit or apply the pull request again',
 } as const;
 export type PreviewReader = keyof typeof activities;

@@ -1,3 +1,4 @@
+import { say as spell } from '../../advice/sentences.ts';
 import { detailsOf } from '../../errors/details.ts';
 import { holdText } from '../../model/approval/hold.ts';
 import type { Position, Progress } from '../../model/promotion/position.ts';
@@ -8,26 +9,26 @@ import {
   successorText,
   unpushedText,
   waitText,
-  withoutTimerText,
+  withoutTimerAdvice,
 } from '../../store/promotion/waiting.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 import { plain } from './escape.ts';
-import { rollbackTexts } from './rollback-text.ts';
+import { rollbackAdvice } from './rollback-text.ts';
 import { selectionTexts } from './selection.ts';
-import type { ShownReport } from './shown-report.ts';
+import { type ReadReport, type ShownReport } from './shown-report.ts';
 
 /** Escapes a name, or a whole sentence, for the reader's surface. */
 type Quote = (text: string) => string;
 
 /** What a run covers and its place in a chain of environments. A verification's selection is not a user's. */
-export const releaseTexts = (report: ShownReport, quote: Quote = plain, say: Quote = plain): string[] => [
-  ...rollbackTexts(report).map((text) => say(text)),
+export const releaseTexts = (report: ReadReport, quote: Quote = plain, say: Quote = plain): string[] => [
+  ...rollbackAdvice(report).map((advice) => say(spell(report.reader, ...advice))),
   ...(report.promotion?.verifies === undefined ? selectionTexts(report.selection, quote) : []),
   ...promotionTexts(report, quote, say),
 ];
 
 /** Says where the commit came from, and what its outlook says of it. */
-export function promotionTexts(report: ShownReport, quote: Quote = plain, say: Quote = plain): string[] {
+export function promotionTexts(report: ReadReport, quote: Quote = plain, say: Quote = plain): string[] {
   const { outlook, promotion } = report;
   return [
     ...(promotion?.from ? [originText(promotion.from, quote)] : []),
@@ -82,7 +83,7 @@ function hereTexts(report: ShownReport, { here, holds, successor }: Outlook): st
 const withdrawnText = 'A force push removed this commit from the branch, so it is not released.';
 
 /** Says what happens to the commit in each later environment. Those with the same answer are named together. */
-function nextTexts(report: ShownReport, { next }: Outlook, quote: Quote, say: Quote): string[] {
+function nextTexts(report: ReadReport, { next }: Outlook, quote: Quote, say: Quote): string[] {
   if (report.status !== 'complete' && report.status !== 'failed') return [];
   const isUnpushed = ({ environment }: Destination): boolean =>
     report.promotion?.soak?.unpushed?.includes(environment) === true;
@@ -119,15 +120,15 @@ function soakOf(position: Position): Progress | undefined {
   return progress?.is === 'soaking' || progress?.is === 'due' || progress?.is === 'verifying' ? progress : undefined;
 }
 
-interface Reader {
-  readonly report: ShownReport;
+interface Audience {
+  readonly report: ReadReport;
   readonly quote: Quote;
   readonly say: Quote;
   readonly environments: readonly string[];
   readonly isUnpushed: boolean;
 }
 
-function destinationTexts(destination: Destination, reader: Reader): string[] {
+function destinationTexts(destination: Destination, reader: Audience): string[] {
   const { position } = destination;
   const { report, quote, environments } = reader;
   const to = names(environments, quote);
@@ -157,7 +158,7 @@ function destinationTexts(destination: Destination, reader: Reader): string[] {
   }
 }
 
-function progressTexts(progress: Progress, destination: Destination, reader: Reader): string[] {
+function progressTexts(progress: Progress, destination: Destination, reader: Audience): string[] {
   const { report, quote, say, environments } = reader;
   const to = names(environments, quote);
   const stops = `This commit does not go on to ${to}`;
@@ -169,11 +170,11 @@ function progressTexts(progress: Progress, destination: Destination, reader: Rea
     return report.status === 'failed'
       ? [`${stops}. Merge a fix, or retry ${runName(report.run, quote)}.`]
       : [`This commit no longer soaks here, so it reaches ${to} only as part of a later one.`];
-  const byHand = withoutTimerText(progress, environments.join(', '));
+  const byHand = spell(report.reader, ...withoutTimerAdvice(progress, environments.join(', ')));
   return [...(byHand ? [say(byHand)] : startTexts(destination, reader)), ...holdTexts(destination, reader)];
 }
 
-function startTexts({ isAutomatic }: Destination, { environments, quote, isUnpushed }: Reader): string[] {
+function startTexts({ isAutomatic }: Destination, { environments, quote, isUnpushed }: Audience): string[] {
   if (isAutomatic) return [];
   const to = names(environments, quote);
   return [
@@ -183,7 +184,7 @@ function startTexts({ isAutomatic }: Destination, { environments, quote, isUnpus
   ];
 }
 
-const holdTexts = ({ holds }: Destination, { say }: Reader): string[] =>
+const holdTexts = ({ holds }: Destination, { say }: Audience): string[] =>
   holds.slice(0, maxHolds).map((hold) => say(`${holdText(hold)} A release there needs a new approval.`));
 
 const maxHolds = 3;

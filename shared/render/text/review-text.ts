@@ -1,7 +1,9 @@
 /** Wording for `approve_on_pull_request`. These functions return plain text, which the caller must escape. */
 
+import { say } from '../../advice/sentences.ts';
 import type { CarrySource } from '../../model/approval/review.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
+import { type ReadReport } from './shown-report.ts';
 
 /** `plan 3f2a9c81e4d0 on pull request #12`. */
 export const placeText = ({ digest, pullRequest }: Pick<CarrySource, 'digest' | 'pullRequest'>): string =>
@@ -42,13 +44,13 @@ export function objectionTexts(
   return [...holdTexts(request), ...(request.cautions ?? []), ...(request.heldBy && of === 'release' ? [anew] : [])];
 }
 
-/** What stands against an open request, what it took over, and how it differs from an approved plan. May suggest a command. */
-export function carriedTexts({ status, approvalRequest }: Pick<RunReport, 'status' | 'approvalRequest'>): string[] {
+/** What stands against an open request, what it took over, and how it differs from an approved plan. */
+export function carriedTexts({ status, approvalRequest, reader }: ReadReport): string[] {
   if (status !== 'awaiting' || !approvalRequest) return [];
   const { difference, notes = [], digest } = approvalRequest;
   const against = objectionTexts(approvalRequest, 'release');
   if (!difference) return [...against, ...notes];
-  const whole = `Run \`lockkeeper show ${digest.slice(0, 12)}\` to see the whole plan, which your decision covers.`;
+  const whole = say(reader, { verb: 'show', digest, to: 'see the whole plan, which your decision covers' });
   return [
     ...against,
     `Only the difference from the approved ${placeText(difference)} is shown. ${whole}`,

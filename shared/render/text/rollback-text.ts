@@ -1,8 +1,9 @@
-/** What a rollback takes back and what stays. Plain text with commands in backticks: escape it for display. */
+/** What a rollback takes back and what stays. Plain text: escape it for display. */
 
+import { type Advice, type Step } from '../../errors/advice.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isWholeLine, type ReportedRollback, type Stay, type StayingLine, stayNote } from '../../model/run/rollback.ts';
-import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
 import { isToolLine } from './values-hint.ts';
@@ -46,7 +47,9 @@ function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine):
 }
 
 /** Empty for any other run. */
-export function rollbackTexts(report: RunReport): string[] {
+export const rollbackAdvice = (report: RunReport): Advice[] => rollbackItems(report).map((item) => [item]);
+
+function rollbackItems(report: RunReport): Advice {
   const { rollback, environment, lines, status } = report;
   if (!rollback) return [];
   const { from, to, stays, include } = rollback;
@@ -83,32 +86,34 @@ export function rollbackTexts(report: RunReport): string[] {
     ...(include ? [`Named with --include, and so allowed to delete or run: ${lineList(include)}.`] : []),
     ...stays.slice(0, maxStays).map(stayText),
     ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),
-    ...includeTexts(report, rollback),
-    ...ranFirstTexts(report, rollback),
-    ...(stays.some(({ reason }) => reason === 'accepted')
-      ? [`To overwrite every hand edit, run \`${rollbackCommand(report, to.commit, rollback)} --reconcile\`.`]
-      : []),
+    ...includeSteps(report, rollback),
+    ...ranFirstSteps(report, rollback),
+    ...(stays.some(({ reason }) => reason === 'accepted') ? [overwriteStep(report, rollback)] : []),
     `The next release needs approval, because a rollback holds ${environment} and any protected environment after it.`,
   ];
 }
 
+function overwriteStep(report: RunReport, rollback: ReportedRollback): Step {
+  const step = rollbackStep(report, rollback.to.commit, rollback);
+  return { ...step, flags: { ...step.flags, reconcile: true }, to: 'overwrite every hand edit' };
+}
+
 /** Never suggests a migration. */
-function includeTexts(report: RunReport, rollback: ReportedRollback): string[] {
+function includeSteps(report: RunReport, rollback: ReportedRollback): Step[] {
   const { to, stays, include = [] } = rollback;
   const line = stays.find(({ reason }) => reason === 'destructive')?.line;
   if (line === undefined) return [];
-  const command = rollbackCommand(report, to.commit, { ...rollback, include: [...include, line] });
-  return [`To take ${plain(line)} back despite that loss, run \`${command}\`.`];
+  const step = rollbackStep(report, to.commit, { ...rollback, include: [...include, line] });
+  return [{ ...step, to: `take ${plain(line)} back despite that loss` }];
 }
 
-function ranFirstTexts(report: RunReport, rollback: ReportedRollback): string[] {
+function ranFirstSteps(report: RunReport, rollback: ReportedRollback): Step[] {
   const { to, ranFirst } = rollback;
   if (!ranFirst) return [];
   const exclude = (rollback.exclude ?? []).filter((id) => !ranFirst.includes(id));
-  const command = rollbackCommand(report, to.commit, { ...rollback, include: ranFirst, exclude });
-  return [
-    `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code, it is not deployed yet: run \`${command}\`.`,
-  ];
+  const step = rollbackStep(report, to.commit, { ...rollback, include: ranFirst, exclude });
+  const when = `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code`;
+  return [{ ...step, when, to: 'deploy it' }];
 }
 
 /** The title of a rollback that has finished. */

@@ -1,21 +1,34 @@
-import type { CommandContext } from '../../model/run/complete-commands.ts';
+import type { Channel, Reader } from '../../advice/reader.ts';
+import { withStoredAdvice } from '../../advice/report.ts';
+import { topicOfReport } from '../../advice/topic.ts';
+import { type Mode, modeTraits } from '../../model/run/mode.ts';
 import type { Outlook } from '../../model/run/outlook.ts';
 import type { RunReport } from '../../model/run/report.ts';
 
-/** A report for display on GitHub or in Slack. */
+/** A report for display. */
 export interface ShownReport extends RunReport {
-  /** The installation name for suggested commands. A local run has none. */
+  /** Defaults to an installation. */
+  readonly mode?: Mode;
+  /** The installation name for advised commands. A local run has none. */
   readonly installation?: string;
   /** The address of the installation's console, if it has one now. Never stored. */
   readonly consoleUrl?: string;
-  /** Set for a run without an installation: the flags that select its state, for suggested commands. */
-  readonly state?: Pick<CommandContext, 'sim' | 'local' | 'stateDir'>;
   /** The repository has other plans, on which a comment without `--plan` would act too. */
   readonly amongPlans?: true;
   /** Where the commit is in its chain now. */
   readonly outlook?: Outlook;
   /** The report of an approval request whose plan is now being applied. */
   readonly started?: true;
-  /** The comment commands that its reader can post. Set by `qualifyReport`. */
-  readonly comments?: 'run' | 'all' | 'merged';
+  /** Set by a command, which knows its user's flags. */
+  readonly reader?: Reader;
+}
+
+/** A report in a channel. */
+export type ReadReport = ShownReport & { readonly reader: Reader };
+
+export function readIn(channel: Channel, report: ShownReport): ReadReport {
+  const { mode = 'installation', installation, amongPlans } = report;
+  const topic = topicOfReport(report, { amongPlans, isLocal: modeTraits[mode].readsCheckout });
+  const reader = report.reader ?? { ...topic, channel, mode, installation };
+  return { ...withStoredAdvice(report, reader), reader };
 }

@@ -1,5 +1,6 @@
 /** The rows of an environment's status, which the terminal, the dashboard and the console lay out. */
 
+import { type Step } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import {
   type EnvironmentStatus,
@@ -7,7 +8,6 @@ import {
   type NextRun,
   waitKinds,
 } from '../../model/run/environment-status.ts';
-import { shortDigest } from './approval-text.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
 
@@ -19,8 +19,8 @@ export interface StatusRow {
   readonly digest?: string;
   /** Plain text. Escape it for Markdown. */
   readonly text: string;
-  /** Shows the details. It still lacks flags such as `--installation`. */
-  readonly command?: string;
+  /** Shows the details. */
+  readonly details?: Step;
 }
 
 const maxTextLength = 600;
@@ -76,8 +76,8 @@ function rowOfRun({ label, commit, run, digest, waits, newer }: NextRun): Status
     ...definedFields({ run }),
     text: [...waits, ...(newer ? [newer] : [])].map(({ text }) => text).join(' '),
   } as const;
-  if (digest !== undefined) return { ...row, digest, command: `lockkeeper show ${shortDigest(digest)}` };
-  return kind === 'stopped' && run ? { ...row, command: `lockkeeper run receipt ${run.slice(0, 12)}` } : row;
+  if (digest !== undefined) return { ...row, digest, details: { verb: 'show', digest } };
+  return kind === 'stopped' && run ? { ...row, details: { verb: 'receipt', run } } : row;
 }
 
 /** For example `production (after staging)`. Names the plan if `all` has several. */

@@ -40,15 +40,18 @@ const texts = z.array(text);
 const timestamp = text.refine((value) => !Number.isNaN(Date.parse(value)));
 const scalar = z.union([text, z.number(), z.boolean()]);
 
-/** A problem without a hint needs a known code, which supplies the default hint. */
+const steps = z.array(z.looseObject({ verb: text })).optional();
+
+/** A problem without advice needs a known code, which supplies the default. */
 const problem = z
   .looseObject({
     code: text,
     message: text,
     hint: text.optional(),
+    next: steps,
     details: z.looseObject({ problems: z.array(z.looseObject({ code: text, message: text })).optional() }).optional(),
   })
-  .refine(({ code, hint }) => hint !== undefined || Object.hasOwn(codes, code));
+  .refine(({ code, hint, next }) => (hint ?? next) !== undefined || Object.hasOwn(codes, code));
 
 const side = z.union([
   z.looseObject({ state: z.literal('literal'), value: scalar }),
@@ -85,6 +88,7 @@ const drifted = z.looseObject({
   kind: oneOf(driftLabels),
   line: text.optional(),
   message: text,
+  next: steps,
   resource: z.looseObject({ key: text, id: text.optional(), label: text.optional() }),
   accepted: z.looseObject({ until: timestamp, by: text, reason: text }).optional(),
 });
@@ -213,6 +217,7 @@ const report = z.looseObject({
   notUndone: texts,
   stays: texts.optional(),
   kept: texts,
+  next: steps,
   question: approvalRequest.optional(),
   review: z.looseObject({ refusals: texts.optional(), rejectedBy: texts.optional() }).optional(),
   frozen: z

@@ -1,11 +1,11 @@
 import { dashboardMessage } from '../../../events/control-codec.ts';
+import { readerAt } from '../../advice/reader.ts';
+import { topicOfRun } from '../../advice/topic.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
-import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { problemText } from '../../render/github/sections.ts';
-import { completeProblem } from '../../render/text/complete-report.ts';
 import { prose } from '../../render/text/escape.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -37,7 +37,7 @@ const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = {
 
 /** Formats a problem for the requester as masked Markdown. */
 function requestResultText(
-  ports: Pick<Ports, 'redactor' | 'installation'>,
+  ports: Pick<Ports, 'redactor' | 'mode' | 'installation'>,
   { box, plan, environment, line }: DashboardRequest,
   problem: Problem,
   run?: Run,
@@ -46,8 +46,8 @@ function requestResultText(
     box === 'rescan'
       ? ''
       : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
-  const about = { ...(run && contextOfRun(run)), line, installation: ports.installation };
-  return `${checkboxLabels[box]}${where}: ${problemText(completeProblem(maskProblem(ports, problem), about, run && isDashboardRun(run)))}`;
+  const reader = readerAt(ports, 'dashboard', { ...(run && topicOfRun(run)), line });
+  return `${checkboxLabels[box]}${where}: ${problemText(maskProblem(ports, problem), reader)}`;
 }
 
 /**
@@ -98,13 +98,16 @@ async function problemOfRun(
   if (problem) return withRepairComment(objects, run, problem);
   const plain = outcome && plainEndings[outcome];
   if (plain) return plain;
-  const more = `Run \`lockkeeper run receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readIntactLinesOfRound(table, run)) : undefined;
   if (failed) {
     const message = `Line ${failed.line}: ${failed.problem.message}`;
     return { ...failed.problem, message, details: { line: failed.line } };
   }
-  return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`, hint: more };
+  return {
+    code: 'INTERNAL',
+    message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`,
+    next: [{ verb: 'receipt', run: id, when: 'For details' }],
+  };
 }
 
 /** Queues every dashboard request that started or approved the run. Idempotent. */

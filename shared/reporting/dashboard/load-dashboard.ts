@@ -25,7 +25,7 @@ import { readStatus } from '../status/read-status.ts';
 
 /** Loads everything needed to render the dashboard. */
 export async function loadDashboard(
-  ports: Pick<Ports, 'installation' | 'consoleUrl' | 'table' | 'objects' | 'clock' | 'ids'>,
+  ports: Pick<Ports, 'mode' | 'installation' | 'consoleUrl' | 'table' | 'objects' | 'clock' | 'ids'>,
   repository: Repository,
   policy: Policy,
   requests: readonly DashboardRequest[],

@@ -1,8 +1,8 @@
-import type { Problem } from '../../errors/error.ts';
+import { type Step } from '../../errors/advice.ts';
+import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { findEffects } from '../../model/approval/effects-document.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Objects } from '../../ports/objects.ts';
-import { commentFlags } from '../../render/text/comment-flags.ts';
 
 const maxCommands = 3;
 
@@ -11,9 +11,15 @@ export async function withRepairComment(objects: Objects, run: Run, problem: Pro
   const { purpose } = run.request;
   if (purpose.name !== 'dashboard-repair' || problem.code !== 'PROMOTION_PENDING') return problem;
   const lines = await findEffects(objects, purpose.request.digest);
-  const flags = commentFlags({ environment: run.environment, plan: run.plan.path, amongPlans: true });
-  const comments = lines.slice(0, maxCommands).map(({ id }) => `\`/lockkeeper reconcile ${id}${flags}\``);
-  const more = lines.length > maxCommands ? ', and likewise for the other lines' : '';
-  const now = `To repair the commit that ${run.environment} has now, comment ${comments.join(', then ')} on a merged pull request${more}.`;
-  return { ...problem, hint: `${now} ${problem.hint?.replace(/^Select/, 'Otherwise, select') ?? ''}`.trim() };
+  const steps = lines
+    .slice(0, maxCommands)
+    .map(
+      ({ id }): Step => ({
+        verb: 'reconcile',
+        line: id,
+        to: `repair ${id} from the commit that ${run.environment} has now`,
+      }),
+    );
+  const more = lines.length > maxCommands && 'The other lines can be repaired like these.';
+  return withAdvice(problem, ...adviceOf(problem), more, ...steps);
 }

@@ -1,5 +1,5 @@
+import { topicOfRun } from '../../advice/topic.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { contextOfRun } from '../../model/run/complete-commands.ts';
 import { scanOf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -25,7 +25,7 @@ export async function countEndedScan(ports: Ports, run: Run, report: RunReport):
     repository,
     environment,
     plan: plan.name,
-    commands: contextOfRun(run),
+    topic: topicOfRun(run),
   };
   await countScan(ports, scan, outcome, outcome.failures.length > 0 ? await settingsOf(ports, run) : undefined);
 }

@@ -1,6 +1,7 @@
+import { readerAt } from '../../advice/reader.ts';
+import { topicOfRun } from '../../advice/topic.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { leadingItems } from '../../json/leading-items.ts';
-import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { type DriftNotice, renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
@@ -30,8 +31,8 @@ export async function notifyNewDrift(
   const issue = await findDashboardIssue(ports, run.repository);
   const dashboardUrl = run.scan.onDashboard && issue?.url;
   const rows = dashboardUrl === undefined ? [] : await readRowsOfPlan(ports.table, findings);
-  const commands = { ...contextOfRun(run), branch: run.repository.defaultBranch, installation: ports.installation };
-  const at = { commands, dashboardUrl, inCi: ports.jobUrl !== undefined };
+  const reader = readerAt(ports, 'notification', { ...topicOfRun(run), branch: run.repository.defaultBranch });
+  const at = { reader, dashboardUrl };
   const drift = { findings, lines: newDrift, remedies: await findRemedies(ports, newDrift, rows), at };
   const event = driftEvent(ports, run, drift);
   const published = await announceScanEvent(ports, run.id, event);

@@ -1,6 +1,6 @@
 /** `drift.notify_after_failures`: counts consecutive failed scans, and notifies users once per streak. */
+import { readerAt, type Topic } from '../../advice/reader.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { CommandContext } from '../../model/run/complete-commands.ts';
 import { type FailureNoticeSettings, nextStreaks, type ScanOutcome } from '../../model/scan/failure-streak.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import {
@@ -30,7 +30,7 @@ export interface AttemptedScan {
   /** Absent if the failure concerns every plan. */
   readonly plan?: string;
   /** Has the id of the scan's run, if there is one. */
-  readonly commands: CommandContext;
+  readonly topic?: Topic;
 }
 
 /**
@@ -73,17 +73,17 @@ const maxListed = 200;
 /** Returns whether delivery succeeded. The notice has the id of its streaks, so each channel gets it once, even if a later scan repeats it. */
 async function notify(
   ports: Ports,
-  { id, repository, environment, plan, commands: given }: AttemptedScan,
+  { id, repository, environment, plan, topic }: AttemptedScan,
   failures: ScanFailureNotice['failures'],
   { channel, hasReceivers }: FailureNoticeSettings,
 ): Promise<boolean> {
-  const { run } = given;
+  const run = topic?.run;
   const issue = await findDashboardIssue(ports, repository);
-  const commands = { ...given, environment, branch: repository.defaultBranch, installation: ports.installation };
+  const reader = readerAt(ports, 'notification', { ...topic, environment, branch: repository.defaultBranch });
   const type = 'scan.failed';
   const streaks = failures.flatMap(({ line = '', since }) => [line, since]);
   const eventId = eventIdOf(type, [repository.id, environment, plan ?? '', ...streaks]);
-  const notice = { id: eventId, repository, environment, plan, failures, commands, dashboardUrl: issue?.url };
+  const notice = { id: eventId, repository, environment, plan, failures, reader, dashboardUrl: issue?.url };
   const url = consolePage(inConsole(ports, repository), run)?.url;
   const about = {
     repository: { id: repository.id, owner: repository.owner, name: repository.name },

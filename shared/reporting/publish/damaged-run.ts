@@ -1,5 +1,6 @@
 /** Closes the check and the Slack card of a run whose own item is damaged. Such a run has no report, and any of its fields may be unusable. */
 
+import { readerAt } from '../../advice/reader.ts';
 import { isTemporary, type Problem, problemOf } from '../../errors/error.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { record, text } from '../../json/shape.ts';
@@ -26,7 +27,7 @@ export async function publishDamagedRun(ports: Ports, item: Item): Promise<boole
   const id = runIdOfItem(item);
   const problem = problemFor(item);
   const open = (await findChecks(ports, item)).filter(isUnfinished);
-  for (const check of open) await replaceCheck(ports, check, renderDamagedRun(problem));
+  for (const check of open) await replaceCheck(ports, check, renderDamagedRun(problem, readerAt(ports, 'check')));
   if (item['phase'] === 'done' && open.length === 0) return true;
   try {
     await closeCard(ports, item, problem);
@@ -73,7 +74,11 @@ async function closeCard(ports: Ports, item: Item, problem: Problem): Promise<vo
   const place = await findPost(ports, chat, run, cardPurpose, known, channel);
   const id = repositoryIdOf(item);
   const page = id === undefined ? undefined : consolePage(inConsole(ports, { id }), run.id);
-  if (place) await chat.update(place, linkedMessage(damagedRunCard(blockIdOf(run, cardPurpose), problem), page));
+  if (place)
+    await chat.update(
+      place,
+      linkedMessage(damagedRunCard(blockIdOf(run, cardPurpose), problem, readerAt(ports, 'slack')), page),
+    );
 }
 
 const memberOf = (value: unknown, name: string): unknown => (isPlainMap(value) ? value[name] : undefined);

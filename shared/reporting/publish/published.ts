@@ -96,7 +96,7 @@ export const withChainState = async (ports: StatusPorts, run: Run, report: RunRe
 
 /** Adds what messages need besides the report: the installation's name and other plans for commands, and its console for links. */
 export const withInstallationName = (
-  { installation, consoleUrl }: Pick<Ports, 'installation' | 'consoleUrl'>,
+  { mode, installation, consoleUrl }: Pick<Ports, 'mode' | 'installation' | 'consoleUrl'>,
   { settings: { amongPlans } }: Run,
   report: RunReport,
-): ShownReport => ({ ...report, ...definedFields({ installation, consoleUrl, amongPlans }) });
+): ShownReport => ({ ...report, ...definedFields({ mode, installation, consoleUrl, amongPlans }) });

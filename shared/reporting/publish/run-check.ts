@@ -137,7 +137,12 @@ function checkNameOf({ plan, environment, request }: Run): string {
 }
 
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
-function checkOfReport(ports: Pick<Ports, 'installation'>, run: Run, report: RunReport, note: string): ShownCheck {
+function checkOfReport(
+  ports: Pick<Ports, 'mode' | 'installation'>,
+  run: Run,
+  report: RunReport,
+  note: string,
+): ShownCheck {
   if (traitsOf(run).hasReadOnlyAccess)
     return { ...renderAfterMerge(withInstallationName(ports, run, report), note), status: 'completed' };
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, run, report), note);

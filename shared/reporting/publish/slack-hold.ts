@@ -1,12 +1,14 @@
 /** Slack's messages about holds and soaks. They go through the outbox, because no run would repeat a failed post. */
 
+import { commandOf } from '../../advice/command.ts';
+import { readerAt } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { unlessUnreadable } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { type Candidate, soakEnd } from '../../model/promotion/promotion.ts';
-import { completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { channelsOf, environmentPolicy, isProtected, slackOf } from '../../policy/policy.ts';
 import { downstreamOf, isPushed, protectedFrom } from '../../policy/promotion.ts';
@@ -14,13 +16,12 @@ import type { Repository } from '../../ports/code-host.ts';
 import { linkedMessage } from '../../render/slack/console-links.ts';
 import { holdNotice, leadingHold, liftedNotice, type SoakNotice, soakNotice } from '../../render/slack/hold-notice.ts';
 import { consolePage, inConsole } from '../../render/text/console-page.ts';
-import { holdEffectText, liftingText, liveText } from '../../render/text/hold-commands.ts';
+import { holdEffectText, holdStep, liftingAdvice, liveAdvice } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { blockIdOf, cardPurpose, postOnce, readPosted } from '../../store/runs/post-once.ts';
 import { noticeOutboxKey } from '../../table/outbox-keys.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { readLink } from '../status/read-link.ts';
 import { type OutboxItem, type OutboxPorts, submit } from './outbox.ts';
 import { unlessSlackIsOff } from './published.ts';
@@ -70,7 +71,7 @@ export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Pr
     repository,
     hold: { environment, id },
   } = item;
-  const { chat, installation } = ports;
+  const { chat } = ports;
   const policy = await loadPolicy(ports, repository);
   const channel = slackOf(policy, [environment, 'production'])?.channel;
   const all = (await listHolds(ports.table, repository.id, environment)).filter(
@@ -87,12 +88,12 @@ export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Pr
     holds: [first, ...others] as const,
   });
   const active = [first, ...others].find(isActive);
-  const texts = [
+  const text = say(
+    readerAt(ports, 'slack'),
     holdEffectText(policy, environment),
-    liveText(policy, leadingHold([first, ...others])),
-    liftingText(policy, active ?? first),
-  ];
-  const text = completeCommands(texts.filter(Boolean).join(' '), { installation });
+    ...liveAdvice(policy, leadingHold([first, ...others])),
+    ...liftingAdvice(policy, active ?? first),
+  );
   const { cause } = leadingHold([first, ...others]);
   const page = consolePage(inConsole(ports, repository), 'run' in cause ? cause.run : undefined);
   const shown = linkedMessage(holdNotice(notice('set'), { text, hasButton: acceptsSlack(policy, environment) }), page);
@@ -161,7 +162,7 @@ export async function sendSoakNotice(
   ports: HoldNoticePorts,
   { repository, soak }: SoakItem,
 ): Promise<Partial<SoakItem>> {
-  const { chat, installation } = ports;
+  const { chat } = ports;
   if (!chat || ports.clock.now() >= soakEnd(soak.candidate)) return {};
   const owner = soakOwner(repository, soak);
   const notice = soakNotice({
@@ -169,7 +170,7 @@ export async function sendSoakNotice(
     id: blockIdOf(owner, 'soak'),
     repository,
     repositoryUrl: ports.codeHost.channels?.repositoryUrl(repository) ?? '',
-    command: completeCommand(`lockkeeper env hold ${shellQuote(soak.to)} --reason "why"`, { installation }),
+    command: commandOf(holdStep(soak.to), ports),
   });
   const message = linkedMessage(notice, consolePage(inConsole(ports, repository), soak.run));
   await unlessSlackIsOff(ports, owner, () => postOnce(ports, chat, owner, 'soak', soak.channel, message));

@@ -1,11 +1,12 @@
 import { isPlanLine, withRedeployResult } from '../../engine/redeploy/line-results.ts';
 import { withRestoreRedeploy } from '../../engine/restore/report.ts';
-import type { Problem } from '../../errors/error.ts';
+import { type Advice, type Step } from '../../errors/advice.ts';
+import { hasOwnAdvice, type Problem, withAdvice } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import { cancelledHint } from '../../model/run/cancelled-hint.ts';
+import { cancelledAdvice } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { overwritesOf } from '../../model/run/overwrites.ts';
 import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose.ts';
@@ -15,7 +16,7 @@ import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { isVerification } from '../../model/run/selection.ts';
-import { supersededHint } from '../../model/run/superseded-hint.ts';
+import { supersededAdvice } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import { withJointAdoption } from './joint-adoption.ts';
@@ -31,7 +32,8 @@ export function mergedResult(line: RunLine): LineResult {
   const before = line.applied;
   if (!isRollingBack(line) || !before) return now;
   const notes = { ...before.notes, ...now.notes };
-  const left = now.kept ? { kept: now.kept } : {};
+  const next = [...(before.next ?? []), ...(now.next ?? [])];
+  const left = { ...definedFields({ kept: now.kept }), ...(next.length > 0 && { next }) };
   if (now.status === 'rollback_failed')
     return { ...before, status: 'rollback_failed', notes, ...left, ...(now.problem ? { problem: now.problem } : {}) };
   const reverted = 'restored' in notes || 'undone' in notes;
@@ -89,7 +91,7 @@ function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
   return {
     ...line,
     manual: todo,
-    ...(problem?.code === 'MANUAL_STEP_PENDING' ? { problem: { ...problem, hint } } : problem ? { problem } : {}),
+    ...(problem?.code === 'MANUAL_STEP_PENDING' ? { problem: withAdvice(problem, hint) } : problem ? { problem } : {}),
   };
 }
 
@@ -140,6 +142,8 @@ export interface ReportInput {
   readonly drift?: readonly DriftItem[];
   /** Updates that were not rolled back. */
   readonly notUndone?: readonly string[];
+  /** What to do about them. */
+  readonly next?: readonly Step[];
   readonly stays?: readonly string[];
   readonly approvalRequest?: RunReport['approvalRequest'];
   readonly decisions?: RunReport['decisions'];
@@ -190,14 +194,9 @@ const failureOfLine = (run: Run, { status, lines }: ReportInput): Problem | unde
     : undefined;
 
 /** The next step after an error whose code alone does not tell it. */
-function hintOfRun(
-  run: Run,
-  reason: Problem,
-  results: readonly LineResult[],
-  { stays }: ReportInput,
-): string | undefined {
-  if (reason.code === 'CANCELLED') return cancelledHint(run, results, stays);
-  return reason.code === 'SUPERSEDED' ? supersededHint(run, reason) : undefined;
+function adviceOfRun(run: Run, reason: Problem, results: readonly LineResult[], { stays }: ReportInput): Advice {
+  if (reason.code === 'CANCELLED') return cancelledAdvice(run, results, stays);
+  return reason.code === 'SUPERSEDED' ? supersededAdvice(run, reason) : [];
 }
 
 /** Builds the report of a round, keeping the given line order. */
@@ -206,7 +205,8 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
   const redeploys = input.lines.filter((line) => !isPlanLine(line));
   const results = merged.map(({ result }) => result);
   const reason = input.problem ?? run.progress.problem ?? run.progress.stopping?.problem ?? failureOfLine(run, input);
-  const problem = reason && { ...definedFields({ hint: hintOfRun(run, reason, results, input) }), ...reason };
+  const problem =
+    reason && (hasOwnAdvice(reason) ? reason : withAdvice(reason, ...adviceOfRun(run, reason, results, input)));
   const head = run.approval.consumed?.head ?? input.stops?.find((stop) => stop.head)?.head;
   const report: RunReport = {
     format: 1,
@@ -237,6 +237,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     notUndone: listsNotUndone(run, input.status) ? (input.notUndone ?? []) : [],
     ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
     kept: [...new Set(results.flatMap((result) => result.kept ?? []))],
+    next: distinctSteps([...(input.next ?? []), ...results.flatMap((result) => result.next ?? [])]),
     ...(input.approvalRequest ? { approvalRequest: input.approvalRequest } : {}),
     ...(input.decisions && input.decisions.length > 0 ? { decisions: input.decisions } : {}),
     ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
@@ -259,6 +260,10 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     previewsIn(report),
   );
 }
+
+const distinctSteps = (steps: readonly Step[]): Step[] => [
+  ...new Map(steps.map((step) => [JSON.stringify(step), step])).values(),
+];
 
 /** A verification only runs checks, which leave nothing to undo. */
 const listsNotUndone = (run: Run, status: RunReport['status']): boolean =>

@@ -1,5 +1,5 @@
 import { detailsOf } from '../../errors/details.ts';
-import type { Problem } from '../../errors/error.ts';
+import { type Problem, withAdvice } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { listed } from '../../text/quoted.ts';
@@ -20,7 +20,7 @@ export function withJointAdoption(report: RunReport, run: Run): RunReport {
   const hint = `To manage what exists, set \`adopt: true\` on ${listed(ids, 'and')}: the adopt command takes one line, and another would block its run. Or use another name or namespace.`;
   const advised = <T extends { readonly problem?: Problem }>(part: T): T =>
     part.problem?.code === 'ADOPT_REQUIRED' && ids.includes(detailsOf(part.problem, 'ADOPT_REQUIRED').line ?? '')
-      ? { ...part, problem: { ...part.problem, hint } }
+      ? { ...part, problem: withAdvice(part.problem, hint) }
       : part;
   return { ...advised(report), lines: report.lines.map(advised) };
 }

@@ -1,11 +1,10 @@
 /** A run that needs approval writes nothing while any line is blocked, so several edited lines must be reconciled in one run. */
 
-import { detailsOf } from '../../errors/details.ts';
+import { type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
 import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
 import { listed } from '../../text/quoted.ts';
 
@@ -25,12 +24,12 @@ export function withJointReconcile(report: RunReport, run: Run): RunReport {
   if (!run.settings.protects?.length || traitsOf(run).appliesReleased) return report;
   const lines = linesToReconcile(run, report);
   if (lines.length < 2) return report;
-  const command = `\`lockkeeper apply --reconcile${scopeFlagsOf(run)}\``;
-  const advice = `${command}, or Reconcile on an installation’s check. Both overwrite the edits in ${listed(lines, 'and')}, which block each other`;
-  const advised = <T extends { readonly problem?: Problem }>(part: T): T => {
-    const single = part.problem && detailsOf(part.problem, 'DRIFT_CHANGED').ways?.['reconcile'];
-    const hint = single && part.problem?.hint?.replace(`\`${single}\``, () => advice);
-    return hint ? { ...part, problem: { ...part.problem, hint } } : part;
-  };
-  return { ...advised(report), lines: report.lines.map(advised) };
+  const to = `overwrite the edits in ${listed(lines, 'and')}, which block each other`;
+  const joint = (step: Step): Step =>
+    step.verb === 'reconcile' ? { verb: 'reconcile-all', scope: step.scope, to } : step;
+  const rewritten = <T extends { readonly problem?: Problem }>(part: T): T =>
+    part.problem?.code === 'DRIFT_CHANGED' && part.problem.next
+      ? { ...part, problem: { ...part.problem, next: part.problem.next.map(joint) } }
+      : part;
+  return { ...rewritten(report), lines: report.lines.map(rewritten) };
 }

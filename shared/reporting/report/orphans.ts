@@ -1,4 +1,5 @@
 import { type Declaration, declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
+import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import { lacksUndo } from '../../model/ledger/action-entry.ts';
 import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
@@ -13,7 +14,6 @@ import { isPartialRun } from '../../model/run/selection.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { findNamesake } from './namesake.ts';
 import { liveDependants, mayBeInTheWay, unfinishedUsers } from './unfinished-users.ts';
 
@@ -198,11 +198,19 @@ export function orphanDrift(
   entry: Entry,
   isRecorded = true,
 ): DriftItem {
-  const forget = `run \`lockkeeper resource forget --orphans ${shellQuote(line)}\``;
+  const forget: Step = { verb: 'forget', line, flags: { orphans: true } };
   const namesake = findNamesake(entry, ledger, lines);
   if (namesake?.isSameRelease) {
-    const message = `${entry.label} has an entry under an earlier address of its cluster. To drop that entry and keep the release, ${forget}${isRecorded ? '' : ' after the apply'}.${alsoForgets(entries, entry)}`;
-    return { ...driftOf({ line }, entry, ''), message };
+    const step = {
+      ...forget,
+      to: 'drop that entry and keep the release',
+      how: isRecorded ? undefined : 'after the apply',
+      note: alsoForgets(entries, entry).trim() || undefined,
+    };
+    return {
+      ...driftOf({ line }, entry, step),
+      message: `${entry.label} has an entry under an earlier address of its cluster.`,
+    };
   }
   const successor = isRecorded ? declared.possible(entry) : undefined;
   // The prune of a release leaves the objects that another line has taken.
@@ -211,17 +219,18 @@ export function orphanDrift(
   // A prune keeps the record while a line that failed may be its new name.
   const mustWait =
     isOnlyRecord && lines.some(({ spec, applied, result }) => spec.command && (applied ?? result)?.problem);
-  const when =
-    isRecorded && !mustWait ? whenToPrune(ledger, line) : `After ${mustWait ? 'a successful' : 'the'} apply, run`;
-  const goal = isOnlyRecord ? 'forget what it has run, unless the line will come back' : 'remove it';
-  const advice = successor
-    ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
-    : `${when} \`lockkeeper resource prune ${shellQuote(line)}\` to ${goal}.`;
-  const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
-  const refused = namesake
-    ? ` Line ${namesake.line} now has its name in another backend or cluster, so the prune may keep it and name the steps to take by hand.`
-    : '';
-  return driftOf({ line }, entry, `${advice}${unless}${refused}`);
+  const order =
+    isRecorded && !mustWait ? beforePrune(ledger, line) : { when: `After ${mustWait ? 'a successful' : 'the'} apply` };
+  const to = isOnlyRecord ? 'forget what it has run, unless the line will come back' : 'remove it';
+  return driftOf(
+    { line },
+    entry,
+    successor && `Line ${successor.line} may manage the same object, so a prune keeps it.`,
+    namesake &&
+      `Line ${namesake.line} now has its name in another backend or cluster, so the prune may keep it and name the steps to take by hand.`,
+    successor ? { ...forget, to: 'stop managing it twice' } : { verb: 'prune', line, to, ...order },
+    other && !successor && { ...forget, when: `If line ${other.line} has taken it over`, how: 'instead' },
+  );
 }
 
 /** `forget --orphans` takes a whole line. Empty if the line has no other orphan. */
@@ -232,17 +241,17 @@ export function alsoForgets(entries: readonly Entry[], entry: Entry): string {
   return others.length === 0 ? '' : ` That also forgets ${listed(others, 'and', 5)}, and deletes nothing.`;
 }
 
-function whenToPrune(ledger: readonly LedgerLine[], line: string): string {
+function beforePrune(ledger: readonly LedgerLine[], line: string): Pick<Step, 'first'> {
   const [before, users] = [orphanedDependants(ledger, line), liveDependants(ledger, line)];
   const steps = [
-    ...(users.length > 0 ? [`Check that nothing live from ${linesText(users)} still uses it`] : []),
-    ...(before.length > 0 ? [`Prune ${listed(before, 'and')} first`] : []),
+    ...(users.length > 0 ? [`check that nothing live from ${linesText(users)} still uses it`] : []),
+    ...(before.length > 0 ? [`prune ${listed(before, 'and')} first`] : []),
   ];
-  return steps.length === 0 ? 'Run' : `${steps.join('. ')}, then run`;
+  return steps.length === 0 ? {} : { first: steps.join(', and ') };
 }
 
-function driftOf({ line }: Pick<LedgerLine, 'line'>, entry: Entry, advice: string): DriftItem {
+function driftOf({ line }: Pick<LedgerLine, 'line'>, entry: Entry, ...advice: AdviceParts): DriftItem {
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
-  const message = `${entry.label} is no longer in the plan. ${advice}`;
-  return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line, resource, message };
+  const { hint = '', next } = advised(`${entry.label} is no longer in the plan.`, ...advice);
+  return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line, resource, message: hint, ...(next && { next }) };
 }

@@ -1,5 +1,4 @@
-import { codes } from '../../errors/codes.ts';
-import type { Problem } from '../../errors/error.ts';
+import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { owningPreview, pullRequestOfScope } from '../../store/previews/in-the-way.ts';
 
@@ -10,5 +9,5 @@ export function withPreviewToRemove(run: Run, problem: Problem): Problem {
   const pullRequest = pullRequestOfScope(owner.scope);
   // Gives no command to paste, because that would also delete the preview of an open pull request.
   const remove = `If pull request ${pullRequest} is closed, destroy its preview or let the clean-up remove it, then apply again (see docs/guides/previews.md).`;
-  return { ...problem, hint: `${problem.hint ?? codes[problem.code].hint} ${remove}` };
+  return withAdvice(problem, ...adviceOf(problem), remove);
 }

@@ -1,4 +1,6 @@
-import type { Problem } from '../../errors/error.ts';
+import { type Advice, type Step } from '../../errors/advice.ts';
+import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
+import { type Verb } from '../../errors/verbs.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { reachable } from '../../model/config/reachable.ts';
@@ -10,7 +12,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type LineResult, type RunLine, stayOf } from '../../model/run/run-line.ts';
-import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { isProblemOf } from '../../render/text/outcome.ts';
 import { commandsRunFirst } from '../../store/ledger/ran-first.ts';
@@ -28,7 +30,7 @@ export function withRollback(
   const stays = [...stayingLines(report, lines), ...(run.settings.added ?? [])];
   const advised = report.lines.map((line) =>
     line.problem && hasFailed(line) && !isHeldByDependency(line)
-      ? { ...line, problem: { ...line.problem, hint: hintFor(run, request, line.id, line.problem) } }
+      ? { ...line, problem: withAdvice(line.problem, ...adviceFor(run, request, line.id, line.problem)) }
       : line,
   );
   const ranFirst = commandsRunFirst(ledger).filter((id) =>
@@ -37,10 +39,10 @@ export function withRollback(
   const { problem } = report;
   const own =
     problem?.code === 'CANCELLED'
-      ? {
-          ...problem,
-          hint: `What has gone back stays back. To finish, run \`${rollbackCommand(run, run.commit, request)}\`.`,
-        }
+      ? withAdvice(problem, 'What has gone back stays back.', {
+          ...rollbackStep(run, run.commit, request),
+          to: 'finish',
+        })
       : advised.find((line) => problem && isProblemOf(line, problem))?.problem;
   return {
     ...report,
@@ -101,20 +103,32 @@ function newerOutputsOf({ rollback, params }: RunLine['spec'], lines: ReadonlyMa
   return [...new Set(newer.map(({ line, output }) => `${line}.${output}`))];
 }
 
-function hintFor(run: Run, request: RollbackRequest, line: string, { code, hint }: Problem): string {
+/** These would apply the latest commit, which the rollback is taking back. */
+const forwardVerbs: ReadonlySet<Verb> = new Set([
+  'adopt',
+  'recreate',
+  'reconcile',
+  'reconcile-all',
+  'accept',
+  'absorb',
+  'apply',
+  'retry',
+]);
+
+function adviceFor(run: Run, request: RollbackRequest, line: string, problem: Problem): Advice {
   const { include = [], exclude = [] } = request;
-  const reconcile = run.request.options.reconcile === true ? ' --reconcile' : '';
-  const without = rollbackCommand(run, run.commit, {
-    ...request,
-    include: include.filter((id) => id !== line),
-    exclude: [...exclude, line],
-  });
-  const same = rollbackCommand(run, run.commit, request);
-  // `adopt`, `recreate` and `reconcile` would apply the latest commit.
-  const usual = hint === undefined || code === 'ADOPT_REQUIRED' ? '' : `${hint} `;
-  const again =
-    code === 'DRIFT_CHANGED'
-      ? `To overwrite the change: \`${same} --reconcile\`.`
-      : `${usual}To try again: \`${same}${reconcile}\`.`;
-  return `${code === 'OUTPUT_UNAVAILABLE' ? 'Only a release can change this line.' : again} To go back without this line: \`${without}${reconcile}\`.`;
+  function again(selection: typeof request, to: string, reconcile = run.request.options.reconcile === true): Step {
+    const step = rollbackStep(run, run.commit, selection);
+    return { ...step, flags: { ...step.flags, reconcile }, to };
+  }
+  const others = { ...request, include: include.filter((id) => id !== line), exclude: [...exclude, line] };
+  const without = again(others, 'go back without this line');
+  if (problem.code === 'OUTPUT_UNAVAILABLE') return ['Only a release can change this line.', without];
+  if (problem.code === 'DRIFT_CHANGED') return [again(request, 'overwrite the change', true), without];
+  const usual = problem.code === 'ADOPT_REQUIRED' ? [] : adviceOf(problem);
+  return [
+    ...usual.filter((part) => typeof part === 'string' || !forwardVerbs.has(part.verb)),
+    again(request, 'try again'),
+    without,
+  ];
 }

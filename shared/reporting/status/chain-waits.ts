@@ -15,7 +15,7 @@ import {
   successorText,
   unpushedText,
   waitText,
-  withoutTimerText,
+  withoutTimerAdvice,
 } from '../../store/promotion/waiting.ts';
 
 const reasons: Readonly<Record<(Progress | Turn)['is'], WaitReason>> = {
@@ -64,8 +64,9 @@ function upcomingWaits(link: Link, position: Position): Wait[] | undefined {
     case 'outdated':
       return [waitOf(position)];
     default: {
-      const byHand = position.in === link.upstream?.environment ? withoutTimerText(position, link.environment) : '';
-      return [waitOf(position, `${waitText(position)} ${byHand || manualText(link)}`.trim())];
+      const advice = position.in === link.upstream?.environment ? withoutTimerAdvice(position, link.environment) : [];
+      if (advice.length > 0) return [{ ...waitOf(position), advice }];
+      return [waitOf(position, `${waitText(position)} ${manualText(link)}`.trim())];
     }
   }
 }

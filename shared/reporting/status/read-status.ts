@@ -3,6 +3,7 @@ import { isUnreadable, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -54,16 +55,13 @@ export async function readStatus(ports: StatusPorts, repository: string, policy:
   const held = holds
     .filter(({ plan }) => policy.plans.some(({ name }) => name === plan))
     .map(({ plan, environment }) => ({ repository, plan, environment, scope: mainScope }));
-  const isLocal =
-    !ports.isShared &&
-    (recent.some(({ request }) => request.options.localUser !== undefined) ||
-      holds.some(({ cause }) => cause.is === 'person' && cause.by.through === 'machine' && !cause.by.ci));
+  const { countsApprovals, runsInJobs } = modeOf(ports);
   const scopes = inPromotionOrder([...new Map([...found, ...held].map((at) => [scopeKey(at), at])).values()], policy);
   const runsByScope = Map.groupBy(runs, runScope);
   const isWanted = new Set([...wanted, ...held].map(scopeKey));
   const statuses = await inBatches(scopes, async (at) => {
     const own = await statusOfScope(ports, at, policy, runsByScope.get(scopeKey(at)) ?? []);
-    const liftsAlone = isLocal || (ports.isShared === true && isLeftToHost(policy, at.environment));
+    const liftsAlone = !countsApprovals || (runsInJobs && isLeftToHost(policy, at.environment));
     const status = withReleaseHolds(own, holds, policy, liftsAlone);
     return isWanted.has(scopeKey(at)) || (await isInUse(ports.table, at, status, policy)) ? [status] : [];
   });

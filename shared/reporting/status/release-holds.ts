@@ -9,7 +9,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { environmentsIn, isProtected, quorumOf } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
 import { plain } from '../../render/text/escape.ts';
-import { barredAuthors, liftingText, liveText, unholdCommand, votersOf } from '../../render/text/hold-commands.ts';
+import { barredAuthors, liftingAdvice, liveAdvice, unholdStep, votersOf } from '../../render/text/hold-commands.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
@@ -60,15 +60,19 @@ function asOfNow(one: Hold, status: EnvironmentStatus): Hold {
 }
 
 function releaseHoldOf(policy: Policy, one: Hold, status: EnvironmentStatus, liftsAlone: boolean): ReleaseHold {
-  const lifting = liftsAlone ? `To lift it, run \`${unholdCommand(one, policy)}\`.` : liftingText(policy, one);
-  const live = liveText(policy, asOfNow(one, status));
+  const lifting = liftsAlone
+    ? [{ ...unholdStep(one, policy), through: undefined, to: 'lift it' }]
+    : liftingAdvice(policy, one);
+  const live = liveAdvice(policy, asOfNow(one, status));
+  const isLive = live.length > 0;
   return {
     id: one.id,
     ...factsOfHold(one),
     authors: liftsAlone ? [] : barredAuthors(policy, one),
     votes: votersOf(one),
     required: quorumOf(policy, [one.environment]).required,
-    ...(live !== undefined && { live: true }),
-    text: `On hold since ${formatUtc(one.at)}: ${plain(causeText(one), live ? maxCauseLength / 2 : maxCauseLength)}. ${live ? `${live} ` : ''}${lifting}`,
+    ...(isLive && { live: true }),
+    text: `On hold since ${formatUtc(one.at)}: ${plain(causeText(one), isLive ? maxCauseLength / 2 : maxCauseLength)}.`,
+    advice: [...live, ...lifting],
   };
 }

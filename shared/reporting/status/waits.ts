@@ -1,13 +1,14 @@
 /** Says why a run has not released its commit. Uses only stored state, because the CLI cannot ask GitHub. */
 
+import { type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
-import { completeCommands, contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Wait, WaitReason } from '../../model/run/environment-status.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { ruleNames } from '../../render/text/approval-text.ts';
@@ -20,10 +21,7 @@ import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.
 import { noEnd } from '../../store/freezes/freeze.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 
-export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock'> & {
-  /** Runners share the state, so CI jobs approve and the policy's quorum applies. */
-  readonly isShared?: boolean;
-};
+export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock' | 'mode'>;
 
 export async function waitsOf(ports: StatusPorts, run: Run): Promise<Wait[]> {
   if (hasEnded(run)) return [stoppedWait(run, await findReport(ports, run))];
@@ -45,31 +43,37 @@ export const freezeWait = (freeze: Freeze): Wait => ({
 });
 
 function approvalWaits(
-  { id, approval, settings, request }: RunWithRequest,
+  { id, environment, approval, settings }: RunWithRequest,
   freeze: Freeze | undefined,
-  { isShared }: StatusPorts,
+  ports: StatusPorts,
 ): Wait[] {
+  const { hasTimers, runsInJobs, countsApprovals } = modeOf(ports);
   const evaluated = approval.partial?.q === approval.request.q ? approval.partial : undefined;
   const { by, required, allowedBy, waitsFor }: Approvals = evaluated ?? { by: [], required: settings.required ?? 1 };
   const approved = by.length > 0 ? ` Approved by ${by.join(', ')}.` : '';
   const given = allowedBy ? ` Allowed by ${ruleNames(allowedBy)}.` : approved;
   const frozen = freeze && freezeWait(freeze);
-  const isLocal = request.options.localUser !== undefined;
   if (by.length >= required) {
-    const byHand = `Nothing resumes the run by itself: ${frozen ? 'after that, ' : ''}run \`lockkeeper run retry ${id.slice(0, 12)}\`.`;
-    const texts = [frozen?.text, isLocal ? byHand : frozen ? undefined : 'The run is about to resume.'];
-    return [{ reason: 'applying', ...frozen, text: `${texts.filter(Boolean).join(' ')}${given}` }];
+    const resumes = hasTimers ? !frozen && 'The run is about to resume.' : 'Nothing resumes the run by itself.';
+    const retry: Step = {
+      verb: 'retry',
+      run: id,
+      scope: { environment },
+      when: frozen && 'After that',
+      to: 'resume it',
+    };
+    const text = [frozen?.text, given.trim(), resumes].filter(Boolean).join(' ');
+    return [{ reason: 'applying', ...frozen, text, ...(!hasTimers && { advice: [retry] }) }];
   }
   const needs = (waitsFor ?? [{ missing: required - by.length }]).map(({ missing, approvers, rule }) => {
     const approvals = count(missing, by.length > 0 ? 'more approval' : 'approval');
     const cause = rule === undefined ? '' : ` (${ruleNames([rule])})`;
     const listed = approvers ?? settings.approvers;
-    return `${approvals} from ${isShared && !listed ? 'whoever the CI host allows' : approversText(listed)}${cause}`;
+    return `${approvals} from ${runsInJobs && !listed ? 'whoever the CI host allows' : approversText(listed)}${cause}`;
   });
-  const text =
-    isLocal && !isShared
-      ? 'Needs approval. In a local run, yours is enough.'
-      : `Needs ${needs.join(', and ')}.${given}`;
+  const text = countsApprovals
+    ? `Needs ${needs.join(', and ')}.${given}`
+    : 'Needs approval. In a local run, yours is enough.';
   return [{ reason: 'approval', text }, ...(frozen ? [frozen] : [])];
 }
 
@@ -94,7 +98,7 @@ function stoppedWait(run: Run, report: RunReport | undefined): Wait {
   const rejections = (report?.decisions ?? []).filter(({ verdict }) => verdict === 'reject');
   const details = [
     ...rejections.map(({ person, reason }) => `${person} rejected it${reason ? `: ${reason}` : ''}`),
-    ...(problem ? [completeCommands(pastText(problem), contextOfRun(run))] : []),
+    ...(problem ? [pastText(problem)] : []),
   ];
   const title = report ? outcomeOf(report).title : `The run ended as ${run.outcome}`;
   return { reason: stopReason(run), text: [title, ...details].map(sentence).join(' ') };

@@ -11,7 +11,7 @@ import type { RollbackRequest } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { rollbackCommand } from '../../model/run/run-steps.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

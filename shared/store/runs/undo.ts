@@ -8,7 +8,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
-import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { rollbackCommand } from '../../model/run/run-steps.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
 

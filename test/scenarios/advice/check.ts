@@ -22,13 +22,19 @@ export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[
   });
 
 function wrongComment(message: Message, { command, sentence }: Suggestion): string | undefined {
-  const pull = sentence.includes('on a merged pull request') ? { open: false, merged: true } : message.pull;
+  const pull = pullNamedIn(sentence) ?? message.pull;
   if (!pull) return 'is a comment, but the message is not on a pull request';
   if (/[<…]/.test(command)) return 'has a placeholder or was shortened';
   const parsed = parseComment(command)?.command;
   if (!parsed || parsed.unclear) return 'is not understood';
   const needsScope = parsed.prune ?? (parsed.lineCommand?.verb === 'confirm' ? undefined : parsed.lineCommand);
   return needsScope && !pull.open && !pull.merged ? 'is refused on a closed pull request' : undefined;
+}
+
+/** A channel without comments says where to post one. */
+function pullNamedIn(sentence: string): { open: boolean; merged: boolean } | undefined {
+  if (/on (a merged|any) pull request/.test(sentence)) return { open: false, merged: true };
+  return /on pull request \d/.test(sentence) ? { open: true, merged: false } : undefined;
 }
 
 function wrongCommand(fixture: ScenarioFixture, message: Message, { command, argv }: Suggestion): string | undefined {

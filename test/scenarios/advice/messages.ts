@@ -1,9 +1,11 @@
 /** Collects what each step newly shows to users, on every channel. */
+
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import { buildEnvelope, failureEnvelope } from '../../../functions/cli/output/envelope.ts';
-import { envelopeWithFlags, problemWithFlags } from '../../../functions/cli/output/next-command.ts';
 import { errorText } from '../../../functions/cli/output/problem-text.ts';
+import { readerOf } from '../../../functions/cli/output/reader.ts';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { hintFlagsOf, type Outcome, type ScenarioFixture } from '../fixture.ts';
@@ -50,9 +52,9 @@ function printed(fixture: ScenarioFixture, { answer, problem }: Outcome): Shown[
   if (answer) {
     const { error, notes = [] } = answer.diagnostics?.(screen) ?? {};
     const text = [answer.text(screen), error ? errorText(error, screen) : '', ...notes].join('\n');
-    return both(text, envelopeWithFlags(buildEnvelope(flags.command ?? '', answer), flags));
+    return both(text, buildEnvelope(flags.command ?? '', answer, readerOf(flags)));
   }
-  const failure = problem && problemWithFlags(problem, flags);
+  const failure = problem && spellProblem(problem, readerOf(flags));
   return failure ? both(errorText(failure, screen), failureEnvelope(null, failure)) : [];
 }
 

@@ -1,16 +1,21 @@
-/** Checks the commands in all message texts, including those that no scenario prints. */
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Checks every verb in every channel, including those that no scenario prints. */
 import { expect, it } from 'vitest';
-import { commandTable } from '../../../functions/cli/command-table.ts';
+import { parseComment } from '../../../events/comment-commands.ts';
+import { dispatchRules } from '../../../functions/cli/model/dispatch-rules.ts';
+import { commandOf } from '../../../shared/advice/command.ts';
+import { commentOf } from '../../../shared/advice/comment.ts';
+import { offersFor } from '../../../shared/advice/offers.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { codes } from '../../../shared/errors/codes.ts';
-import { problemOf } from '../../../shared/errors/error.ts';
-import { completeCommand } from '../../../shared/model/run/complete-commands.ts';
+import { type VerbRow, verbs } from '../../../shared/errors/verbs.ts';
 import { isScoped, isStateless } from './check.ts';
 import { invocationOf, suggestionsIn } from './suggestions.ts';
 
-const root = join(import.meta.dirname, '..', '..', '..');
-const context = {
+const reader: Reader = {
+  channel: 'terminal',
+  mode: 'installation',
   environment: 'staging',
   pullRequest: 4,
   plan: 'data.yaml',
@@ -18,78 +23,81 @@ const context = {
   line: 'db',
   digest: '3f2a9c81e4d0',
   installation: 'releases',
+  takesLineComments: true,
 };
 
-/** What is wrong with a command after Lockkeeper has completed it. */
-function faultOf(written: string): string[] {
-  const command = completeCommand(
-    written
-      .replace('<command>', 'plan')
-      .replace('<number>', '12')
-      .replaceAll(/ \[[^\]]*\]/g, ''),
-    context,
-  );
-  try {
-    const invocation = invocationOf(suggestionsIn(`\`${command}\``)[0] ?? { argv: ['?'] });
-    if (!invocation || isStateless(invocation)) return [];
-    if (invocation.installation === undefined && !invocation.sim) return [`${command}: names no installation`];
-    return isScoped(invocation) && (invocation.pr ?? invocation.branch ?? invocation.env) === undefined
-      ? [`${command}: names no scope`]
-      : [];
-  } catch (error) {
-    return [`${command}: ${problemOf(error).message}`];
-  }
-}
+const values: Record<string, string | true> = {
+  ...{
+    only: 'db',
+    replace: 'aws_instance.web',
+    recreate: 'db',
+    to: 'abc1234',
+    as: 'db2',
+    include: 'db',
+    exclude: 'web',
+  },
+  ...{ output: 'out', sha: 'abc1234', export: 'csv', 'new-password': 'preview', from: 'local', 'state-dir': 'state' },
+  ...{ repositories: 'acme/*', 'control-concurrency': '5', 'line-concurrency': '5', ci: 'github', plan: 'new.yaml' },
+};
+const switches = ['state-init replace', 'set-secret replace'];
+const names: Record<string, string> = { keys: 'reset', help: 'plan' };
+const required: Record<string, object> = {
+  move: { to: 'other' },
+  'move-all': { to: 'other' },
+  'state-copy': { from: 'local', to: 'postgres' },
+  unsaved: { output: 'out' },
+};
 
-it('every command in a default hint runs once it is completed', () => {
-  const commands = Object.values(codes).flatMap(({ hint }) => suggestionsIn(hint).map(({ command }) => command));
+/** Each verb alone, and with each of its flags. */
+const steps = Object.entries<VerbRow>(verbs).flatMap(([verb, { flags = [] }]) =>
+  [undefined, ...flags].map((flag) => {
+    const own = flag && { [flag]: switches.includes(`${verb} ${flag}`) || (values[flag] ?? true) };
+    return {
+      verb,
+      name: names[verb] ?? 'x',
+      scope: { environment: 'staging', pullRequest: 4 },
+      flags: { ...own, ...required[verb] },
+    } as Step;
+  }),
+);
+
+const parse = (step: Step) => invocationOf(suggestionsIn(`\`${commandOf(step, reader)}\``)[0] ?? { argv: ['?'] });
+
+it.each(steps.map((step) => [commandOf(step, reader), step] as const))('`%s` is a valid command', (_, step) => {
+  const invocation = parse(step);
+  if (!invocation) return expect(step.verb).toBe('help');
+  if (isStateless(invocation) && verbs[step.verb].selects !== 'scope') return expect(invocation.command).toBeDefined();
+  expect(invocation.sim || invocation.installation === 'releases').toBe(true);
+  if (isScoped(invocation) && verbs[step.verb].selects === 'scope')
+    expect(invocation).toMatchObject({ env: 'staging', pr: 4, plan: 'data.yaml' });
+});
+
+it('every comment is understood', () => {
+  const comments = steps.flatMap((step) => commentOf(step, reader)?.comment ?? []);
+  expect(comments.length).toBeGreaterThan(20);
+  const isRefused = (comment: string) => {
+    const command = parseComment(comment)?.command;
+    return !command || command.unclear !== undefined || command.rollback?.fault !== undefined;
+  };
+  expect(comments.filter(isRefused)).toEqual([]);
+});
+
+it('the CI form is offered only for the commands that it starts', () => {
+  const inJob: Reader = {
+    ...reader,
+    installation: undefined,
+    mode: 'postgres',
+    channel: 'job',
+    form: () => 'the form',
+  };
+  const offered = steps.filter((step) => offersFor(step, inJob)[0]?.as === 'form');
+  expect(offered.length).toBeGreaterThan(30);
+  expect(offered.filter((step) => !dispatchRules.has(parse(step)?.command ?? ''))).toEqual([]);
+});
+
+it('the advice of every code leaves nothing to fill in, and deletes no whole scope', () => {
+  const texts = Object.values(codes).map(({ advice }) => say({ ...reader, command: 'plan' }, ...advice));
+  const commands = texts.flatMap(suggestionsIn).map(({ command }) => command);
   expect(commands.length).toBeGreaterThan(30);
-  expect(commands.flatMap(faultOf)).toEqual([]);
-  expect(
-    commands.map((command) => completeCommand(command, context)).filter((command) => /<(?!command>)/.test(command)),
-  ).toEqual([]);
-});
-
-it('no default hint suggests deleting a whole scope', () => {
-  expect(Object.entries(codes).filter(([, { hint }]) => hint.includes('`lockkeeper destroy'))).toEqual([]);
-});
-
-/** These name a command without suggesting it. */
-const mentions: readonly string[] = ['shared/plan/recipes/builtin/stripe.ts: lockkeeper resource adopt'];
-
-it('every command in a message of the source code runs once it is completed', () => {
-  const files = globSync('{functions,shared}/**/*.ts', { cwd: root }).filter(
-    (file) => !/\.(test|fixture)\.ts$|codes\.ts$/.test(file),
-  );
-  const found = files.flatMap((file) => {
-    const source = readFileSync(join(root, file), 'utf8');
-    if (!source.includes('`lockkeeper ')) return [];
-    const code = source.replaceAll(/^\s*(\/?\*|\/\/).*$/gm, '');
-    // Backticks inside a template literal, or inside a single-quoted string.
-    const spans = [
-      ...code.matchAll(/\\`(lockkeeper [a-z][^`\n]*)\\`/g),
-      ...code
-        .replaceAll(/`(?:\\.|[^`\\\n])*`|'(?:\\.|[^'\\\n])*'/g, (text) => (text[0] === "'" ? text : ''))
-        .matchAll(/`(lockkeeper [a-z][^`\n]*)`/g),
-    ];
-    // An expression after a space is an argument. Any other adds flags.
-    return spans.map(([, command = '']) => ({
-      file: file.replaceAll('\\', '/'),
-      command: command
-        .replace(/ \$\{flags\}/, '')
-        .replace('${side}', 'preview')
-        .replaceAll(/ \$\{[^}]*\}/g, ' 12')
-        .replaceAll(/\$\{[^}]*\}/g, ''),
-    }));
-  });
-  expect(found.length).toBeGreaterThan(100);
-  const suggested = found.filter(({ file, command }) => !mentions.includes(`${file}: ${command}`));
-  expect(suggested.flatMap(({ file, command }) => faultOf(command).map((fault) => `${file}: ${fault}`))).toEqual([]);
-});
-
-it('every command of the CLI gets the flags that it needs', () => {
-  const suggestible = Object.entries(commandTable).filter(([name]) => name !== 'mcp');
-  expect(suggestible.flatMap(([name, { examples }]) => faultOf(`lockkeeper ${name} ${examples[0]}`.trim()))).toEqual(
-    [],
-  );
+  expect(commands.filter((command) => command.includes('<') || command.startsWith('lockkeeper destroy'))).toEqual([]);
 });

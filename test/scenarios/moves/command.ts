@@ -61,6 +61,7 @@ import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
 import { buildEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
+import { readerOf } from '../../../functions/cli/output/reader.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
 import { toolOutput } from '../../../functions/cli/queries/tool-output.ts';
@@ -69,6 +70,8 @@ import { planFacts, type RunOutcome } from '../../../functions/cli/runs/outcome.
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
+import { problemSentences } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { withdrawDecisionByDigest } from '../../../shared/approvals/withdraw-decision.ts';
 import { codes } from '../../../shared/errors/codes.ts';
@@ -143,7 +146,7 @@ export const command = {
       const problem = problemOf(error);
       if (problem.code === 'INTERNAL') throw error;
       await drainQueues(fixture, step); // Deliver any messages that the command queued before it failed.
-      fixture.printed.push(`${problem.code} ${problem.message} ${problem.hint ?? ''}`);
+      fixture.printed.push(`${problem.code} ${problemSentences(problem, anyReader)}`);
       return { problem, exit: codes[problem.code].exit || 1 } satisfies Outcome;
     }
   }),
@@ -656,7 +659,11 @@ async function runHold(
     ? recordHold(ports, place, { person, start: ports.ids.fresh(), reason, plan, commit })
     : recordUnhold(ports, place, vote));
   await drainQueues(fixture, step);
-  return holdResult(environment, answerOf(await withOutlook(ports, place, result)), hintFlagsOf(fixture));
+  return holdResult(
+    environment,
+    answerOf(await withOutlook(ports, place, result), readerOf(hintFlagsOf(fixture))),
+    hintFlagsOf(fixture),
+  );
 }
 
 async function runRetire(

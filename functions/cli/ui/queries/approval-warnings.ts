@@ -1,14 +1,15 @@
 /** What an approver must know besides the changes. The check and Slack show the same. */
 
+import { say } from '../../../../shared/advice/sentences.ts';
 import { bindingHolds, holdsOfRun, isShown } from '../../../../shared/approvals/gate/holds-of-run.ts';
 import { holdText } from '../../../../shared/model/approval/hold.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { decisionTexts, freezeConsequenceText, orphanNames } from '../../../../shared/render/text/approval-text.ts';
+import { decisionTexts, freezeAdvice, orphanNames } from '../../../../shared/render/text/approval-text.ts';
 import { leftOutText } from '../../../../shared/render/text/left-out.ts';
 import { overwriteTexts } from '../../../../shared/render/text/overwrite-text.ts';
 import { promotionTexts } from '../../../../shared/render/text/promotion.ts';
 import { objectionTexts, reviewTexts } from '../../../../shared/render/text/review-text.ts';
-import type { ShownReport } from '../../../../shared/render/text/shown-report.ts';
+import { type ReadReport } from '../../../../shared/render/text/shown-report.ts';
 import { unreleasedText } from '../../../../shared/render/text/unreleased-text.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import type { View } from '../../queries/view.ts';
@@ -21,7 +22,7 @@ const namesText = (title: string, names: readonly string[] = []): string[] => {
 };
 
 /** What speaks against approving an open request, as of now. The confirmation repeats it. */
-export async function objectionsTo({ store }: View, run: Run, report: ShownReport): Promise<string[]> {
+export async function objectionsTo({ store }: View, run: Run, report: ReadReport): Promise<string[]> {
   const { approvalRequest: request, review, promotion: _origin, ...rest } = report;
   const newer = bindingHolds(run, await holdsOfRun(store.table, run)).filter((hold) => !isShown(run, hold));
   return [
@@ -34,15 +35,15 @@ export async function objectionsTo({ store }: View, run: Run, report: ShownRepor
 }
 
 /** The other facts of an open request. */
-export const requestTexts = ({ outlook: _outlook, hotfixes = [], ...report }: ShownReport): string[] => [
+export const requestTexts = ({ outlook: _outlook, hotfixes = [], ...report }: ReadReport): string[] => [
   ...reviewTexts(report).slice(0, 1),
-  ...(report.frozen ? [`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`] : []),
+  ...(report.frozen ? [say(report.reader, freezeText(report.frozen), ...freezeAdvice(report))] : []),
   ...promotionTexts(report),
   ...decisionTexts({ hotfixes }),
 ];
 
 /** What the plan leaves as it is. */
-export const remainderTexts = (report: ShownReport): string[] => [
+export const remainderTexts = (report: ReadReport): string[] => [
   ...[leftOutText(report) ?? []].flat(),
   ...namesText('Already applied under an earlier approval', report.done),
   ...namesText('No longer in the plan, kept until pruned', orphanNames(report)),

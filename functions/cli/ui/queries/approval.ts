@@ -1,3 +1,4 @@
+import { say } from '../../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import { resourceOf } from '../../../../shared/model/approval/differences.ts';
@@ -15,16 +16,17 @@ import {
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { type ChangeType, changeTypes } from '../../../../shared/render/text/planned-changes.ts';
 import { placeText } from '../../../../shared/render/text/review-text.ts';
-import { rollbackTexts } from '../../../../shared/render/text/rollback-text.ts';
+import { rollbackAdvice } from '../../../../shared/render/text/rollback-text.ts';
 import { reviewTexts } from '../../../../shared/render/text/ruling-text.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
+import { readIn } from '../../../../shared/render/text/shown-report.ts';
 import { unreleasedText } from '../../../../shared/render/text/unreleased-text.ts';
 import { isToolLine } from '../../../../shared/render/text/values-hint.ts';
 import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
-import { withFlags } from '../../output/next-command.ts';
+import { readerOf } from '../../output/reader.ts';
 import { diffPlans, showPlan } from '../../queries/plans.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
@@ -54,11 +56,11 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const isPreview = run?.approval.review !== undefined;
   const isAsking = isPreview ? request?.takenBy === undefined : run?.phase === 'awaiting';
   const isOpen = request?.state === 'open' && run !== undefined && isAsking && replacedBy === undefined;
-  const report = isOpen ? await loadRunReport(store, run) : plan.shown;
+  const stored = isOpen ? await loadRunReport(store, run) : plan.shown;
+  const report = stored && readIn('console', { ...stored, reader: readerOf(flags, stored) });
   const pending = isOpen ? report?.approvalRequest : undefined;
   const changes = changesOf(plan);
   const unreleased = unreleasedText(pending);
-  const completed = (text: string): string => withFlags(text, flags, report);
   return {
     ...(run ? placeOfRun(run) : placeOf({ ...document, plan: document.plan.name })),
     digest,
@@ -90,14 +92,14 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
       })),
       ...decisions.map(decisionPair),
     ],
-    objections: (isOpen && report ? await objectionsTo(view, run, report) : []).map(completed),
+    objections: isOpen && report ? await objectionsTo(view, run, report) : [],
     warnings: [
-      ...(report ? rollbackTexts(report) : []),
+      ...(report ? rollbackAdvice(report).map((advice) => say(report.reader, ...advice)) : []),
       ...selectionTexts(report?.selection ?? document.selection),
       ...(isOpen && report ? requestTexts(report) : []),
       ...(report ? remainderTexts(report) : []),
       ...(report?.warnings.map(({ message }) => message) ?? document.warnings ?? []),
-    ].map(completed),
+    ],
     notes: notesOf(plan),
     changes,
     difference: differenceView(plan, pending?.difference),

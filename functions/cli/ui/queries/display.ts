@@ -1,6 +1,7 @@
 /** Conversions that several pages share. */
 
-import { codes } from '../../../../shared/errors/codes.ts';
+import { hintOf } from '../../../../shared/advice/problem.ts';
+import { anyReader, type Reader } from '../../../../shared/advice/reader.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { ShownField } from '../../../../shared/model/op/resource.ts';
 import { isIdle, phaseLabels } from '../../../../shared/model/phase/phase.ts';
@@ -19,10 +20,10 @@ import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } fro
 
 export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
 
-export const problemView = ({ code, message, hint }: Problem): ProblemView => ({
-  code,
-  message,
-  hint: hint ?? codes[code]?.hint,
+export const problemView = (problem: Problem, reader: Reader = anyReader): ProblemView => ({
+  code: problem.code,
+  message: problem.message,
+  hint: hintOf(problem, reader) || undefined,
 });
 
 export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Place {

@@ -3,7 +3,7 @@ import { foldDriftLines, streamDefects } from '../../../../shared/drift/format/f
 import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import { decodeDriftLines } from '../../../../shared/drift/format/stream.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { LockkeeperError, withHint } from '../../../../shared/errors/error.ts';
 import { tryParseObject } from '../../../../shared/json/try-parse.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
@@ -26,7 +26,7 @@ export function parseDriftFile(title: string, bytes: Uint8Array): DriftView {
     const { records, warnings } = isStream(text) ? parseStream(text) : parseDocument(text);
     return { title, at: records[0]?.observedAt, warnings, blocks: blocksOf(records) };
   } catch (error) {
-    throw error instanceof LockkeeperError ? new LockkeeperError({ ...error.problem, hint: driftFileHint }) : error;
+    throw error instanceof LockkeeperError ? withHint(error, driftFileHint) : error;
   }
 }
 

@@ -2,7 +2,6 @@ import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
 import type { CurrentPlans } from '../../backends/former-plans.ts';
 import { type DescribeCommits, withoutClone } from '../../checkout/commit-summaries.ts';
-import { withFlags } from '../../output/next-command.ts';
 import { selectEnvironments } from '../../queries/environments.ts';
 import type { View } from '../../queries/view.ts';
 import type { ReleaseView, Tone } from '../model/views.ts';
@@ -32,7 +31,7 @@ export async function listReleases(
       subject: commits.get(commit ?? '')?.subject,
       run,
       digest,
-      text: withFlags(text, view.flags),
+      text,
     })),
   }));
 }

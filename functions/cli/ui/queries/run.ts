@@ -1,6 +1,9 @@
+import { hintOf } from '../../../../shared/advice/problem.ts';
+import { readerOfRunProblem } from '../../../../shared/advice/report.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
-import { withoutToolOutputAdvice } from '../../../../shared/engine/stacks/diagnostics.ts';
 import { everyProblem } from '../../../../shared/errors/details.ts';
+import { type Problem } from '../../../../shared/errors/error.ts';
 import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
 import { checkWaitOf } from '../../../../shared/model/run/check-wait.ts';
 import { runningLine } from '../../../../shared/model/run/line-progress.ts';
@@ -20,6 +23,7 @@ import { lineChanges } from '../../../../shared/render/text/planned-changes.ts';
 import { releaseTexts } from '../../../../shared/render/text/promotion.ts';
 import { rollbackOffer } from '../../../../shared/render/text/rollback-offer.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
+import { type ReadReport, readIn } from '../../../../shared/render/text/shown-report.ts';
 import { isUnmanaged, unmanagedText } from '../../../../shared/render/text/unmanaged.ts';
 import { findTakeover, takeoverText } from '../../../../shared/reporting/status/taken-over.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
@@ -28,7 +32,7 @@ import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts
 import { readLinesOfRound } from '../../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
 import { Interrupted, interruptedProblem } from '../../model/interrupted.ts';
-import { reportWithFlags, withFlags } from '../../output/next-command.ts';
+import { readerOf, readerOfRun } from '../../output/reader.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { Badge, LineView, RunView } from '../model/views.ts';
@@ -49,7 +53,7 @@ export async function runView(
     readLog(store, run.id),
     isRunning(run) || run.progress.report === undefined
       ? undefined
-      : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
+      : loadRunReport(store, run).then((stored) => readIn('console', { ...stored, reader: readerOf(flags, stored) })),
   ]);
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const checkWait = checkWaitOf(run);
@@ -68,7 +72,9 @@ export async function runView(
       : liveLines(run, lines, !isInterrupted),
     problems:
       problem && !report?.lines.some((line) => isProblemOf(line, problem))
-        ? everyProblem(problem).map(problemView)
+        ? everyProblem(problem).map((each) =>
+            problemView(each, report ? readerOfRunProblem(report, report.reader) : readerOfRun(flags, run)),
+          )
         : [],
     notes: report
       ? notesOf(report)
@@ -95,10 +101,7 @@ const unmanagedView = (found: RunReport['drift']): RunView['unmanaged'] =>
 const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' | 'notes'> => ({
   badge: { text: 'interrupted', tone: 'warn' },
   notes: [
-    withFlags(
-      `No process is working on this run. ${interruptedProblem(new Interrupted(id), flags.sharing !== undefined).hint}`,
-      flags,
-    ),
+    `No process is working on this run. ${hintOf(interruptedProblem(new Interrupted(id), flags.sharing !== undefined), readerOf(flags))}`,
   ],
 });
 
@@ -138,19 +141,20 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
       changes: [],
       details: [],
       outputs: [],
-      problem: code && problemView({ code, message: 'Details appear when the run pauses or finishes.' }),
+      problem: code && { code, message: 'Details appear when the run pauses or finishes.' },
       hasToolOutput: running !== undefined || hasToolOutput(line),
       progress: running && { startedAt: isoTime(running.since), resources: running.resources },
     };
   });
 }
 
-function reportedLine(line: LineReport, report: RunReport, stored: RunLine | undefined): LineView {
+function reportedLine(line: LineReport, report: ReadReport, stored: RunLine | undefined): LineView {
   const { id, adapter, op, outputs, notes = {}, manual, problem } = line;
+  const reader = { ...report.reader, line: id };
   const waiting = {
     'Waiting for': line.waitingFor ?? line.waitingOn,
     'Manual step': manual?.instructions,
-    'Confirm with': manual?.confirm,
+    'Next step': manual?.confirm && say(reader, { verb: 'confirm', when: 'When it is done' }),
   };
   return {
     line: id,
@@ -165,23 +169,23 @@ function reportedLine(line: LineReport, report: RunReport, stored: RunLine | und
     })),
     details: [waiting, notes].flatMap(pairsOf),
     outputs: pairsOf(outputs),
-    problem:
-      problem &&
-      problemView({
-        ...problem,
-        ...(problem.hint && hasToolOutput(stored) && { hint: withoutToolOutputAdvice(problem.hint) }),
-      }),
+    problem: problem && problemView(hasToolOutput(stored) ? withoutOutputStep(problem) : problem, reader),
     hasToolOutput: hasToolOutput(stored),
   };
 }
 
-const notesOf = (report: RunReport): string[] => [
+/** The page shows the output itself. */
+const withoutOutputStep = (problem: Problem): Problem =>
+  problem.next ? { ...problem, next: problem.next.filter(({ verb }) => verb !== 'output') } : problem;
+
+const notesOf = (report: ReadReport): string[] => [
   ...releaseTexts(report),
   ...(report.frozen ? [freezeText(report.frozen)] : []),
   ...(report.status === 'awaiting' ? [leftOutText(report) ?? []].flat() : []),
   ...(report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
   ...report.notUndone.map((label) => `Not rolled back: ${label}`),
   ...[...report.kept, ...(report.stays ?? [])].map((label) => `Left in place: ${label}`),
+  ...(report.next ?? []).map((step) => say(report.reader, step)),
   ...report.warnings.map(({ message }) => message),
 ];
 

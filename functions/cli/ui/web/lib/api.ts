@@ -46,7 +46,9 @@ async function request<T>(path: string, init: RequestInit = {}): Promise<Result<
   } catch {
     // Reported below.
   }
-  const remedy = token ? 'If it has stopped, run `lockkeeper ui` and open the new address.' : 'Check your connection.';
+  const remedy = token
+    ? 'If it has stopped, run the `ui` command again and open the new address.'
+    : 'Check your connection.';
   const hint = init.method === 'POST' ? `Your request may have taken effect. ${remedy}` : remedy;
   return { problem: { code: '', message: 'The console is not responding.', hint } };
 }

@@ -1,0 +1,107 @@
+/** How a step can be taken from each channel. */
+
+import type { Step } from '../errors/advice.ts';
+import { type Verb, type VerbRow, verbs } from '../errors/verbs.ts';
+import { type ApprovalChannel, allowsChannel } from '../model/config/policy.ts';
+import { modeOf, modeTraits } from '../model/run/mode.ts';
+import { commandOf, scopeOf } from './command.ts';
+import { type Comment, commentOf } from './comment.ts';
+import type { Channel, Reader } from './reader.ts';
+
+export type ButtonPlace = 'check' | 'slack' | 'console';
+
+export type Offer =
+  /** `where` follows the command if it does not work where the reader is. */
+  | { readonly as: 'command'; readonly command: string; readonly where?: string }
+  | ({ readonly as: 'comment' } & Comment)
+  | { readonly as: 'form'; readonly command: string; readonly environment: string; readonly form: string }
+  | { readonly as: 'button'; readonly label: string; readonly place: ButtonPlace }
+  | { readonly as: 'checkbox' }
+  /** There is no run to retry, so the reader repeats what they did. */
+  | { readonly as: 'repeat' }
+  | { readonly as: 'unavailable'; readonly why: string };
+
+type Speller = (step: Step, reader: Reader) => Offer | undefined;
+
+/** The policy limits channels only where it can tell them apart. */
+const allows = ({ through }: Step, { mode }: Reader, channel: ApprovalChannel): boolean =>
+  !modeTraits[mode].receivesEvents || allowsChannel(through as readonly ApprovalChannel[] | undefined, channel);
+
+const asCommand: Speller = (step, reader) => {
+  if (!allows(step, reader, 'aws')) return undefined;
+  const { selects }: VerbRow = verbs[step.verb];
+  // Each environment's job has its own role in the database.
+  const environment = modeOf(reader).runsInJobs && selects === 'state' ? step.scope?.environment : undefined;
+  return {
+    as: 'command',
+    command: commandOf(step, reader),
+    ...(environment && { where: `in a job of ${environment}` }),
+  };
+};
+
+const asComment: Speller = (step, reader) => {
+  const comment = modeOf(reader).receivesEvents && allows(step, reader, 'comment') && commentOf(step, reader);
+  return comment ? { as: 'comment', ...comment } : undefined;
+};
+
+const decisions = { approve: 'Approve', reject: 'Reject' } as const;
+
+const buttons: Readonly<Record<ButtonPlace, { readonly [V in Verb]?: string }>> = {
+  check: { ...decisions, 'reconcile-all': 'Reconcile' },
+  slack: { ...decisions, unhold: 'Lift hold' },
+  console: { ...decisions, unhold: 'Lift hold', hotfix: 'Hotfix' },
+};
+
+const asButton =
+  (place: ButtonPlace): Speller =>
+  (step, reader) => {
+    const label = buttons[place][step.verb];
+    // An installation may have no Slack, so others are sent there only if the policy names it.
+    const exists = place !== 'slack' || reader.channel === 'slack' || step.through !== undefined;
+    return label && exists && modeOf(reader).receivesEvents && allows(step, reader, place)
+      ? { as: 'button', label, place }
+      : undefined;
+  };
+
+const asForm: Speller = (step, reader) => {
+  const { inJob }: VerbRow = verbs[step.verb];
+  const command = commandOf(step, reader);
+  if (typeof inJob === 'object')
+    return {
+      as: 'command',
+      command,
+      where: `in a clone that has the state’s secret. No job runs it, because ${inJob.refused}`,
+    };
+  const environment = scopeOf(step, reader).environment ?? 'preview';
+  const form = inJob && reader.form?.(environment);
+  return form ? { as: 'form', command, environment, form } : undefined;
+};
+
+const [onCheck, inSlack, inConsole] = [asButton('check'), asButton('slack'), asButton('console')];
+
+/** Each channel's ways, best first. */
+const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
+  terminal: [asCommand, inConsole, asComment, inSlack, onCheck],
+  job: [asForm, asCommand],
+  comment: [asComment, onCheck, inConsole, asCommand, inSlack],
+  check: [onCheck, asComment, inConsole, asCommand, inSlack],
+  slack: [inSlack, inConsole, asComment, asCommand, onCheck],
+  dashboard: [inConsole, asComment, asCommand, inSlack, onCheck],
+  console: [inConsole, asComment, asCommand, inSlack, onCheck],
+  notification: [inConsole, asComment, asCommand, inSlack, onCheck],
+};
+
+/** The best way to take a step from the reader's channel, and then any other that they may need. Empty for a verb of a newer version. */
+export function offersFor(step: Step, reader: Reader): readonly Offer[] {
+  if (!Object.hasOwn(verbs, step.verb)) return [];
+  if (step.verb === 'retry' && (step.run ?? reader.run) === reader.run) {
+    if (reader.isDashboardRun) return [{ as: 'checkbox' }];
+    if (reader.run === undefined) return [{ as: 'repeat' }];
+  }
+  const offers = spellers[reader.channel].flatMap((speller) => speller(step, reader) ?? []);
+  const [best] = offers;
+  if (!best) return [{ as: 'unavailable', why: 'no channel in `approval_channels` takes that' }];
+  // A repository may have no pull request to comment on.
+  const isElsewhere = best.as === 'comment' && reader.channel !== 'comment';
+  return [best, ...(isElsewhere ? offers.filter(({ as }) => as === 'command') : [])];
+}

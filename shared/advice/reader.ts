@@ -1,0 +1,49 @@
+import type { StepScope, Subject } from '../errors/advice.ts';
+import type { Mode } from '../model/run/mode.ts';
+
+/** Where a message is read. `job` is the log, summary and comment of a CI job whose state is in PostgreSQL. */
+export type Channel = 'terminal' | 'job' | 'comment' | 'check' | 'slack' | 'dashboard' | 'console' | 'notification';
+
+/** The flags that select the state. A command without them would act on another one. */
+export interface StateOptions {
+  readonly installation?: string | undefined;
+  readonly sim?: boolean | undefined;
+  readonly local?: boolean | undefined;
+  readonly stateDir?: string | undefined;
+}
+
+/** What a message is about. It fills in whatever a step leaves out. */
+export interface Topic extends StepScope, Omit<Subject, 'name'> {
+  /** Stands for `plan` if the reader may be in a folder where that path means another plan. */
+  readonly planName?: string | undefined;
+  /** The repository has other plans, on which a comment without `--plan` would act too. */
+  readonly amongPlans?: boolean | undefined;
+  /** The scope takes comments that name a line: on its open pull request, or on a merged one for the default branch. */
+  readonly takesLineComments?: boolean | undefined;
+  /** A dashboard checkbox started the run, and only that starts it again. */
+  readonly isDashboardRun?: boolean | undefined;
+  /** The command that the reader ran, by name. */
+  readonly command?: string | undefined;
+}
+
+/** Where to paste a command for an environment, after "into". Undefined if the workflow has no such job. */
+export type CiForm = (environment: string) => string | undefined;
+
+/** Who reads a message, where, and about what. */
+export interface Reader extends Topic, StateOptions {
+  readonly channel: Channel;
+  readonly mode: Mode;
+  readonly form?: CiForm | undefined;
+  /** Undefined if many people read it. */
+  readonly isApprover?: boolean | undefined;
+}
+
+/** For text that is written before its reader is known, such as a log entry or the reference. */
+export const anyReader: Reader = { channel: 'terminal', mode: 'folder' };
+
+/** For a reply or a message that a job writes at once. A local job does not know the flags of its state, so its command spells instead. */
+export const readerAt = (
+  { mode, installation }: { readonly mode: Mode; readonly installation?: string | undefined },
+  channel: Channel,
+  topic: Topic = {},
+): Reader => ({ ...topic, channel, mode, installation });

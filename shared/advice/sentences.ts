@@ -1,0 +1,85 @@
+/** Words advice for its reader. Commands are in backticks, and the rest is plain text that the channel still has to escape. */
+
+import type { Advice, AdviceParts, Step } from '../errors/advice.ts';
+import { adviceFrom } from '../errors/advice.ts';
+import { type VerbRow, verbs } from '../errors/verbs.ts';
+import { modeTraits } from '../model/run/mode.ts';
+import { capitalize } from '../text/quoted.ts';
+import type { Comment } from './comment.ts';
+import { type ButtonPlace, type Offer, offersFor } from './offers.ts';
+import type { Reader } from './reader.ts';
+
+export interface Sentence {
+  readonly text: string;
+  /** Set if it ends with a command, which a terminal can then put on a row of its own. */
+  readonly split?: { readonly lead: string; readonly command: string };
+}
+
+export const say = (reader: Reader, ...parts: AdviceParts): string =>
+  sentencesOf(adviceFrom(...parts), reader)
+    .map(({ text }) => text)
+    .join(' ');
+
+export const sentencesOf = (advice: Advice, reader: Reader): Sentence[] =>
+  advice.flatMap((part) => (typeof part === 'string' ? [{ text: part }] : stepSentences(part, reader)));
+
+function stepSentences(step: Step, reader: Reader): Sentence[] {
+  const offers = offersFor(step, reader);
+  const [best] = offers;
+  if (!best) return [];
+  const { to, when, first, how, note } = step;
+  if (best.as === 'unavailable') return [{ text: `Nobody can ${to ?? 'do that'}, because ${best.why}.` }];
+  const opening = when ?? (to && `to ${to}`);
+  const lead = `${opening ? `${opening}, ` : ''}${first ? `${first}, then ` : ''}${actor(step, reader)}`;
+  const ending = `${how ? ` ${how}` : ''}${when && to ? ` to ${to}` : ''}`;
+  const phrases = offers.map((offer) => phraseOf(offer, reader)).join(', or ');
+  const endsWithCommand = best.as === 'command' && offers.length === 1 && !best.where && ending === '';
+  return [
+    {
+      text: capitalize(`${lead}${phrases}${ending}.`),
+      ...(endsWithCommand && { split: { lead: capitalize(`${lead}run:`), command: best.command } }),
+    },
+    ...(note ? [{ text: note }] : []),
+  ];
+}
+
+/** Empty if the reader can do it. */
+function actor({ verb }: Step, { mode, channel, isApprover }: Reader): string {
+  const { by }: VerbRow = verbs[verb];
+  const isChecked = modeTraits[mode].verifiesPeople || channel === 'job';
+  if (by === undefined || !isChecked || isApprover) return '';
+  return isApprover === false ? 'ask an approver to ' : 'an approver can ';
+}
+
+const buttonPlaces: Readonly<Record<ButtonPlace, string>> = {
+  check: 'on the check',
+  slack: 'in Slack',
+  console: 'in the console',
+};
+
+/** The action alone, in the imperative and in lower case. */
+export function phraseOf(offer: Offer, reader: Reader): string {
+  switch (offer.as) {
+    case 'command':
+      return `run \`${offer.command}\`${offer.where ? ` ${offer.where}` : ''}`;
+    case 'comment':
+      return `comment \`${offer.comment}\`${commentPlace(offer.on, reader)}`;
+    case 'form':
+      return `paste \`${offer.command}\` into ${offer.form}`;
+    case 'button':
+      return `press ${offer.label} ${buttonPlaces[offer.place]}`;
+    case 'checkbox':
+      return 'select the dashboard checkbox again';
+    case 'repeat':
+      return 'repeat the command';
+    case 'unavailable':
+      return offer.why;
+  }
+}
+
+function commentPlace(on: Comment['on'], { channel, pullRequest }: Reader): string {
+  if (channel === 'comment') return '';
+  if (on === 'merged') return ' on a merged pull request';
+  const number = on === 'any' ? pullRequest : on;
+  return number === undefined ? ' on any pull request' : ` on pull request ${number}`;
+}
