@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { hintOf } from '../../shared/advice/problem.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
@@ -12,7 +13,8 @@ function refusal(...argv: string[]): { code: string; message: string; hint: stri
   try {
     parse(...argv);
   } catch (error) {
-    if (error instanceof LockkeeperError) return { code: error.code, message: error.message, hint: error.problem.hint };
+    if (error instanceof LockkeeperError)
+      return { code: error.code, message: error.message, hint: hintOf(error.problem) };
     throw error;
   }
   throw new Error('it was not refused');

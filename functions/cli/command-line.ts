@@ -22,10 +22,7 @@ export function parseCommandLine(given: readonly string[], version: string, help
   const printed: string[] = [];
   const program = buildProgram(version, path, (name, spec, command) => {
     if (isBesideScan(spelled(name)) && !isBesideScan(path))
-      throw usageError(
-        `${spelled(name)} does not take the options of a drift scan.`,
-        `Run \`lockkeeper ${spelled(name)} --help\`.`,
-      );
+      throw usageError(`${spelled(name)} does not take the options of a drift scan.`, { verb: 'help', name });
     // The subcommands of `state` have handlers of their own. Others are told apart by their arguments.
     invocation = buildInvocation(alias ?? name.replace(/(?<!^state) .*/, ''), spec, command);
     refuseSelectors(spec.selectors, invocation);
@@ -72,11 +69,11 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
       .map(({ field }, index) => [field, command.processedArgs[index]]),
   );
   if (flags.full && positional.digest === undefined)
-    throw usageError('--full needs the digest of a plan.', 'Find it with `lockkeeper run list`.');
+    throw usageError('--full needs the digest of a plan.', { verb: 'list-runs', to: 'find it' });
   if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env)
     throw conflictingEnvironments(spelled(name), flags.env, positional.env);
   if (spec.arguments?.[0]?.field === 'env' && (positional.env ?? flags.env) === undefined)
-    throw usageError("Missing required argument 'environment'.", `Run \`lockkeeper ${spelled(name)} --help\`.`);
+    throw usageError("Missing required argument 'environment'.", { verb: 'help', name });
   const given =
     /^release\.plan\.ya?ml$/.test(flags.plan) && command.getOptionValueSourceWithGlobals('plan') === 'cli'
       ? { planGiven: true as const }
@@ -99,5 +96,5 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
 
 function conflictingEnvironments(name: string, flag: string, named: string): LockkeeperError {
   const message = `Conflicting environments for ${name}: ${named} and --env ${flag}.`;
-  return usageError(message, `Name one environment: \`lockkeeper ${name} <environment>\`.`);
+  return usageError(message, 'Name one environment, and leave out --env.');
 }

@@ -3,6 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { problemSentences } from '../../shared/advice/problem.ts';
+import { anyReader } from '../../shared/advice/reader.ts';
 import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
@@ -12,6 +14,7 @@ import type { CommandName } from './command-table.ts';
 import { execute } from './execute.ts';
 import type { Invocation } from './model/input.ts';
 import type { CommandResult, Screen } from './model/result.ts';
+import { readerOf } from './output/reader.ts';
 
 interface Typed {
   readonly exit: number;
@@ -66,6 +69,7 @@ async function type(cwd: string, args: readonly string[]): Promise<Typed> {
       cwd,
       environment: {},
       reporter: { note: () => undefined, progress: { show: () => undefined, clear: () => undefined } },
+      reader: anyReader,
       redactor: createRedactor(),
       signal: new AbortController().signal,
       log: () => undefined,
@@ -76,6 +80,11 @@ async function type(cwd: string, args: readonly string[]): Promise<Typed> {
   } catch (error) {
     const problem = problemOf(error);
     if (problem.code === 'INTERNAL') throw error;
-    return { exit: codes[problem.code].exit, text: `${problem.message} ${problem.hint}`, document: {}, problem };
+    return {
+      exit: codes[problem.code].exit,
+      text: problemSentences(problem, readerOf(invocation)),
+      document: {},
+      problem,
+    };
   }
 }

@@ -1,5 +1,6 @@
 import type { Command, CommanderError } from 'commander';
 import { named, spelled, spellings } from '../../events/command-spelling.ts';
+import type { Step } from '../../shared/errors/advice.ts';
 import { type LockkeeperError, usageError } from '../../shared/errors/error.ts';
 import { didYouMean, nearest } from '../../shared/text/nearest.ts';
 import { capitalize } from '../../shared/text/quoted.ts';
@@ -12,19 +13,24 @@ import { equivalentOf } from './command-specs/equivalents.ts';
 export function parserError(error: CommanderError, path: string, program: Command, helpHint?: string): LockkeeperError {
   const isUnexpected = ['commander.excessArguments', 'commander.unknownOption'].includes(error.code);
   // Commander's message would quote the secret.
-  if (isUnexpected && named(path).startsWith('secrets')) {
-    const hint =
-      'Run `lockkeeper aws secrets list` or `lockkeeper aws secrets set <name> [--replace]`. The value is read from a prompt or stdin.';
-    return usageError('Unexpected arguments for aws secrets.', hint);
-  }
+  if (isUnexpected && named(path).startsWith('secrets'))
+    return usageError(
+      'Unexpected arguments for aws secrets.',
+      'The value is read from a prompt or stdin.',
+      {
+        verb: 'set-secret',
+        to: 'store a secret',
+      },
+      { verb: 'list-secrets', to: 'list them' },
+    );
   const command = path
     .split(' ')
     .reduce((parent, name) => parent.commands.find((one) => one.name() === name) ?? parent, program);
   const subcommands = command.commands.map((one) => one.name());
-  const hint = helpHint ?? `Run \`lockkeeper ${path && `${path} `}--help\`.`;
+  const hint: string | Step = helpHint ?? { verb: 'help', name: path };
   if (error.code === 'commander.help')
     return path === ''
-      ? usageError('No command given.', helpHint ?? 'Run `lockkeeper --help` to list the commands.')
+      ? usageError('No command given.', helpHint ?? { verb: 'help', name: '', to: 'list the commands' })
       : usageError(`No subcommand given. Choose one of ${subcommands.join(', ')}.`, hint);
   // The value of an unknown option may be a secret.
   const message = error.message

@@ -15,7 +15,7 @@ export interface Exported extends Pick<CommandResult, 'exit' | 'problem'> {
   readonly notes: readonly string[];
 }
 
-/** Runs `lockkeeper run receipt` with these arguments on the harness's state. */
+/** Runs the `receipt` command with these arguments on the harness's state. */
 export async function receipt(
   harness: Harness,
   args: readonly string[],

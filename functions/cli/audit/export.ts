@@ -36,7 +36,7 @@ export async function exportTrail(
 ): Promise<CommandResult> {
   const { stdout, redactor, signal } = context;
   if (!stdout)
-    throw usageError('--export works only on the command line.', 'Run `lockkeeper run receipt --export csv`.');
+    throw usageError('--export works only on the command line.', { verb: 'export', flags: { export: 'csv' } });
   const period = parsePeriod(input, store.clock.now());
   const filter = await resolveFilter(input, repository.defaultBranch, context);
   const hidden = await hiddenEnvironments({ store, repository }, context.cwd, filter.environment);

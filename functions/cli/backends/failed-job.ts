@@ -1,8 +1,10 @@
 /** Notifies of a CI job on shared state whose failure no run reports. */
 
+import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { stepScope } from '../../../shared/model/run/run-steps.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { receiversOf } from '../../../shared/policy/notify.ts';
@@ -76,7 +78,13 @@ async function cancelledJob({ run: id }: Interrupted, job: Job, context: Context
   const run = policy.notify && (await job.backend.read(({ store }) => readRun(store.table, id)));
   if (run?.phase !== 'applying' && run?.phase !== 'rolling-back') return undefined;
   if (receiversOf(policy, run.environment, 'failed').length === 0) return undefined;
-  const message = `The next job for this scope and environment finishes the run. To do that now, run \`lockkeeper run retry ${id.slice(0, 12)}\`.`;
+  // A notification shows only the message.
+  const message = say(context.reader, 'The next job for this scope and environment finishes the run.', {
+    verb: 'retry',
+    run: id,
+    scope: stepScope(run),
+    to: 'do that now',
+  });
   return {
     ...run,
     plan: run.plan.name,

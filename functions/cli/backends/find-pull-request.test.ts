@@ -103,7 +103,7 @@ describe('a local command that names no scope', () => {
 
     ghDoes('exit 4');
     expect([await scopeOf('destroy'), notes.size]).toEqual(['branch-feature', 1]);
-    expect(messages.at(-1)).toContain('`lockkeeper destroy --env preview --pr 7`');
+    expect(messages.at(-1)).toContain('`lockkeeper destroy --pr 7`');
 
     ghLists(pull(7, 'MERGED'));
     expect([await scopeOf('destroy'), notes.size]).toEqual(['pr-7', 0]);

@@ -1,8 +1,8 @@
 /** Chooses between a branch's scope and those of its pull requests, for a local command that names none. */
+import { say } from '../../../shared/advice/sentences.ts';
 import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
-import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import { branchPullRequests } from '../checkout/branch-pull-requests.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { type ResolvedScope, resolveScope } from '../checkout/release.ts';
@@ -46,7 +46,7 @@ export async function findPullRequest(
   selector: Selector,
   purpose: Purpose,
   backend: Pick<Backend, 'read'>,
-  { cwd, environment, reporter }: Context,
+  { cwd, environment, reporter, reader }: Context,
 ): Promise<Pick<Selector, 'pr'>> {
   // The command itself reports a scope that cannot be determined.
   const place = await resolveScope(selector, environment, cwd).catch(() => undefined);
@@ -73,13 +73,12 @@ export async function findPullRequest(
   for (const other of held) {
     // The apply takes these over.
     if (other === chosen || (other === 'branch' && purpose === 'release')) continue;
-    // Suggested commands that name a scope get no --env.
-    const [env, branch] = [place.environment, place.branch].map(shellQuote);
-    reporter.note(
+    const [text, owner] =
       other === 'branch'
-        ? `The branch has resources too. To delete them: \`lockkeeper destroy --env ${env} --branch ${branch}\`.`
-        : `Pull request #${other} has resources. To select them, pass --pr ${other}. To delete them: \`lockkeeper destroy --env ${env} --pr ${other}\`.`,
-    );
+        ? ['The branch has resources too.', { branch: place.branch }]
+        : [`Pull request #${other} has resources. To select them, pass --pr ${other}.`, { pullRequest: other }];
+    const scope = { environment: place.environment, ...owner };
+    reporter.note(say(reader, text, { verb: 'destroy', scope, to: 'delete them' }));
   }
   return chosen === 'branch' ? {} : { pr: chosen };
 }

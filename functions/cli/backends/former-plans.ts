@@ -2,20 +2,20 @@
 
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
+import { advised } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { type StoredPlan, storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { countManaged } from '../../../shared/model/ledger/entry.ts';
 import type { EnvironmentStatus, FormerPlan } from '../../../shared/model/run/environment-status.ts';
-import { flagsForPlan } from '../../../shared/model/run/run-steps.ts';
 import type { PlanSource } from '../../../shared/model/run/plan-source.ts';
+import { scopeOfPlan } from '../../../shared/model/run/run-steps.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
-import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { isFile, isPlanName } from '../checkout/plan-name.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
@@ -97,17 +97,22 @@ export async function withFormerPlans(
 /** @param place the scope, as the commands must select it. */
 export function removedPlanWarning(
   plan: string,
-  { resources }: FormerPlan,
-  place: Parameters<typeof flagsForPlan>[0],
-  { listed: [other] }: CurrentPlans,
+  { resources, renamedTo }: FormerPlan,
+  place: Parameters<typeof scopeOfPlan>[0],
 ): Problem {
-  const flags = flagsForPlan(place, plan);
+  const scope = scopeOfPlan(place, plan);
   return {
     code: 'PLAN_LEFT_BEHIND',
     message: `Plan ${plan} was removed, but still manages ${count(resources, 'resource')} in ${place.environment}.`,
-    hint:
-      `To hand them to a current plan, run \`lockkeeper resource move --all --to ${shellQuote(other?.name ?? defaultPlanName)}${flags}\`. ` +
-      `To delete them, run \`lockkeeper destroy${flags}\`. ` +
-      `To keep them unmanaged, run \`lockkeeper resource forget --all${flags}\`.`,
+    ...advised(
+      {
+        verb: 'move-all',
+        scope,
+        flags: { to: renamedTo ?? { blank: 'plan' } },
+        to: 'hand them to a plan that declares them',
+      },
+      { verb: 'destroy', scope, to: 'delete them' },
+      { verb: 'forget-all', scope, to: 'keep them unmanaged' },
+    ),
   };
 }

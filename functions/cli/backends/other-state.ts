@@ -1,5 +1,4 @@
-import { codes } from '../../../shared/errors/codes.ts';
-import { hasCode, LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { adviceOf, hasCode, LockkeeperError, problemOf, withAdvice } from '../../../shared/errors/error.ts';
 import type { Invocation, Target } from '../model/input.ts';
 import type { Backend } from './backend.ts';
 
@@ -15,7 +14,7 @@ export async function withOtherStateHint(error: unknown, input: Lookup, other: B
   const hint = input.sim
     ? 'It belongs to the state of your real providers. To use it, repeat the command without --sim.'
     : 'It belongs to a simulated run. Repeat the command with --sim.';
-  return new LockkeeperError({ ...problemOf(error), hint }, { cause: error });
+  return new LockkeeperError(withAdvice(problemOf(error), hint), { cause: error });
 }
 
 /** A run or plan that was not found may belong to the other database role, which this one cannot see. Says so in the hint. */
@@ -24,10 +23,10 @@ export async function withOtherRoleHint(error: unknown, input: Lookup, backend: 
   if (!isLookup || !hasCode(error, 'NOT_FOUND', 'QUESTION_UNKNOWN')) return error;
   const side = await backend.read(async ({ store }) => store.table.otherSide?.side).catch(() => undefined);
   if (!side || (await holds(backend, input).catch(() => false))) return error;
-  const { code, hint = codes[code].hint } = problemOf(error);
+  const problem = problemOf(error);
   const kind = side === 'production' ? 'a protected' : 'an unprotected';
   const advice = `If it belongs to ${kind} environment, this database role cannot read it: use the ${side} role’s secret.`;
-  return new LockkeeperError({ ...problemOf(error), hint: `${hint} ${advice}` }, { cause: error });
+  return new LockkeeperError(withAdvice(problem, ...adviceOf(problem), advice), { cause: error });
 }
 
 async function holds(backend: Backend, { run, digest }: Lookup): Promise<boolean> {

@@ -60,8 +60,8 @@ export async function remoteTip({ root, remote }: Remote, branch: string): Promi
 }
 
 const unreachableError = (remote: string, reason: string): LockkeeperError =>
-  codedError(
-    'CODE_HOST',
-    `Cannot read from git remote ${remote}: ${reason}`,
-    'Check that `git fetch` works here. If the repository was deleted, see `lockkeeper aws retire --help`.',
-  );
+  codedError('CODE_HOST', `Cannot read from git remote ${remote}: ${reason}`, 'Check that `git fetch` works here.', {
+    verb: 'help',
+    name: 'retire',
+    when: 'If the repository was deleted',
+  });

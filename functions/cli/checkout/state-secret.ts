@@ -26,7 +26,8 @@ const severalHint =
  */
 export function parseStateSecret(text: string, name: string): StateSecret {
   const refusal = (reason: string, hint: string): Error => codedError('STATE_DATABASE', `${name} ${reason}.`, hint);
-  const copyAgain = 'Set it to the whole text of preview.secret or production.secret, from `lockkeeper state init`.';
+  const copyAgain =
+    'Set it to the whole text of preview.secret or production.secret, which were written when the database was set up.';
   if (/postgres(ql)?:\/\//.test(text))
     throw refusal('holds a database URL', `${copyAgain} A URL belongs in LOCKKEEPER_STATE_URL.`);
   const [, version, body = ''] = /^lks(\d+)_(.*)$/.exec(text.replace(/\s/g, '')) ?? [];

@@ -1,5 +1,7 @@
 /** Visits the scopes of unprotected environments, one at a time. A scope that fails does not stop the others. */
 
+import { problemSentences } from '../../../shared/advice/problem.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import type { PreviewPlace } from '../../../shared/lifecycle/lost/list-unrecorded.ts';
 import { type LostReason, type LostResource, previewPlaces } from '../../../shared/lifecycle/lost/lost-previews.ts';
@@ -19,6 +21,7 @@ import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { takeOverScope } from '../backends/local/postgres/take-over.ts';
 import { runAuthor } from '../backends/local/writer.ts';
 import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
+import type { Note } from '../model/note.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { problemOfReport } from '../output/exit-code.ts';
 import { followRun, listActiveRuns, type PollOptions } from '../runs/poll-run.ts';
@@ -33,7 +36,8 @@ export interface CleanUp extends Review {
   /** Absent in a dry run. */
   readonly sessions: RecoverableSession | undefined;
   readonly polling: PollOptions;
-  readonly note: (text: string) => void;
+  readonly reader: Reader;
+  readonly note: Note;
   readonly onRemoval: (report: RunReport) => void;
   readonly findLost: (places: readonly PreviewPlace[]) => Promise<LostResource[]>;
 }
@@ -78,7 +82,7 @@ async function protectedPreviews(job: CleanUp, addresses: readonly ScopeAddress[
     if ((job.environment ?? environment) !== environment || !isProtected(job.policy, environment)) continue;
     const ledger = await readLedger(job.ports.table, scopeKey(address)).catch(() => undefined);
     if (ledger?.every(({ entries }) => entries.length === 0)) continue;
-    const message = 'Its environment is protected, so only an approved `lockkeeper destroy` removes it.';
+    const message = 'Its environment is protected, so only an approved destroy removes it.';
     outcomes.push({ plan, environment, scope, action: 'kept', reason: 'protected', message });
   }
   return outcomes;
@@ -94,7 +98,7 @@ async function cleanScope(job: CleanUp, address: ScopeAddress): Promise<Outcome 
   const { ports, sessions, repository } = job;
   const { environment, scope } = address;
   const refusal = await inheritedRefusal(ports, job.newHost, address, sessions ? 'write' : 'read');
-  if (refusal) return { action: 'kept', reason: 'inherited', message: `${refusal.message} ${refusal.problem.hint}` };
+  if (refusal) return { action: 'kept', reason: 'inherited', message: problemSentences(refusal.problem, job.reader) };
   const runs = (await listActiveRuns(ports)).filter(
     (run) => run.repository.id === repository.id && run.environment === environment && run.scope === scope,
   );

@@ -87,8 +87,7 @@ export async function reviewScope(review: Review, address: ScopeAddress): Promis
     const run = { ...target, purpose: { name: 'repeat-destroy' } } as const;
     return { reason: 'failed-removal', message: `Run ${failed.id.slice(0, 12)} failed to remove it.`, run, failed };
   }
-  if ('branch' in owner)
-    return { reason: 'branch', message: 'It belongs to a branch, so only `lockkeeper destroy` removes it.' };
+  if ('branch' in owner) return { reason: 'branch', message: 'It belongs to a branch, so only a destroy removes it.' };
   return reviewOpen(review, owner.pullRequest, { target, head, pull });
 }
 

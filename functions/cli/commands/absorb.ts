@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import { hasOwnAdvice, ownAdviceOf } from '../../../shared/errors/error.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import { stackOpOf } from '../../../shared/model/op/line-kind.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
@@ -22,7 +24,7 @@ import { readPlanBytes } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';
 import type { Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/reader.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 
@@ -75,7 +77,7 @@ function assertValidPlan(line: string, bytes: Buffer, path: string, recipes: Rec
   const [problem] = readPlan(bytes, path, registry, recipes).problems;
   if (problem) {
     const why = `the plan file would become invalid (${problem.code}): ${problem.message.replace(/\.$/, '')}`;
-    throw cannotAbsorb(line, why, problem.hint ?? 'Edit the plan file manually.');
+    throw cannotAbsorb(line, why, ...(hasOwnAdvice(problem) ? ownAdviceOf(problem) : ['Edit the plan file manually.']));
   }
 }
 
@@ -86,8 +88,8 @@ export function absorbResult(
   pushed: { readonly branch?: string; readonly url?: string } = {},
 ): CommandResult {
   const { branch, url } = pushed;
-  const addFlags = (hint: string) => withFlags(hint, { ...flags, plan });
-  const skipped = left.map((one) => ({ ...one, hint: addFlags(one.hint) }));
+  const reader = readerOf({ ...flags, plan, line });
+  const skipped = left.map(({ advice, ...one }) => ({ ...one, hint: say(reader, ...advice) }));
   return {
     exit: 0,
     document: {

@@ -1,5 +1,5 @@
 /** What `approve` and `reject` do differently in a CI job with shared state. */
-import { codedError, hasCode, usageError } from '../../../shared/errors/error.ts';
+import { codedError, hasCode, usageError, withAdvice } from '../../../shared/errors/error.ts';
 import type { Person } from '../../../shared/model/approval/decision.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findPendingApproval } from '../../../shared/store/approvals/find-request.ts';
@@ -60,5 +60,5 @@ export function withNextJob(result: CommandResult, approved: string): CommandRes
     report?.approvalRequest?.digest === approved
       ? 'Have another approver run this job again.'
       : `This job approved only plan ${approved.slice(0, 12)}. Run the job that plans again, review its plan, then approve that one.`;
-  return { ...result, problem: { ...problem, hint } };
+  return { ...result, problem: withAdvice(problem, hint) };
 }

@@ -1,3 +1,6 @@
+import { hintOf, spellProblem } from '../../../shared/advice/problem.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
+import { advised } from '../../../shared/errors/advice.ts';
 import { codedError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { deleteExpired, findExpired } from '../../../shared/platform/postgres/expire.ts';
@@ -5,6 +8,7 @@ import { environmentsIn } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import { pullRequestOfScope } from '../../../shared/store/previews/in-the-way.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -23,6 +27,7 @@ import { type CleanUp, cleanScopes, type ScopeOutcome } from '../clean-up/clean-
 import { searchProviders } from '../clean-up/search-providers.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
+import { noteFor } from '../model/note.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { RecoverableSession, SoakEnds, Store } from '../model/session.ts';
 import { findingsText } from '../output/problem-text.ts';
@@ -33,7 +38,7 @@ type CleanUpInput = Input<never, 'dryRun'>;
 /** Does for PostgreSQL state what an installation's sweep and nightly clean-up do. @throws LockkeeperError USAGE */
 export async function cleanUpCommand(input: CleanUpInput, context: Context): Promise<CommandResult> {
   const url = checkInput(input, context);
-  const { cwd, reporter, signal, redactor } = context;
+  const { cwd, reporter, reader, signal, redactor } = context;
   const options = await locateState({ ...input, command: 'clean-up' }, context);
   const environment = withRepositoryId(context.environment, options.stored?.id);
   // Only the repository matters, whose default branch a CI job may know better than its checkout.
@@ -48,7 +53,16 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
   const warn = (warning: Problem): void => void warnings.push(warning);
   const findLost: CleanUp['findLost'] = (places) =>
     searchProviders(places, { url, stateDir: input.stateDir, gitFolder: checkout.folder, warn }, context);
-  const job = { ...checkout, findLost, policy, polling, onRemoval, note: reporter.note, environment: input.env };
+  const job = {
+    ...checkout,
+    findLost,
+    policy,
+    polling,
+    onRemoval,
+    reader,
+    note: noteFor(context),
+    environment: input.env,
+  };
   const clean = (store: Store, sessions?: RecoverableSession): Promise<ScopeOutcome[]> =>
     cleanScopes({ ...job, sessions, newHost: options.stored?.newHost, ports: { ...store, codeHost } });
   const storage = createStorage(options, context);
@@ -71,7 +85,15 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
     warn(unknownEnvironment(input.env, known));
   const expired = await expireRows(url, input, context);
   const mode = { dryRun: input.dryRun === true, skipsPreviews };
-  return { ...cleanUpResult(redactor.maskJson(previews), warnings, soaks, expired, mode), removals };
+  const outcomes = redactor.maskJson(previews.map((one) => withSpelledError(one, reader)));
+  return { ...cleanUpResult(outcomes, warnings, soaks, expired, mode, reader), removals };
+}
+
+/** The command names no scope, so each error's steps take the scope that it occurred in. */
+function withSpelledError(outcome: ScopeOutcome, typed: Reader): ScopeOutcome {
+  const { error, plan, environment, scope } = outcome;
+  const reader = { ...typed, plan, environment, pullRequest: pullRequestOfScope(scope) };
+  return error ? { ...outcome, error: { ...spellProblem(error, reader), hint: hintOf(error, reader) } } : outcome;
 }
 
 /** Only a warning, because another plan file may declare it. */
@@ -94,7 +116,7 @@ async function checkJobRole(
     warn({
       code: 'STATE_ROLE',
       message: 'This is the production role’s secret, so the preview role’s previews were not checked.',
-      hint: 'Run `lockkeeper env clean-up` with the preview role’s secret too.',
+      ...advised({ verb: 'clean-up', how: 'with the preview role’s secret too' }),
     });
   return isProduction;
 }
@@ -105,13 +127,13 @@ function checkInput(input: CleanUpInput, { environment }: Context): string {
     throw usageError('An installation cleans up by itself.', 'Remove the scheduled clean-up job.');
   const url = stateUrlOf(input, environment);
   if (url !== undefined) return url;
-  const hint = 'Set LOCKKEEPER_STATE to a role’s secret. For a state folder, run `lockkeeper destroy`.';
   throw input.sim
     ? usageError('env clean-up cannot be simulated.', 'Use --dry-run instead of --sim.')
     : codedError(
         'STATE_REQUIRED',
         'clean-up needs state in PostgreSQL, but neither LOCKKEEPER_STATE nor LOCKKEEPER_STATE_URL is set.',
-        hint,
+        'Set LOCKKEEPER_STATE to a role’s secret.',
+        { verb: 'destroy', to: 'remove a preview that a state folder manages' },
       );
 }
 
@@ -159,10 +181,11 @@ function cleanUpResult(
   soaks: SoakEnds,
   expiredItems: number,
   { dryRun, skipsPreviews }: { readonly dryRun: boolean; readonly skipsPreviews: boolean },
+  reader: Reader,
 ): CommandResult {
   const total = (...actions: string[]): number => previews.filter(({ action }) => actions.includes(action)).length;
   const failed = total('failed');
-  const warnings = [...unchecked, ...soaks.warnings];
+  const warnings = [...unchecked, ...soaks.warnings].map((one) => spellProblem(one, reader));
   const namesPlans = new Set(previews.map(({ plan }) => plan)).size > 1;
   const rows = previews.flatMap(({ action, plan, environment, scope, message, error }) => [
     plain(`${verbs[action]} ${scope} in ${environment}${namesPlans ? `, plan ${plan}` : ''}: ${message}`),

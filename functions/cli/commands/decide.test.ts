@@ -45,7 +45,7 @@ it('does not report an old rejection for a plan that was later approved and appl
       message: expect.stringMatching(
         new RegExp(`you approved it at .* in run ${applied.id.slice(0, 12)}, which has ended as complete`),
       ),
-      hint: expect.stringContaining(`lockkeeper run undo ${applied.id.slice(0, 12)}`),
+      next: expect.arrayContaining([expect.objectContaining({ verb: 'undo', run: applied.id })]),
     },
   });
   expect((await say('approve')).run.id).toBe(applied.id);

@@ -1,13 +1,14 @@
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { withHoldHint } from '../../../shared/approvals/hold-instead.ts';
 import { alreadyDecided, submitDecision, verdictPastTense } from '../../../shared/approvals/submit-decision.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
-import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
+import { closedRequestAdvice } from '../../../shared/store/approvals/closed-request.ts';
 import {
   findPendingApproval,
   findPreviousDecision,
@@ -19,7 +20,7 @@ import { isSharedJob } from '../ci/shared-job.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
 import { asSuccess, type CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { type HintFlags, problemWithFlags } from '../output/reader.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { mismatchNote } from '../selectors/filter.ts';
 import { resolveFilter } from '../selectors/resolve.ts';
@@ -59,7 +60,7 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
       const { report, timeout } = await writer.outcomeOf(decided, input);
       const plain = decisionResult(verdict, report, input);
       const result = ci ? ci.withNextJob(plain, digest) : plain;
-      return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
+      return timeout ? withTimeout(result, spellProblem(timeout, readerOf(input, report))) : result;
     });
   };
 }
@@ -106,8 +107,7 @@ function conflictingDecisionError({ run, digest, decision }: PreviousDecision, a
   const who = decision.person.name === asker ? 'you' : plain(decision.person.name);
   const state = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is ${phaseLabels[run.phase]}`;
   const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: ${who} ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${state}.`;
-  const hint = nextStepHint(run);
-  return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });
+  return codedError('QUESTION_UNKNOWN', message, ...closedRequestAdvice(run));
 }
 
 /** `reject` succeeds if the run ended as rejected. */

@@ -1,4 +1,6 @@
 /** `dispatch`: runs a command that a user typed into GitHub's Run workflow form, or into a manual job on GitLab. */
+
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { authorizeHold } from '../../../shared/approvals/hold-voters.ts';
 import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
@@ -18,7 +20,7 @@ import type { FrontEndContext } from '../model/context.ts';
 import type { Input, Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags } from '../output/reader.ts';
+import { readerOf } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 
 type DispatchInput = Input<'typed', 'reviewed'>;
@@ -81,6 +83,8 @@ async function perform(typed: Invocation, context: DispatchContext): Promise<Com
     return await context.execute(invocation.command, invocation, context);
   } catch (cause) {
     if (!(cause instanceof LockkeeperError)) throw cause;
-    throw new LockkeeperError(problemWithFlags(cause.problem, invocation), { cause });
+    // The front end knows only the flags of `dispatch`.
+    const { channel, mode, form } = context.reader;
+    throw new LockkeeperError(spellProblem(cause.problem, { ...readerOf(invocation), channel, mode, form }), { cause });
   }
 }

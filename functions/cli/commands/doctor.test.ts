@@ -9,7 +9,7 @@ it('tells the user of a state folder that it has nothing to check, and what to r
 
   await expect(doctorCommand(input, { cwd: scratchFolder(), environment: {} } as Context)).rejects.toMatchObject({
     code: 'USAGE',
-    problem: { message: expect.stringContaining('nothing to check'), hint: expect.stringContaining('validate') },
+    problem: { message: expect.stringContaining('nothing to check'), next: [{ verb: 'validate' }, { verb: 'plan' }] },
   });
 });
 

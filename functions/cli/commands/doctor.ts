@@ -1,5 +1,6 @@
 import { usageError } from '../../../shared/errors/error.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
+import { installationReader } from '../backends/remote/remedies.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
@@ -38,16 +39,18 @@ export async function doctorCommand(input: NotifyCheck, context: Context): Promi
   if (url === undefined && !hasWorkflow) {
     const isLocal = input.installation === undefined && (input.local || policy?.installation === undefined);
     if (!isLocal) return doctor(input, context, notified);
-    if (hasNotify) return doctorResult(undefined, await notified());
+    if (hasNotify) return doctorResult(context.reader, await notified());
     throw usageError(
       'doctor has nothing to check here. It checks an installation, a state in PostgreSQL, a GitHub workflow or notifications.',
-      'With a state folder, run `lockkeeper validate` and `lockkeeper plan` instead. Otherwise add --installation <name>, or set LOCKKEEPER_STATE.',
+      'Add --installation <name>, or set LOCKKEEPER_STATE.',
+      { verb: 'validate', when: 'With a state folder', to: 'check the files' },
+      { verb: 'plan', to: 'check the credentials too' },
     );
   }
   const setting = [...(await checkStateSetting(context)), ...deploymentFindingsInCi(policy)];
   if (url === undefined)
     return doctorResult(
-      undefined,
+      context.reader,
       [stateNotChecked, ...setting, ...(await checkGithubSettings(context)), ...(await notified())],
       [tokens, runners],
     );
@@ -61,12 +64,12 @@ export async function doctorCommand(input: NotifyCheck, context: Context): Promi
   ];
   if (!hasWorkflow)
     return doctorResult(
-      undefined,
+      context.reader,
       [...state, ...setting, ...(await notified())],
       ['the CI host’s settings', ...limits],
     );
   const github = await checkGithubSettings(context, current).catch(notChecked('GitHub environments'));
-  return doctorResult(undefined, [...state, ...setting, ...github, ...(await notified())], [...limits, runners]);
+  return doctorResult(context.reader, [...state, ...setting, ...github, ...(await notified())], [...limits, runners]);
 }
 
 /** Checks an installation with the caller's credentials. Changes nothing. @param more further checks, if the stack exists. */
@@ -80,8 +83,7 @@ export async function doctor(
   }: Pick<Context, 'environment' | 'redactor' | 'version'> & Partial<Pick<Context, 'cwd'>>,
   more: () => Promise<Finding[]> = async () => [],
 ): Promise<CommandResult> {
-  if (!installation)
-    throw usageError('doctor checks a deployed installation. Run `lockkeeper doctor --installation <name>`.');
+  if (!installation) throw usageError('doctor checks a deployed installation.', 'Add --installation <name>.');
   const probes = awsProbes(environment, redactor);
   try {
     const policy = cwd === undefined ? undefined : readPolicyFile(cwd)?.policy;
@@ -89,7 +91,7 @@ export async function doctor(
     return await withAwsErrors(async () => {
       const findings = await runChecks(probes, own, redactor.mask);
       const isUsable = findings.every(({ check, ok }) => check !== 'stack' || ok);
-      return doctorResult(installation, isUsable ? [...findings, ...(await more())] : findings);
+      return doctorResult(installationReader(installation), isUsable ? [...findings, ...(await more())] : findings);
     });
   } finally {
     probes.close();

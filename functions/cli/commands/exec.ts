@@ -67,7 +67,7 @@ function failure({ exit, problem }: Pick<CommandResult, 'exit' | 'problem'>): Co
 }
 
 function misused(message: string): never {
-  throw usageError(message, 'Run `lockkeeper exec --help` for examples.');
+  throw usageError(message, { verb: 'help', name: 'exec', when: 'For examples' });
 }
 
 /** An invalid argument is not quoted, because it may be the secret itself. */

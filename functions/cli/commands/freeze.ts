@@ -1,3 +1,4 @@
+import { say } from '../../../shared/advice/sentences.ts';
 import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -9,7 +10,7 @@ import { parseUntil } from '../../../shared/store/overrides/until.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/reader.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import type { CommandHandler } from './command.ts';
 
 /** `freeze` and `unfreeze`. */
@@ -54,9 +55,8 @@ export function freezeResult(
       const rows = current
         ? frozenRows(current, before, flags)
         : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
-      const runRows = runs.map(
-        ({ run, outcome }) =>
-          `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper run receipt ${run.slice(0, 12)}\``, flags)}.`,
+      const runRows = runs.map(({ run, outcome }) =>
+        say(readerOf(flags), `Run ${run.slice(0, 12)}: ${outcome}.`, { verb: 'receipt', run, when: 'For details' }),
       );
       return wrapLines(`${[...rows, ...runRows].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
     },
@@ -75,6 +75,6 @@ function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlag
   return [
     `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${reachText(flags)}`,
     ...(before && !same ? [`This replaces the previous freeze: ${freezeText(before)}`] : []),
-    `To lift the freeze, run ${withFlags(`\`lockkeeper env unfreeze ${current.environment}\``, flags)}.`,
+    say(readerOf(flags), { verb: 'unfreeze', scope: { environment: current.environment }, to: 'lift the freeze' }),
   ];
 }

@@ -7,7 +7,7 @@ import { isSharedJob } from '../ci/shared-job.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/reader.ts';
+import type { HintFlags } from '../output/reader.ts';
 import type { CommandHandler } from './command.ts';
 
 type HoldInput = Input<'env', 'reason'>;
@@ -39,7 +39,7 @@ const ownFolderText =
 
 export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {
   const isOwnFolder = flags.installation === undefined && !flags.sharing && holds.some(({ lifted }) => !lifted);
-  const notes = [...texts.map((text) => withFlags(plain(text, 2000), flags)), ...(isOwnFolder ? [ownFolderText] : [])];
+  const notes = [...texts.map((text) => plain(text, 2000)), ...(isOwnFolder ? [ownFolderText] : [])];
   return {
     exit: 0,
     document: { environment, releaseHolds: holds, notes },

@@ -1,4 +1,6 @@
 /** `apply --if-unplanned`, for a scheduled job. */
+
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { assertNotMoved } from '../../../shared/store/moves/move-mark.ts';
@@ -7,8 +9,8 @@ import { resolveRelease } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
+import { readerOf } from '../output/reader.ts';
 import { checkRelease } from '../queries/missed-release.ts';
 import type { CommandContext } from './command.ts';
 
@@ -19,7 +21,7 @@ import type { CommandContext } from './command.ts';
  */
 export async function applyIfUnplanned(
   input: Input,
-  { backend, environment: variables, cwd, reporter }: CommandContext,
+  { backend, environment: variables, cwd, reporter, reader }: CommandContext,
   apply: () => Promise<CommandResult>,
 ): Promise<CommandResult> {
   const { sha, scope, environment } = await resolveRelease(input, variables, cwd);
@@ -32,22 +34,25 @@ export async function applyIfUnplanned(
     return { check: await checkRelease(store, located, sha), due: isShared && (await dueCandidate(store, stage)) };
   });
   const ends = due && (await backend.write('operate', async (writer) => writer.endSoak?.(environment, due.plan.name)));
-  const ofSoak = ends ? ends.warnings : [];
+  const ofSoak = ends ? ends.warnings.map((one) => spellProblem(one, reader)) : [];
   const commit = `Commit ${sha.slice(0, 7)}`;
   if (check.is === 'planned') return skipped(`${commit} needs no new plan in ${environment}: ${check.why}.\n`, ofSoak);
   if (check.is === 'left') {
     const message = `${commit} is not released in ${environment}: ${check.why}.`;
-    return skipped('', [...ofSoak, problemWithFlags({ code: 'RELEASE_MISSED', message }, input)]);
+    return skipped('', [...ofSoak, spellProblem({ code: 'RELEASE_MISSED', message }, reader)]);
   }
   for (const { message } of ofSoak) reporter.note(message);
   const result = await apply();
+  if (result.problem?.code !== 'PROMOTION_PENDING') return result;
   // The next scheduled job tries again.
-  return result.problem?.code === 'PROMOTION_PENDING'
-    ? skipped('', [
-        result.problem,
-        ...(result.report?.warnings ?? []).filter(({ code }) => code === 'PROMOTION_PENDING'),
-      ])
-    : result;
+  const pending = [
+    result.problem,
+    ...(result.report?.warnings ?? []).filter(({ code }) => code === 'PROMOTION_PENDING'),
+  ];
+  return skipped(
+    '',
+    pending.map((one) => spellProblem(one, readerOf(input, result.report))),
+  );
 }
 
 const skipped = (note: string, warnings: readonly Problem[]): CommandResult => ({

@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
+import { commandOf } from '../../../shared/advice/command.ts';
+import { problemSentences, spellProblem } from '../../../shared/advice/problem.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { LineReport, RunReport } from '../../../shared/model/run/report.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -28,9 +31,9 @@ import { stacksWithoutLines } from '../init/stack-lines.ts';
 import type { Context, FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { createPrompt } from '../output/prompt.ts';
+import { readerOf } from '../output/reader.ts';
 import { ofRelease } from '../selectors/declarations.ts';
 import type { CommandHandler } from './command.ts';
 import { runCommand } from './run.ts';
@@ -52,7 +55,7 @@ export const initCommand: CommandHandler<InitInput, FrontEndContext> = (input, c
 const promptFor = (context: Context): Asking['prompt'] =>
   context.environment['CI'] || !process.stderr.isTTY ? undefined : createPrompt(context);
 
-const adoptedComment = 'Existing resources, adopted by `lockkeeper init`.';
+const adoptedComment = `Existing resources, adopted by \`${commandOf({ verb: 'init' })}\`.`;
 
 /**
  * Without a plan file, creates one from the repository's files. With one, offers the migrations that it lacks, or else
@@ -103,7 +106,7 @@ async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPl
   if ('result' in offer) return offer.result;
   // Adoption needs the providers' tokens. Its failure must not hide the offer.
   const sayOffer = (): void => {
-    for (const { message } of offer.warnings) context.reporter?.note(message);
+    for (const warning of offer.warnings) context.reporter?.note(problemSentences(warning, readerOf(input)));
   };
   const seen = await runPlan().catch((error) => {
     sayOffer();
@@ -144,7 +147,7 @@ function adopt(
     ...left.map(unadoptable),
     ...lines.flatMap(unreadLineWarnings),
     ...stacksWithoutLines(cwd, paths),
-  ];
+  ].map((one) => spellProblem(one, readerOf(input)));
   if (taken.length === 0) return adoptionResult(input, [], warnings, '');
   const newLines = taken.map(({ line }) => line);
   const { bytes, added } = extendPlan(
@@ -187,7 +190,7 @@ function adoptionResult(
       );
       const rest = dryRun
         ? `Would add to ${plan}:\n\n${text.replaceAll('\r', '')}\n`
-        : `${count(added.length, 'line')} with ${resources} added to ${plan}. ${withFlags('Review them with `lockkeeper plan`, then adopt them with `lockkeeper apply`.', input)}\n`;
+        : `${count(added.length, 'line')} with ${resources} added to ${plan}. ${say(readerOf(input), { verb: 'plan', to: 'review them' }, { verb: 'apply', to: 'adopt them' })}\n`;
       return `${noted}${lines.join('')}${rest}`;
     },
   };

@@ -1,3 +1,4 @@
+import { say } from '../../../shared/advice/sentences.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
@@ -15,7 +16,7 @@ import { surveyKeys } from '../keys/survey.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/reader.ts';
+import { readerOf } from '../output/reader.ts';
 
 /** `other` is the action. */
 type KeysInput = Input<never, 'other' | 'yes' | 'output'> & { readonly force?: boolean };
@@ -45,7 +46,7 @@ async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandRes
   const next =
     behind.length > 0
       ? `A previous key is still needed by ${listBehind(behind)}. An apply moves its scope to the current keys.`
-      : retireHint;
+      : say(readerOf(input), 'Nothing needs the previous keys.', { verb: 'keys', name: 'retire', to: 'delete them' });
   const rows = [
     ...done,
     ...keys.map(
@@ -54,10 +55,8 @@ async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandRes
     ...(keys.some(({ previous }) => previous.length > 0) ? [next] : []),
   ];
   const document = { action, keys: keys.map(({ use, id, previous }) => ({ key: use, id, previous })), behind };
-  return resultOf(rows, document, input);
+  return resultOf(rows, document);
 }
-
-const retireHint = 'Nothing needs the previous keys. To delete them, run `lockkeeper state keys retire`.';
 
 async function act(store: KeyStore, { other: action, force = false }: KeysInput): Promise<string[]> {
   if (action === 'retire')
@@ -87,18 +86,22 @@ const consequences = {
 
 async function previewReset(store: KeyStore, input: KeysInput): Promise<CommandResult> {
   const lost = (await surveyKeys(store)).keys.filter(isLost);
-  const confirm =
-    'Nothing changed. Restore what is missing if you can. To continue without it, run `lockkeeper state keys reset --yes`.';
+  const confirm = say(readerOf(input), 'Nothing changed. Restore what is missing if you can.', {
+    verb: 'keys',
+    name: 'reset',
+    flags: { yes: true },
+    to: 'continue without it',
+  });
   const rows =
     lost.length === 0
       ? [nothingLost]
       : [...lost.map((key) => `${describeLoss(key)} ${consequences[key.use]}`), confirm];
   const document = { action: 'reset', dry: true, lost: lost.map(({ use, missing }) => ({ key: use, missing })) };
-  return resultOf(rows, document, input);
+  return resultOf(rows, document);
 }
 
-const resultOf = (rows: readonly string[], document: CommandResult['document'], input: KeysInput): CommandResult => ({
+const resultOf = (rows: readonly string[], document: CommandResult['document']): CommandResult => ({
   exit: 0,
   document,
-  text: ({ columns }) => wrapLines(`${withFlags(rows.join('\n'), input)}\n`, columns),
+  text: ({ columns }) => wrapLines(`${rows.join('\n')}\n`, columns),
 });

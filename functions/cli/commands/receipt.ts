@@ -1,3 +1,4 @@
+import { spellReport } from '../../../shared/advice/report.ts';
 import { codedError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { count } from '../../../shared/render/text/labels.ts';
@@ -9,7 +10,7 @@ import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { type HintFlags, reportWithFlags, withFlags } from '../output/reader.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import { type CommandHandler, readCommand } from './command.ts';
@@ -41,15 +42,11 @@ const showReceipt: CommandHandler<ReceiptInput> = async (input, context) =>
 export async function receiptOfRun({ store, repository, run, flags }: View): Promise<CommandResult> {
   const report = await loadRunReport(store, await findRun(store, repository.id, run ?? ''));
   const { environment, scope } = report;
+  const reader = readerOf(flags, report);
   return {
     exit: 0,
-    document: { environment, scope, receipt: report },
-    text: (screen) =>
-      renderTerminal(reportWithFlags(report, flags), {
-        ...screen,
-        listsAll: true,
-        asTyped: (text) => withFlags(text, flags, report),
-      }),
+    document: { environment, scope, receipt: spellReport(report, reader) },
+    text: (screen) => renderTerminal(report, { ...screen, listsAll: true, reader }),
   };
 }
 
@@ -62,17 +59,28 @@ export async function latestReceipt(
   const chain = await verifyChain(store.objects, path, await readReceiptKey(store.table, key));
   if (!chain) {
     const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
-    throw codedError('NOT_FOUND', message, 'To see the report of a plan run, use `lockkeeper run receipt <run>`.');
+    throw codedError(
+      'NOT_FOUND',
+      message,
+      { verb: 'list-runs', to: 'find a plan run' },
+      { verb: 'receipt', to: 'see its report' },
+    );
   }
   const problem = problemOf(chain);
   const { links } = chain;
   const latest = validateStoredReport(chain.latest, 'The newest receipt');
+  const reader = readerOf(flags, latest);
   return {
     exit: problem ? 1 : 0,
     ...(problem ? { problem } : {}),
-    document: { environment, scope, receipt: latest, chain: { links, holds: chain.broken === undefined } },
+    document: {
+      environment,
+      scope,
+      receipt: spellReport(latest, reader),
+      chain: { links, holds: chain.broken === undefined },
+    },
     text: (screen) =>
-      `${renderTerminal(reportWithFlags(latest, flags), { ...screen, asTyped: (text) => withFlags(text, flags, latest) })}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
+      `${renderTerminal(latest, { ...screen, reader })}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
   };
 }
 

@@ -1,4 +1,6 @@
 import { registry } from '../../../shared/adapters/registry.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { providerOf } from '../../../shared/plan/recipe-catalog.ts';
 import { listRecipe, type RecipeListing } from '../../../shared/plan/recipe-listing.ts';
@@ -38,11 +40,11 @@ export function recipesCommand(
   if (wanted !== undefined && recipes.length === 0 && !problem) {
     const names = all.flatMap(({ name }) => [name, providerOf(name)]);
     const message = `There is no recipe ${quoted(wanted)}${didYouMean(wanted, names)}.`;
-    throw usageError(message, 'Run `lockkeeper tools recipes` to list them.');
+    throw usageError(message, { verb: 'list-recipes', to: 'list them' });
   }
   const blocks = recipes.map((recipe) => [...overview(recipe), ...(wanted === undefined ? [] : details(recipe))]);
   const footer =
-    wanted === undefined ? ['Run `lockkeeper tools recipes <name>` for parameters, outputs and credentials.'] : [];
+    wanted === undefined ? [say(anyReader, { verb: 'recipe', when: 'For parameters, outputs and credentials' })] : [];
   return {
     exit: problem ? 2 : 0,
     ...(problem && { problem }),

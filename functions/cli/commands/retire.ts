@@ -1,5 +1,7 @@
 import { typedRepositoryPattern } from '../../../events/retire-command.ts';
-import { usageError } from '../../../shared/errors/error.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import { type Advice, adviceFrom } from '../../../shared/errors/advice.ts';
+import { usageError, withAdvice } from '../../../shared/errors/error.ts';
 import { hasDestroyCommand } from '../../../shared/model/ledger/command-entry.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
@@ -7,12 +9,12 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { occupiedScopes } from '../../../shared/store/repositories/repository-scopes.ts';
-import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import type { Retirement } from '../backends/backend.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { exitOfReport, problemOfReport } from '../output/exit-code.ts';
+import { readerOf } from '../output/reader.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
@@ -26,10 +28,10 @@ export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =
 export function retireAction(input: RetireInput): 'check' | 'destroy' | 'forget' {
   const { repository, forget, yes } = input;
   if (!typedRepositoryPattern.test(repository))
-    throw usageError(
-      'The repository must be given as owner/name or as its numeric id.',
-      'Run `lockkeeper aws retire --help`.',
-    );
+    throw usageError('The repository must be given as owner/name or as its numeric id.', {
+      verb: 'help',
+      name: 'retire',
+    });
   return yes ? (forget ? 'forget' : 'destroy') : 'check';
 }
 
@@ -70,12 +72,13 @@ export async function retireResult(
   const failed = reports.find((report) => exitOfReport(report) !== 0);
   const summary = `Repository ${repository.owner}/${repository.name} (id ${repository.id}) has ${count(remaining.length, 'resource')} left.`;
   const advice = remaining.length === 0 ? [] : nextSteps(repository.id, remaining, input);
+  const sentences = advice.map((part) => say(readerOf(input), part));
   return {
     exit: failed ? exitOfReport(failed) : 0,
-    ...(failed && { problem: { ...problemOfReport(failed, input), hint: advice.join(' ') } }),
+    ...(failed && { problem: withAdvice(problemOfReport(failed, input), ...(advice.length > 0 ? advice : [summary])) }),
     document: { repository, receipts: reports, resources: remaining },
     text: (screen) =>
-      wrapLines([...reports.flatMap(runRows), ...rows, summary, ...advice, ''].join('\n'), screen.columns),
+      wrapLines([...reports.flatMap(runRows), ...rows, summary, ...sentences, ''].join('\n'), screen.columns),
   };
 }
 
@@ -93,18 +96,22 @@ function runRows({ run, plan, environment, scope, status, problem, lines, kept }
 function nextSteps(
   id: string,
   remaining: readonly { readonly action: keyof typeof fates }[],
-  { forget, yes, installation = '' }: RetireInput,
-): string[] {
-  const command = (flags: string): string =>
-    `\`lockkeeper aws retire ${id} ${flags} --installation ${shellQuote(installation)}\``;
+  { forget, yes }: RetireInput,
+): Advice {
+  const step = { verb: 'retire', name: id } as const;
   const warning =
     'GitHub does not tell a deleted repository from one where the App is not installed. Make sure that it is no longer in use.';
   const caveats = yes ? [] : [warning, 'No approval is requested, and freezes are lifted.'];
   if (forget)
-    return [...caveats, `To stop managing them and leave them at the provider: ${command('--forget --yes')}.`];
+    return [
+      ...caveats,
+      { ...step, flags: { forget, yes: true }, to: 'stop managing them and leave them at the provider' },
+    ];
   const isStuck = remaining.some(({ action }) => action === 'stack' || action === 'manual');
-  const stuck =
-    'Remove stacks and what commands made, and undo manual steps, by hand. What they depend on is kept too. ';
-  const instead = `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`;
-  return [...caveats, `To destroy them: ${command('--yes')}.`, instead];
+  return adviceFrom(
+    ...caveats,
+    { ...step, flags: { yes: true }, to: 'destroy them' },
+    isStuck && 'Remove stacks and what commands made, and undo manual steps, by hand. What they depend on is kept too.',
+    { ...step, flags: { forget: true }, to: 'forget what is left instead' },
+  );
 }

@@ -30,7 +30,7 @@ it('rolls the default branch back from another branch with a broken plan file, a
   ]);
   expect((await run('status')).text(screen)).toMatch(/Current +\w{7} +“change”/);
   await expect(run('status --env preview')).rejects.toMatchObject({
-    problem: { hint: expect.stringContaining('`lockkeeper show`') },
+    problem: { next: [{ verb: 'list-resources' }] },
   });
   expect((await run('run list', '', [])).text(screen)).toMatch(/rollback +complete/);
 });

@@ -1,11 +1,12 @@
 import { parseRollbackFlags, type RollbackFlags } from '../../../events/rollback-command.ts';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { RollbackStart } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
-import { problemWithFlags } from '../output/reader.ts';
+import { readerOf } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 
@@ -22,7 +23,7 @@ export const rollbackCommand: CommandHandler<RollbackInput> = (input, context) =
       : undefined;
     const { report, timeout } = await writer.outcomeOf(await writer.rollBack(request, jobUser), input);
     const result = runResult(report, input);
-    return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
+    return timeout ? withTimeout(result, spellProblem(timeout, readerOf(input, report))) : result;
   });
 };
 
@@ -30,10 +31,11 @@ export const rollbackCommand: CommandHandler<RollbackInput> = (input, context) =
 function parseRollback(input: RollbackInput): RollbackStart {
   const { env: environment, to, include, exclude, of, wait, waitTimeout } = input;
   if (!environment)
-    throw usageError(
-      'A rollback needs --env.',
-      'Run `lockkeeper status --history` to see each environment’s releases.',
-    );
+    throw usageError('A rollback needs --env.', {
+      verb: 'status',
+      flags: { history: true },
+      to: 'see each environment’s releases',
+    });
   const parsed = parseRollbackFlags({
     plan: chosenPlan(input),
     to,
@@ -42,7 +44,7 @@ function parseRollback(input: RollbackInput): RollbackStart {
     of,
     reconcile: input.reconcile || undefined,
   });
-  if ('fault' in parsed) throw usageError(parsed.fault, 'Run `lockkeeper rollback --help`.');
+  if ('fault' in parsed) throw usageError(parsed.fault, { verb: 'help', name: 'rollback' });
   return { environment, ...parsed, ...definedFields({ wait, waitTimeout }) };
 }
 

@@ -1,4 +1,5 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { PlanChoice } from '../backends/backend.ts';
@@ -13,7 +14,7 @@ import {
   selectionOptions,
   worksFromLedger,
 } from '../model/input.ts';
-import { problemWithFlags, withFlags } from '../output/reader.ts';
+import { readerOf } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { leftByDestroy } from '../queries/left-by-destroy.ts';
 import type { CommandHandler } from './command.ts';
@@ -60,10 +61,10 @@ export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest)
       // Without these flags, a local command has asked `gh` and named the other scopes.
       if (intent === 'destroy' && (input.installation !== undefined || namesScope(input, context))) {
         const left = await backend.read((state) => leftByDestroy(state, selected, report)).catch(() => []);
-        for (const note of left) context.reporter.note(withFlags(note, selected, report));
+        for (const note of left) context.reporter.note(note);
       }
       const result = { ...runResult(report, selected, facts), ...(removals.length > 0 && { removals }) };
-      return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
+      return timeout ? withTimeout(result, spellProblem(timeout, readerOf(input, report))) : result;
     });
   };
 }

@@ -1,11 +1,14 @@
 import type { Selection } from '../../../events/selection.ts';
+import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
+import { spellReport } from '../../../shared/advice/report.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { hasPurpose, plannedBranch } from '../../../shared/model/run/purpose.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { ReleaseRef } from '../../../shared/model/run/rollback.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { damagedRunHint } from '../../../shared/model/run/run-codec.ts';
+import { damagedRunAdvice } from '../../../shared/model/run/run-codec.ts';
 import { isVerification } from '../../../shared/model/run/selection.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -22,7 +25,7 @@ import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { approvalSections, type ListedApproval, placeText, toListedApproval } from '../output/approval-list.ts';
 import { freezeRows, listFreezes } from '../output/freeze-list.ts';
-import { type HintFlags, reportWithFlags } from '../output/reader.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
@@ -59,7 +62,7 @@ export interface ListedRun {
   readonly movesTo?: string;
   /** The run is partial. Its addresses are left out, because nothing has masked them. */
   readonly selection?: Pick<Selection, 'only'>;
-  /** A plan that read outputs for `lockkeeper exec`. */
+  /** A plan that read outputs for the `exec` command. */
   readonly exec?: true;
   /** The run repeats the `verify` lines at the end of a soak. */
   readonly verifies?: true;
@@ -134,7 +137,7 @@ export async function runs(view: View, given?: Filter, hidden: readonly string[]
     },
     text: (screen) =>
       wrapLines(
-        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed, filter)), ...scanned, ...hiddenNotes(hidden).flatMap((note) => ['', note])].join('\n')}\n`,
+        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged, readerOf(flags)), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed, filter)), ...scanned, ...hiddenNotes(hidden).flatMap((note) => ['', note])].join('\n')}\n`,
         screen.columns,
       ),
   };
@@ -144,13 +147,20 @@ export async function runs(view: View, given?: Filter, hidden: readonly string[]
 function dashboardProblemRows(problem: IssueItem['problem']): string[] {
   if (problem === undefined) return [];
   const since = formatUtc(problem.since);
-  return [`Updates to the dashboard issue have failed since ${since}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
+  return [
+    `Updates to the dashboard issue have failed since ${since}: ${problem.code}. ${say(anyReader, ...codes.ISSUES_OFF.advice)}`,
+    '',
+  ];
 }
 
-export const damagedRows = (ids: readonly string[]): string[] =>
+export const damagedRows = (ids: readonly string[], reader: Reader): string[] =>
   ids.length === 0
     ? []
-    : [...ids.map((id) => `Run ${plain(id.slice(0, 12))} is damaged (RECEIPT_CORRUPT).`), damagedRunHint, ''];
+    : [
+        ...ids.map((id) => `Run ${plain(id.slice(0, 12))} is damaged (RECEIPT_CORRUPT).`),
+        say(reader, ...damagedRunAdvice),
+        '',
+      ];
 
 const noMatchText = (filter: Filter): string =>
   `No recent run matches ${plain(filterText(filter))}.` +
@@ -170,7 +180,8 @@ export const listApprovals = (store: FreezePorts, open: readonly PendingApproval
 /** Lists the manual steps and events that runs are waiting for. Approvals are listed separately. */
 export async function waitingRows(store: Store, waiting: readonly Run[], flags: HintFlags): Promise<string[]> {
   const rowsOfRun = async (run: Run): Promise<string[]> => {
-    const { lines } = reportWithFlags(await loadRunReport(store, run), flags);
+    const report = await loadRunReport(store, run);
+    const { lines } = spellReport(report, readerOf(flags, report));
     const row = (line: LineReport): string => `  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${waitReason(line)}`;
     return lines
       .filter(({ status }) => status === 'waiting')

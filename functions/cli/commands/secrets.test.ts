@@ -90,7 +90,7 @@ it('points out a misspelled name and a value too short to mask', async () => {
 it('points out an environment without secrets, and keeps --installation in its suggestion', async () => {
   const session = testSession({ env: 'prod', installation: 'Staging' }, { cwd: createRepository() });
   expect((await listSecrets(memoryStore({}), session.input, session)).text(screen)).toContain(
-    '<NAME> --installation Staging`',
+    'set <name> --installation Staging`',
   );
   expect(session.notes).toEqual([expect.stringContaining('no secrets in prod')]);
 });

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { say } from '../../../shared/advice/sentences.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
 import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
@@ -11,8 +12,8 @@ import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withInstallation } from '../output/reader.ts';
 import { confirm, createPrompt } from '../output/prompt.ts';
+import { readerOf } from '../output/reader.ts';
 import { isPlanSecret, readNeededSecrets } from '../secrets/needed-secrets.ts';
 import { createSecretStore, type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
 import { selectInstallation } from '../setup/select-installation.ts';
@@ -47,7 +48,7 @@ export async function listSecrets(store: SecretStore, input: SecretsInput, conte
   const hint =
     secrets.length > 0 && secrets.every((secret) => secret.stored)
       ? ''
-      : 'Store a secret with `lockkeeper aws secrets set <environment>/<NAME>`.\n';
+      : `${say(readerOf(input), { verb: 'set-secret', to: 'store a secret', note: 'Name it <environment>/<NAME>.' })}\n`;
   return {
     exit: 0,
     document: { secrets },
@@ -55,7 +56,7 @@ export async function listSecrets(store: SecretStore, input: SecretsInput, conte
       const rows = secrets.map(
         (secret) => `${secret.stored ? paint('done', 'set    ') : paint('bad', 'missing')}  ${secret.name}\n`,
       );
-      return `${rows.join('') || 'No secrets are stored.\n'}${withInstallation(hint, input.installation)}`;
+      return `${rows.join('') || 'No secrets are stored.\n'}${hint}`;
     },
   };
 }
@@ -90,8 +91,10 @@ function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: 
   if (!isPlanSecret(name)) {
     const message =
       'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
-    const hint = 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper aws setup`.';
-    throw usageError(message, hint);
+    throw usageError(message, 'The value is read from a prompt or stdin.', {
+      verb: 'setup',
+      when: 'For GitHub and Slack',
+    });
   }
   if (env !== undefined && !name.startsWith(`${env}/`)) throw usageError(`${name} conflicts with --env ${env}.`);
   return name;

@@ -9,7 +9,7 @@ it.each([true, false])('refuses --remove with a flag that names only the console
   const session = testSession({ remove: true, yes: true, console: hasConsole });
   await expect(setupCommand(session.input, session)).rejects.toMatchObject({
     code: 'USAGE',
-    problem: { hint: expect.stringContaining('`lockkeeper aws setup --no-console`') },
+    problem: { next: [{ verb: 'setup', flags: { 'no-console': true } }] },
   });
   expect(withAccount).not.toHaveBeenCalled();
 });

@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
+import { say } from '../../../shared/advice/sentences.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
+import { installationReader } from '../backends/remote/remedies.ts';
 import type { Context } from '../model/context.ts';
 import type { CommandResult } from '../model/result.ts';
 import { createPrompt } from '../output/prompt.ts';
@@ -27,20 +29,24 @@ export async function setupCommand(input: SetupInput, context: Context): Promise
   const session = { ...context, input, installation, supplied, prompt, open, needed };
   const result = await runSetup(session, awsClientSettings(context.environment));
   if (!result.outputs || result.problem) return result;
-  const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper run receipt --installation ${installation} --pr <number>\`.\n`;
+  const next = say(installationReader(installation), `Next: open a pull request that contains ${input.plan}.`, {
+    verb: 'list-runs',
+    to: 'see its run',
+  });
   const { ConsoleUrl } = result.outputs;
   const address = ConsoleUrl === undefined ? '' : `Console: ${ConsoleUrl}\n`;
-  return { ...result, text: (screen) => `${result.text(screen)}\n${address}${next}` };
+  return { ...result, text: (screen) => `${result.text(screen)}\n${address}${next}\n` };
 }
 
 async function remove(input: SetupInput, context: Context): Promise<CommandResult> {
   const { env, pr, branch, repositories, secretsPrefix, revertDrift } = input;
   // These flags could be taken to limit what is removed.
-  if ((env ?? pr ?? branch ?? repositories ?? secretsPrefix ?? revertDrift ?? input.console) !== undefined) {
-    const hint =
-      'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift. To remove only the console, run `lockkeeper aws setup --no-console`.';
-    throw usageError('--remove removes the whole installation.', hint);
-  }
+  if ((env ?? pr ?? branch ?? repositories ?? secretsPrefix ?? revertDrift ?? input.console) !== undefined)
+    throw usageError(
+      '--remove removes the whole installation.',
+      'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift.',
+      { verb: 'setup', flags: { 'no-console': true }, to: 'remove only the console' },
+    );
   const installation = await selectInstallation(input, context.cwd);
   const withoutSecrets = { needed: new Map(), supplied: new Map(), open: () => undefined };
   const session = { ...context, input, installation, prompt: createPrompt(context), ...withoutSecrets };

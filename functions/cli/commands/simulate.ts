@@ -35,13 +35,13 @@ export async function simulateCommand(
   if (edit === undefined) return listEdits();
   const name = names.find((one) => one === edit);
   if (name === undefined)
-    throw usageError(
-      `There is no edit ${quoted(edit)}${didYouMean(edit, names)}.`,
-      'Run `lockkeeper drift simulate` to list them.',
-    );
+    throw usageError(`There is no edit ${quoted(edit)}${didYouMean(edit, names)}.`, {
+      verb: 'list-edits',
+      to: 'list them',
+    });
   const input = parseFields(name, fields);
   const folder = findStateFolder(context.cwd, stateDir, true);
-  if (folder === undefined) throw usageError('Nothing has been simulated here.', 'Run `lockkeeper apply --sim` first.');
+  if (folder === undefined) throw usageError('Nothing has been simulated here.', { verb: 'simulate', how: 'first' });
   await applyEdit(folder, name, input, context);
   return {
     exit: 0,

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { hintOf } from '../../../shared/advice/problem.ts';
 import { handleDeadLine } from '../../../shared/dispatch/dead-letter.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { renderCheck } from '../../../shared/render/github/check.ts';
@@ -299,9 +300,8 @@ describe('a state that the tool could not save', () => {
     withFaults(/UNSAVED#|unsaved-state\//, async (self) => {
       self.instead = () => unsaved('apply-failed');
       const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
-      expect((await self.harness.report(run.id)).lines[0]?.problem?.hint).toContain(
-        `lockkeeper state unsaved ${run.id.slice(0, 12)} net`,
-      );
+      const problem = (await self.harness.report(run.id)).lines[0]?.problem;
+      expect(problem && hintOf(problem)).toContain(`lockkeeper state unsaved ${run.id.slice(0, 12)} net`);
       await expectRetrievable(self, run);
     }));
 

@@ -50,10 +50,10 @@ async function copy(source: Place, target: Place, input: CopyInput, context: Con
   if (invalid && source.parts.length + target.parts.length > 2) throw new LockkeeperError(invalid);
   const policy = await knownPolicy(cwd, repository);
   const home = await stateHome(cwd);
-  const bypass = home.store === 'undeclared' || home.store === source.kind ? [] : ['--local'];
+  const local = home.store !== 'undeclared' && home.store !== source.kind;
   const folder = input.stateDir === '.lockkeeper' ? [] : ['--state-dir', input.stateDir];
   const route = {
-    source: source.kind === 'installation' ? source : { ...source, flags: [...source.flags, ...bypass] },
+    source: source.kind === 'installation' ? source : { ...source, flags: { ...source.flags, local } },
     target,
     flags: ['--from', String(input.from), '--to', String(input.to), ...folder].map(shellQuote).join(' '),
     isProtected: (environment: string) => isProtected(policy, environment),

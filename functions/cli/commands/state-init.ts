@@ -177,7 +177,11 @@ async function initialize(admin: Administrator, { newPassword, force = false }: 
   const { database, logins, context } = admin;
   const created = database.side === 'single';
   if (newPassword !== undefined && created)
-    throw usageError('This database has no roles yet.', 'Run `lockkeeper state init` without --new-password.');
+    throw usageError('This database has no roles yet.', {
+      verb: 'state-init',
+      to: 'create them',
+      how: 'without --new-password',
+    });
   if (newPassword !== undefined) {
     const urls = { [newPassword]: await replacePassword(admin, newPassword) };
     if (logins.missing.length === 0) return { created, divided: false, urls, warnings: [] };
@@ -202,7 +206,8 @@ async function initialize(admin: Administrator, { newPassword, force = false }: 
 function unassignedWarnings(error: unknown): Problem[] {
   if (!hasCode(error, 'STATE_IDENTITY', 'POLICY_INVALID')) return [];
   const problem = problemOf(error);
-  const reason = problem.message.replace(' Nothing was changed.', '');
+  // The refusal's own message says that nothing was changed, but the roles were.
+  const reason = problem.code === 'STATE_IDENTITY' ? 'The state may belong to another repository.' : problem.message;
   return [{ ...problem, message: `This repository and its protected environments were not recorded. ${reason}` }];
 }
 

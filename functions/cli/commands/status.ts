@@ -1,3 +1,5 @@
+import { commandOf } from '../../../shared/advice/command.ts';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
@@ -13,8 +15,8 @@ import { repositoryRoot } from '../checkout/project-folder.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { type HintFlags, problemWithFlags, withFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import { selectEnvironments } from '../queries/environments.ts';
 import { hiddenNotes } from '../queries/hidden-environments.ts';
 import { commitSources } from '../queries/release-history.ts';
@@ -76,7 +78,7 @@ export async function status(
     document: {
       repository: repository.id,
       branch: repository.defaultBranch,
-      environments: environments.map((one) => withHoldCommands(one, flags)),
+      environments,
       ...(commits.size > 0 && { commits: Object.fromEntries(commits) }),
       ...(hidden.length > 0 && { hidden }),
       ...(damaged.length > 0 && { damaged }),
@@ -87,23 +89,17 @@ export async function status(
         : [
             ...environments.map((one) => section(one, all, commits, screen, flags)),
             ...others,
-            ...damagedRows(damaged),
+            ...damagedRows(damaged, readerOf(flags)),
           ].join('\n'),
   };
   const removed = environments.flatMap(({ plan: name, environment, former }) => {
     const place = { environment, branch: repository.defaultBranch };
-    return plans && former && !former.renamedTo ? removedPlanWarning(name, former, place, plans) : [];
+    return former && !former.renamedTo ? removedPlanWarning(name, former, place) : [];
   });
   return withWarnings(
     result,
-    removed.map((one) => problemWithFlags(one, flags)),
+    removed.map((one) => spellProblem(one, readerOf(flags))),
   );
-}
-
-/** Without flags such as `--installation`, the command in a hold's text would act on other state. */
-function withHoldCommands(status: EnvironmentStatus, flags: HintFlags): EnvironmentStatus {
-  const releaseHolds = status.releaseHolds?.map((one) => ({ ...one, text: withFlags(one.text, flags) }));
-  return releaseHolds ? { ...status, releaseHolds } : status;
 }
 
 const tones: Readonly<Record<StatusRow['kind'], StatusStyle['tone']>> = {
@@ -124,11 +120,11 @@ function section(
   const rows = statusRows(one);
   const width = Math.max(...rows.map(({ label }) => label.length));
   const hang = ' '.repeat(width + 13);
-  const lines = rows.flatMap(({ label, kind, commit = '', text, command }) => {
+  const lines = rows.flatMap(({ label, kind, commit = '', text, details }) => {
     const start = `  ${screen.paint(tones[kind], label.padEnd(width))}  ${commit.slice(0, 7).padEnd(7)}  `;
-    const next = command === undefined ? [] : [hang + withFlags(`\`${command}\``, flags).slice(1, -1)];
+    const next = details ? [hang + commandOf(details, readerOf(flags))] : [];
     const subject = commits.get(commit)?.subject;
-    const texts = [...(subject ? [`“${subject}”`] : []), withFlags(text, flags)];
+    const texts = [...(subject ? [`“${subject}”`] : []), text];
     const columns = screen.columns ?? Number.POSITIVE_INFINITY;
     return [...texts.flatMap((part, at) => wrap(part, hang, columns, at === 0 ? start : hang)), ...next];
   });

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { problemSentences } from '../../../shared/advice/problem.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { currentPlansIn } from '../backends/former-plans.ts';
@@ -13,7 +14,6 @@ import { sharingOf } from '../ci/shared-job.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withFlags } from '../output/reader.ts';
 import { loadPlugins } from '../plugins/load.ts';
 import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 import { commitSources } from '../queries/release-history.ts';
@@ -80,8 +80,8 @@ async function perform<I extends Input>(
   } catch (error) {
     // Ctrl-C also disconnects the browser, so only the terminal can say that a run is unfinished.
     if (error instanceof Interrupted) {
-      const { message, hint } = interruptedProblem(error, sharingOf(input, context.environment) !== undefined);
-      context.reporter.note(withFlags(`${message} ${hint}`, input));
+      const problem = interruptedProblem(error, sharingOf(input, context.environment) !== undefined);
+      context.reporter.note(problemSentences(problem, context.reader));
     }
     throw error;
   }

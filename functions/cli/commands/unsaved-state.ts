@@ -22,11 +22,13 @@ async function unsavedState(view: View): Promise<CommandResult> {
   const { store, repository, run: wanted = '', other: line = '', output: file = '' } = view;
   const run = await findRun(store, repository.id, wanted);
   const packed = await readEncrypted(store, await findUnsavedState(store.table, run.id, line));
-  if (packed === undefined) {
-    const id = run.id.slice(0, 12);
-    const hint = `A state is kept for 90 days, and only if the tool could not save it. See what the run did with \`lockkeeper run log ${id}\`.`;
-    throw codedError('NOT_FOUND', `Run ${id} has no unsaved state for line ${line}.`, hint);
-  }
+  if (packed === undefined)
+    throw codedError(
+      'NOT_FOUND',
+      `Run ${run.id.slice(0, 12)} has no unsaved state for line ${line}.`,
+      'A state is kept for 90 days, and only if the tool could not save it.',
+      { verb: 'log', run: run.id, to: 'see what the run did' },
+    );
   writeNew(file, gunzipSync(packed));
   const rows = [
     `Wrote the unsaved state of line ${line}. The file holds secrets in plain text.`,

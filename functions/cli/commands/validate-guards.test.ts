@@ -2,6 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { problemSentences } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import type { Invocation } from '../model/input.ts';
@@ -35,7 +37,7 @@ function doubts(...given: Parameters<typeof validated>): string[] {
   expect(document['problems']).toEqual([]);
   const found = (document['warnings'] as Problem[]).filter(({ code }) => code === 'POLICY_DOUBTFUL');
   for (const { at } of found) expect(at?.file).toBe('lockkeeper.yaml');
-  return found.map(({ message, hint }) => `${message} ${hint}`);
+  return found.map((warning) => problemSentences(warning, anyReader));
 }
 
 const rule = (match: string, then = 'deny', name = 'a'): string =>

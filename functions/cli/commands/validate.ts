@@ -1,4 +1,5 @@
 import { registry } from '../../../shared/adapters/registry.ts';
+import { spellProblem } from '../../../shared/advice/problem.ts';
 import { sharedSettingWarnings } from '../../../shared/engine/inspect/shared-settings.ts';
 import { migrationOrderWarnings } from '../../../shared/engine/plan-file/migration-order.ts';
 import { everyProblem, lineOfProblem } from '../../../shared/errors/details.ts';
@@ -32,8 +33,8 @@ import { booleanRuleWarnings, missingRegoWarnings, unmatchedPathWarnings } from 
 import type { Context } from '../model/context.ts';
 import type { Invocation, Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { problemWithFlags } from '../output/reader.ts';
 import { findingsText } from '../output/problem-text.ts';
+import { readerOf } from '../output/reader.ts';
 
 export interface EnvironmentSummary {
   readonly name: string;
@@ -112,15 +113,15 @@ export function validate(
       ...(windows.length === 0 ? {} : { windows }),
     },
     text: (screen) => {
-      const flags = {
+      const reader = readerOf({
         sim: false,
         local: false,
         stateDir: '.lockkeeper',
         plan: input.plan,
         ...definedFields({ planWords: input.planWords }),
-      };
+      });
       const findings = findingsText(
-        [...problems, ...warnings].map((one) => problemWithFlags(one, flags)),
+        [...problems, ...warnings].map((one) => spellProblem(one, reader)),
         screen,
       );
       if (problem) {

@@ -22,7 +22,7 @@ async function checkWith(...answers: (number | string)[]) {
 
 test('a CodeBuild quota of zero fails the check and names the command that raises it', async () => {
   const { finding, requests } = await checkWith(0);
-  expect(finding).toMatchObject({ ok: false, remedy: expect.stringContaining('request-service-quota-increase') });
+  expect(finding).toMatchObject({ ok: false, remedy: [expect.stringContaining('request-service-quota-increase')] });
   expect(requests).toEqual([
     { operation: 'GetServiceQuota', input: { ServiceCode: 'codebuild', QuotaCode: 'L-9D07B6EF' } },
   ]);
@@ -41,7 +41,7 @@ test('without an applied quota the default counts, and a quota of one is a note'
   expect(finding).toMatchObject({
     ok: true,
     says: expect.stringContaining('1 CodeBuild build at a time'),
-    remedy: expect.any(String),
+    remedy: [expect.any(String)],
   });
   expect(requests[1]?.operation).toBe('GetAWSDefaultServiceQuota');
 });
@@ -51,7 +51,7 @@ test('an unreadable quota is a note that names the permission', async () => {
   expect(finding).toMatchObject({
     ok: true,
     says: expect.stringContaining('AccessDeniedException'),
-    remedy: expect.stringContaining('GetServiceQuota'),
+    remedy: [expect.stringContaining('GetServiceQuota')],
   });
   expect(JSON.stringify(finding)).not.toContain('canary-secret');
 });
@@ -61,7 +61,7 @@ test('a size whose own quota is zero gets a note with that quota’s code', asyn
     {
       ok: true,
       says: expect.stringContaining('`size: medium` cannot start'),
-      remedy: expect.stringContaining('L-2DC20C30'),
+      remedy: [expect.stringContaining('L-2DC20C30')],
     },
   ]);
 });

@@ -1,3 +1,4 @@
+import type { Step } from '../../../shared/errors/advice.ts';
 import type { CfnStack } from '../backends/remote/outputs.ts';
 import { isDeployedBySetup, type Remedies, remediesFor } from '../backends/remote/remedies.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
@@ -35,25 +36,32 @@ export interface CliVersion {
 /** Checks the CloudFormation stack's status, outputs, version and allow-list. */
 export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, own: CliVersion): Finding[] {
   if (!cfnStack) {
-    const setup = 'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper aws setup`. See docs/guides/deploy.md.';
-    return [failure('stack', `CloudFormation stack ${name} was not found in this account and region`, setup)];
+    const setup: Step = { verb: 'setup', to: 'create it', note: 'See docs/guides/deploy.md.' };
+    return [
+      failure(
+        'stack',
+        `CloudFormation stack ${name} was not found in this account and region`,
+        'Check AWS_PROFILE and AWS_REGION.',
+        setup,
+      ),
+    ];
   }
   const remedies = remediesFor(name, cfnStack);
   // Another application's CloudFormation stack must not be deployed over.
   const deploy =
     isDeployedBySetup(cfnStack) || cfnStack.outputs['ControlQueueUrl']
       ? remedies.deploy
-      : 'Check --installation, or deploy it again with the tool that made it.';
+      : ['Check --installation, or deploy it again with the tool that made it.'];
   const missing = neededOutputs.filter((output) => !cfnStack.outputs[output]);
   if (!/^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(cfnStack.status)) {
     const remedy = cfnStack.status.endsWith('_IN_PROGRESS')
-      ? 'Wait for the CloudFormation operation to finish.'
-      : `Read its events in the CloudFormation console, and fix the cause. ${deploy}`;
-    return [failure('stack', `${name} is ${cfnStack.status}`, remedy)];
+      ? ['Wait for the CloudFormation operation to finish.']
+      : ['Read its events in the CloudFormation console, and fix the cause.', ...deploy];
+    return [failure('stack', `${name} is ${cfnStack.status}`, ...remedy)];
   }
   if (missing.length > 0) {
     const says = `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`;
-    return [failure('stack', says, deploy)];
+    return [failure('stack', says, ...deploy)];
   }
   return [
     passed('stack', `${name} is ${cfnStack.status}`),
@@ -65,8 +73,8 @@ export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, o
 function versionFinding(outputs: Readonly<Record<string, string>>, own: CliVersion, { deploy }: Remedies): Finding {
   const [deployed, code] = [String(outputs['Version']), outputs['CodeHash']];
   if (deployed !== own.version) {
-    const remedy = `${deploy} Or use CLI version ${deployed}.`;
-    return failure('version', `the installation is version ${deployed}, but this CLI is ${own.version}`, remedy);
+    const remedy = [...deploy, `Or use CLI version ${deployed}.`];
+    return failure('version', `the installation is version ${deployed}, but this CLI is ${own.version}`, ...remedy);
   }
   if (own.code === undefined)
     return warning(
@@ -76,14 +84,14 @@ function versionFinding(outputs: Readonly<Record<string, string>>, own: CliVersi
     );
   if (code === own.code) return passed('version', `${deployed}, code ${code}, matching the local build`);
   const says = `${deployed}, but the deployed code is ${code} and the local build is ${own.code}`;
-  return warning('version', says, `${deploy} Ignore this if you deployed from another checkout.`);
+  return warning('version', says, ...deploy, 'Ignore this if you deployed from another checkout.');
 }
 
 /** With an empty allow-list, an installation looks healthy but refuses every repository. */
 function listFinding(list: string, remedies: Remedies): Finding {
   if (entriesOf(list).length > 0) return passed('Repositories', list);
-  const remedy = `${remedies.allow('acme/storefront')} Use your own repositories.`;
-  return failure('Repositories', 'the allow-list is empty: every webhook is refused with 403', remedy);
+  const remedy = [...remedies.allow('acme/storefront'), 'Use your own repositories.'];
+  return failure('Repositories', 'the allow-list is empty: every webhook is refused with 403', ...remedy);
 }
 
 /** Entries of the allow-list, trimmed. */

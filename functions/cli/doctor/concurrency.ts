@@ -35,6 +35,7 @@ export function concurrencyFinding(
   return warning(
     'concurrency',
     `${says} and Lockkeeper uses up to ${needed}: Lambda will throttle large runs and webhooks`,
-    `Raise “Concurrent executions” in Service Quotas, or lower the concurrency. ${remedies.setConcurrency(control, lines)}`,
+    'Raise “Concurrent executions” in Service Quotas, or lower the concurrency.',
+    ...remedies.setConcurrency(control, lines),
   );
 }

@@ -1,4 +1,5 @@
 import { consoleSecret } from '../../../infra/constructs/settings.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { AppClient } from '../../../shared/platform/github/app-client.ts';
 import { prefixOf } from '../backends/remote/outputs.ts';
@@ -43,12 +44,15 @@ async function signInFinding(
   const check = 'console sign-in';
   const id = `${prefixOf(String(outputs['WebhookSecretName']))}/${consoleSecret}`;
   const read = await probes.secret(id);
-  const store = 'Run `lockkeeper aws setup` in a terminal. See docs/guides/deploy.md.';
+  const store: Step = { verb: 'setup', how: 'in a terminal', note: 'See docs/guides/deploy.md.' };
   if (!read.found) return failure(check, read.why, store);
   const { client, sessionKey } = parseConsoleSecret(read.value);
   if (!client) return failure(check, `${id} lacks the App’s client id or client secret`, store);
   if (!sessionKey) return failure(check, `${id} lacks a session key of 64 hex digits`, store);
   return (await probes.acceptsClient(client, outputs['GithubApiUrl']))
     ? passed(check, `GitHub accepts the client secret; the App’s callback URL must be ${callbackUrlOf(url)}`)
-    : failure(check, 'GitHub does not accept the client secret', 'Run `lockkeeper aws setup --replace-client-secret`.');
+    : failure(check, 'GitHub does not accept the client secret', {
+        verb: 'setup',
+        flags: { 'replace-client-secret': true },
+      });
 }

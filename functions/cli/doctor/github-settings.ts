@@ -1,3 +1,4 @@
+import type { Step } from '../../../shared/errors/advice.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { storeSettings } from '../../../shared/secrets/store-settings.ts';
 import { idInDatabase } from '../checkout/release.ts';
@@ -17,13 +18,14 @@ import { type Finding, failure, passed, warning } from './finding.ts';
 import { workflowFindings } from './github-workflow.ts';
 import { type CurrentSecrets, outdatedPart } from './secret-parts.ts';
 
-const setUp = 'Run `lockkeeper state init --github`.';
-
-export const replaceRemedy =
-  'Put the role’s latest secret in its .secret file, and run `lockkeeper state init --github --replace`.';
-
-export const earlierSecretRemedy =
-  'It may hold the only copy of another state’s key. To overwrite it, run `lockkeeper state init --github --replace`.';
+const setUp: Step = { verb: 'state-init', flags: { github: true } };
+const replace = { verb: 'state-init', flags: { github: true, replace: true } } as const;
+export const replaceRemedy: Step = { ...replace, first: 'put the role’s latest secret in its .secret file' };
+export const earlierSecretRemedy: Step = {
+  ...replace,
+  when: 'Unless it holds the only copy of another state’s key',
+  to: 'overwrite it',
+};
 
 /** Checks the environments that the workflow names. Changes nothing. @throws LockkeeperError if it cannot read them. */
 export async function checkGithubSettings(context: Context, current: CurrentSecrets = {}): Promise<Finding[]> {

@@ -1,6 +1,8 @@
 /** Whether the workflow's events still fit the repository, after an edit or a renamed default branch. */
+
 import { parse } from 'yaml';
 import { z } from 'zod';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { type Finding, failure, warning } from './finding.ts';
 
@@ -32,7 +34,12 @@ export function triggerFindings(text: string, { defaultBranch, hasReleases, pull
     ...(missingTypes.length > 0 ? [`pull_request (${missingTypes.join(', ')})`] : []),
     ...[...(hasReleases ? ['push'] : []), 'schedule', 'workflow_dispatch'].filter((event) => !on[event]),
   ];
-  const remedy = 'Unless you want that, copy `on` from `lockkeeper init --ci github --dry-run`.';
+  const remedy: Step = {
+    verb: 'init',
+    flags: { ci: 'github', 'dry-run': true },
+    when: 'Unless you want that',
+    how: 'and copy its `on`',
+  };
   return [
     ...(hasReleases ? checkBranches(on['push']?.branches, defaultBranch) : []),
     ...(missing.length > 0 ? [warning(check, `the workflow does not start on ${missing.join(', ')}`, remedy)] : []),
@@ -43,7 +50,6 @@ export function triggerFindings(text: string, { defaultBranch, hasReleases, pull
 function checkBranches(branches: readonly string[] | undefined, defaultBranch: string): Finding[] {
   if (!branches || branches.some((name) => name === defaultBranch || /[*?+[\\]/.test(name))) return [];
   const says = `a merge into ${defaultBranch} starts no job, because \`on.push.branches\` names ${branches.join(', ')}`;
-  const remedy =
-    'Run `git fetch`, `git remote set-head origin --auto` and `lockkeeper init --ci github`, or edit that list.';
-  return [failure(check, says, remedy)];
+  const first = 'run `git fetch` and `git remote set-head origin --auto`';
+  return [failure(check, says, { verb: 'init', flags: { ci: 'github' }, first }, 'Or edit that list.')];
 }

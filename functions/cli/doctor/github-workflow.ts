@@ -1,7 +1,8 @@
 /** Whether GitHub would start the workflow, and whether it still fits the plans. */
+
 import { z } from 'zod';
-import { codes } from '../../../shared/errors/codes.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
+import { adviceOf, LockkeeperError } from '../../../shared/errors/error.ts';
 import { storeSettings } from '../../../shared/secrets/store-settings.ts';
 import { isStateVariable } from '../checkout/state-variables.ts';
 import { githubPath } from '../ci/workflow-names.ts';
@@ -33,9 +34,12 @@ export const notChecked =
   (check: string) =>
   (error: unknown): Finding[] => {
     if (!(error instanceof LockkeeperError)) throw error;
-    const { code, message, at, hint = codes[code].hint } = error.problem;
+    const { code, message, at } = error.problem;
+    const advice = adviceOf(error.problem);
     const says = at ? `${at.file}:${at.line}:${at.column} ${message}` : message;
-    return [code === 'POLICY_INVALID' ? failure(check, says, hint) : warning(check, `not checked: ${says}`, hint)];
+    return [
+      code === 'POLICY_INVALID' ? failure(check, says, ...advice) : warning(check, `not checked: ${says}`, ...advice),
+    ];
   };
 
 /** https://docs.github.com/en/rest/actions/permissions */
@@ -86,7 +90,12 @@ async function checkFit(
 
 /** Only warns, because a step or another workflow may supply what is missing. */
 function checkPlans(needs: readonly NeededEnvironment[], pipeline: Pipeline): Finding[] {
-  const remedy = 'Unless you supply that another way, update the workflow with `lockkeeper init --ci github`.';
+  const remedy: Step = {
+    verb: 'init',
+    flags: { ci: 'github' },
+    when: 'Unless you supply that another way',
+    to: 'update the workflow',
+  };
   const optional = Object.values(storeSettings).flat();
   return environmentsOf(pipeline).flatMap((stage) => {
     const { environment } = stage;

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { TestedReceiver } from '../../../events/notify-test.ts';
-import { problemOf } from '../../../shared/errors/error.ts';
+import { adviceOf, LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { proxySettings } from '../../../shared/http/proxy-settings.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
@@ -47,8 +47,11 @@ export async function notifyFindings(input: NotifyCheck, context: Context): Prom
   try {
     return await (installation ? onInstallation(installation, input, context) : onThisMachine(input, context));
   } catch (error) {
-    const { message, hint = guide } = problemOf(error);
-    return [(input.sendTest ? failure : warning)(check, `not checked: ${context.redactor.mask(message)}`, hint)];
+    const problem = problemOf(error);
+    const advice = error instanceof LockkeeperError ? adviceOf(problem) : [guide];
+    return [
+      (input.sendTest ? failure : warning)(check, `not checked: ${context.redactor.mask(problem.message)}`, ...advice),
+    ];
   } finally {
     context.reporter.progress.clear();
   }
@@ -162,13 +165,12 @@ function undeliveredFindings(undelivered: readonly Undelivered[], retry: string)
     return warning(
       `undelivered to ${receiver}`,
       `${count(all.length, 'notification')}, of which ${waiting} will be tried again. Latest: ${topic}${run ? ` of run ${run.slice(0, 12)}` : ''}, at ${formatUtc(at)}: ${why}`,
-      [
-        'Correct the secret or the receiver. `lockkeeper doctor --send-test` checks that, but sends only a test.',
-        ...(waiting > 0 ? [`${retry} This note counts each until it arrives.`] : []),
-        ...(waiting < all.length
-          ? [`One that was given up is not sent again, and is listed for ${undeliveredDays} days.`]
-          : []),
-      ].join(' '),
+      'Correct the secret or the receiver.',
+      { verb: 'doctor', flags: { 'send-test': true }, to: 'check that', note: 'It sends only a test.' },
+      ...(waiting > 0 ? [`${retry} This note counts each until it arrives.`] : []),
+      ...(waiting < all.length
+        ? [`One that was given up is not sent again, and is listed for ${undeliveredDays} days.`]
+        : []),
     );
   });
 }

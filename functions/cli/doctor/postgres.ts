@@ -1,5 +1,6 @@
 import { codes } from '../../../shared/errors/codes.ts';
-import { hasCode, problemOf } from '../../../shared/errors/error.ts';
+import { adviceOf, hasCode, problemOf } from '../../../shared/errors/error.ts';
+import { stepScope } from '../../../shared/model/run/run-steps.ts';
 import { parseAddress } from '../../../shared/platform/postgres/address.ts';
 import { probeWrites } from '../../../shared/platform/postgres/probe.ts';
 import { isProductionExposed } from '../../../shared/platform/postgres/roles/other-side.ts';
@@ -11,7 +12,13 @@ import { assertNotMoved } from '../../../shared/store/moves/move-mark.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { findInDatabase } from '../backends/local/postgres/find-repository.ts';
 import { leftoverFolderError } from '../backends/local/postgres/leftover-folder.ts';
-import { checkKeys, connectState, type OpenState, stateKeys } from '../backends/local/postgres/open.ts';
+import {
+  checkKeys,
+  connectState,
+  type OpenState,
+  separateRolesStep,
+  stateKeys,
+} from '../backends/local/postgres/open.ts';
 import { checkRole } from '../backends/local/postgres/role.ts';
 import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { localGit } from '../checkout/local-git.ts';
@@ -70,13 +77,12 @@ async function checkDatabase({ database }: OpenState): Promise<Finding> {
 
 async function checkSeparation({ database, side }: OpenState): Promise<Finding[]> {
   if (side === 'single' || !(await isProductionExposed(database))) return [];
-  const remedy = 'Take away its memberships and its SUPERUSER or BYPASSRLS, then run `lockkeeper state init`.';
-  return [warning('state roles', 'the preview role can reach production’s state', remedy)];
+  return [warning('state roles', 'the preview role can reach production’s state', separateRolesStep)];
 }
 
 function failed(check: string, error: unknown): Finding {
-  const { code, message, hint } = problemOf(error);
-  return failure(check, message, hint ?? codes[code].hint);
+  const problem = problemOf(error);
+  return failure(check, problem.message, ...adviceOf(problem));
 }
 
 async function checkKey({ store }: OpenState, context: Context): Promise<Finding> {
@@ -103,7 +109,7 @@ async function checkIdentity(
       const checkout = await resolveCheckout(context.cwd, withRepositoryId(context.environment, id));
       await checkRole(store, { ...checkout, environment }, 'read');
     }
-    const doubts = doubt ? [warning('repository id', doubt.message, doubt.hint ?? codes[doubt.code].hint)] : [];
+    const doubts = doubt ? [warning('repository id', doubt.message, ...adviceOf(doubt))] : [];
     return [...(await checkScopeKeys(store.table, id, stateKeys(context))), ...doubts];
   } catch (error) {
     return [failed(hasCode(error, 'STATE_ROLE') ? 'state roles' : 'repository id', error)];
@@ -121,7 +127,7 @@ async function checkScopeKeys(table: Table, repository: string, keys: Keys): Pro
   if (first === undefined) return [];
   const others = more.length > 0 ? ` and ${count(more.length, 'other scope')}` : '';
   const says = `runs in ${first}${others} would stop, because the secret lacks a key that they need`;
-  return [failure('state key', says, codes.KEY_CHANGED.hint)];
+  return [failure('state key', says, ...codes.KEY_CHANGED.advice)];
 }
 
 async function checkRepository(cwd: string): Promise<Finding> {
@@ -136,8 +142,9 @@ async function stoppedRuns({ store }: OpenState): Promise<Finding[]> {
   for (const run of await listActiveRuns(store))
     if ((await attendedUntil(store, run)) < store.clock.now()) {
       const says = `the runner of run ${run.id.slice(0, 12)} (${run.repository.name}, ${run.environment}, ${run.scope}) has stopped`;
-      const remedy = `Run its job again, or \`lockkeeper run retry ${run.id.slice(0, 12)}\` in a job of that environment.`;
-      findings.push(warning('runners', says, remedy));
+      findings.push(
+        warning('runners', says, { verb: 'retry', run: run.id, scope: stepScope(run) }, 'Or run its job again.'),
+      );
     }
   return findings;
 }

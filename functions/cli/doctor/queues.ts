@@ -31,7 +31,7 @@ const isEnabled = (state: string | undefined): boolean =>
   ['Enabled', 'Enabling', 'Creating', 'Updating'].includes(state ?? '');
 
 function disabledFinding(check: string, state: string | undefined, remedies: Remedies): Finding {
-  if (state === undefined) return failure(check, 'the queue has no event source mapping', remedies.revertDrift);
+  if (state === undefined) return failure(check, 'the queue has no event source mapping', ...remedies.revertDrift);
   const remedy =
     'Enable it: `aws lambda list-event-source-mappings`, then `aws lambda update-event-source-mapping --uuid … --enabled`.';
   return failure(check, `the event source mapping is ${state.toLowerCase()}`, remedy);

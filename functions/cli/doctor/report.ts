@@ -1,24 +1,21 @@
+import type { Reader } from '../../../shared/advice/reader.ts';
 import type { Code } from '../../../shared/errors/codes.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { withInstallation } from '../output/reader.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, type SpelledFinding, spellFinding } from './finding.ts';
 
 /**
- * Lists each finding with its remedy. Exits with 1 if any check failed. Without `installation`, they concern a PostgreSQL state or notifications.
+ * Lists each finding with its remedy. Exits with 1 if any check failed. Unless the reader has an installation, they concern a PostgreSQL state or notifications.
  * @param notChecked what jobs need and no finding covers.
  */
 export function doctorResult(
-  installation: string | undefined,
+  reader: Reader,
   results: readonly Finding[],
   notChecked: readonly string[] = [],
 ): CommandResult {
-  const findings = results.map((finding) =>
-    finding.remedy === undefined || installation === undefined
-      ? finding
-      : { ...finding, remedy: withInstallation(finding.remedy, installation) },
-  );
+  const { installation } = reader;
+  const findings = results.map((finding) => spellFinding(finding, reader));
   const missing = findings.filter(({ ok }) => !ok);
   const [subject, code] = subjectOf(installation, missing);
   const message = `${missing.length} of ${findings.length} checks failed for ${subject}.`;
@@ -35,13 +32,13 @@ export function doctorResult(
   };
 }
 
-function subjectOf(installation: string | undefined, missing: readonly Finding[]): readonly [string, Code] {
+function subjectOf(installation: string | undefined, missing: readonly SpelledFinding[]): readonly [string, Code] {
   if (installation !== undefined) return [`installation ${installation}`, 'STACK_INCOMPLETE'];
   const isNotify = missing.every(({ check }) => /^(notify |notifications$)/.test(check));
   return isNotify ? ['notifications', 'SURFACE_FAILED'] : ['the state in PostgreSQL', 'STATE_DATABASE'];
 }
 
-export function findingRows(findings: readonly Finding[], { paint }: Screen): string {
+export function findingRows(findings: readonly SpelledFinding[], { paint }: Screen): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
   const rows = findings.map(({ check, ok, says, remedy }) => {
     const good = remedy === undefined ? paint('done', 'ok     ') : paint('same', 'note   ');

@@ -4,8 +4,9 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { GithubApp } from '../../../shared/platform/github/app.ts';
 import { appEvents, appPermissions } from '../../../shared/platform/github/app-permissions.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
+import { installationReader } from '../backends/remote/remedies.ts';
 import { neededOutputs } from './cloudformation.ts';
-import type { Finding } from './finding.ts';
+import { type SpelledFinding, spellFinding } from './finding.ts';
 import type { Probes } from './probes.ts';
 import { doctorResult } from './report.ts';
 import { runChecks } from './run-checks.ts';
@@ -126,10 +127,12 @@ const withInstallation = (changed: Partial<Record<string, string>>, status = 'CR
   }),
 });
 
-const check = (probes: Probes): Promise<Finding[]> =>
-  runChecks(probes, { installation: 'Lockkeeper', version, code, now }, (text) =>
-    text.replaceAll('hunter2', '[REDACTED]'),
-  );
+const check = async (probes: Probes): Promise<SpelledFinding[]> =>
+  (
+    await runChecks(probes, { installation: 'Lockkeeper', version, code, now }, (text) =>
+      text.replaceAll('hunter2', '[REDACTED]'),
+    )
+  ).map((finding) => spellFinding(finding, installationReader('Lockkeeper')));
 const notes = async (probes: Probes): Promise<string[]> =>
   (await check(probes)).flatMap(({ check, ok, says, remedy }) =>
     ok && remedy !== undefined ? [`${check}: ${says}`] : [],
@@ -215,7 +218,9 @@ describe('lockkeeper doctor', () => {
       await Promise.all(
         installations.map((probes) => runChecks(probes, { installation: 'Prod', version, code, now }, String)),
       )
-    ).flat();
+    )
+      .flat()
+      .map((finding) => spellFinding(finding, installationReader('Prod')));
     const checks = [
       'stack',
       'version',
@@ -564,9 +569,9 @@ describe('the report', () => {
   const screen = { paint: painter(false), colour: false, width: 100 };
 
   it('prints each check, with a remedy for failures', () => {
-    const result = doctorResult('Lockkeeper', [
+    const result = doctorResult(installationReader('Lockkeeper'), [
       { check: 'stack', ok: true, says: 'there' },
-      { check: 'schedule', ok: false, says: 'it is disabled', remedy: 'Enable it.' },
+      { check: 'schedule', ok: false, says: 'it is disabled', remedy: ['Enable it.'] },
     ]);
     expect(result.text(screen)).toBe(
       'ok       stack     there\nmissing  schedule  it is disabled\n                   Enable it.\n1 of 2 checks failed for installation Lockkeeper.\n',
@@ -579,12 +584,12 @@ describe('the report', () => {
   });
 
   it('exits with 0 when all checks pass', () => {
-    const result = doctorResult('Lockkeeper', [{ check: 'stack', ok: true, says: 'there' }]);
+    const result = doctorResult(installationReader('Lockkeeper'), [{ check: 'stack', ok: true, says: 'there' }]);
     expect(result.exit).toBe(0);
     expect(result.problem).toBeUndefined();
     expect(result.text(screen)).toContain('All checks passed.');
-    const noted = doctorResult('Lockkeeper', [
-      { check: 'alarms', ok: true, says: 'nobody is told', remedy: 'Subscribe.' },
+    const noted = doctorResult(installationReader('Lockkeeper'), [
+      { check: 'alarms', ok: true, says: 'nobody is told', remedy: ['Subscribe.'] },
     ]);
     expect(noted.exit).toBe(0);
     expect(noted.text(screen)).toBe(

@@ -88,11 +88,10 @@ export async function runChecks(
   ];
 }
 
-const appNotChecked = failure(
-  'GitHub App',
-  'not checked, because the App’s secret is unusable',
-  'Run `lockkeeper aws setup` to register the App.',
-);
+const appNotChecked = failure('GitHub App', 'not checked, because the App’s secret is unusable', {
+  verb: 'setup',
+  to: 'register the App',
+});
 
 const tryWith =
   (mask: (text: string) => string) =>
@@ -122,7 +121,7 @@ function alarmFinding(confirmed: number): Finding {
 
 function scheduleFinding(state: string | undefined, remedies: Remedies): Finding {
   if (state === 'ENABLED') return passed('schedule', 'enabled');
-  if (state === undefined) return failure('schedule', 'the schedule does not exist', remedies.revertDrift);
+  if (state === undefined) return failure('schedule', 'the schedule does not exist', ...remedies.revertDrift);
   const remedy = 'Enable it in EventBridge Scheduler. Stalled runs are not resumed without it.';
   return failure('schedule', `the schedule is ${state.toLowerCase()}`, remedy);
 }

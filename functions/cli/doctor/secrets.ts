@@ -1,4 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
@@ -37,13 +38,11 @@ export async function secretFindings(
       `it must be at least ${minWebhookSecretLength} characters, without whitespace`,
       'Set it to a random value, and use the same value as the GitHub App’s webhook secret.',
     ),
-    formatFinding(
-      app,
-      read.app,
-      () => typeof key === 'object',
-      typeof key === 'string' ? key : '',
-      'Run `lockkeeper aws setup`, with --replace-github-app if a value is stored. See docs/guides/deploy.md.',
-    ),
+    formatFinding(app, read.app, () => typeof key === 'object', typeof key === 'string' ? key : '', {
+      verb: 'setup',
+      flags: { 'replace-github-app': read.app.found },
+      note: 'See docs/guides/deploy.md.',
+    }),
   ];
   for (const name of ['fingerprint-key', 'sealing-key']) {
     const id = `${prefix}/${name}`;
@@ -62,8 +61,11 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
     return environment && secret && deeper.length === 0 ? [{ environment, secret }] : [];
   });
   if (places.length === 0) {
-    const remedy =
-      'Run `lockkeeper aws secrets set <name>` for each provider that your plans use. See docs/guides/deploy.md.';
+    const remedy: Step = {
+      verb: 'set-secret',
+      how: 'for each provider that your plans use',
+      note: 'See docs/guides/deploy.md.',
+    };
     return failure(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
@@ -84,11 +86,7 @@ export function standInFindings(names: readonly string[], prefix: string, policy
   return [...new Set(wanted)]
     .filter((name) => !names.includes(`${prefix}/${name}`))
     .map((name) =>
-      warning(
-        `secret ${name}`,
-        'merge previews need it, but it is not set',
-        `Run \`lockkeeper aws secrets set ${name}\`.`,
-      ),
+      warning(`secret ${name}`, 'merge previews need it, but it is not set', { verb: 'set-secret', name }),
     );
 }
 
@@ -96,20 +94,14 @@ export function standInFindings(names: readonly string[], prefix: string, policy
 export const notifySecretFindings = (names: readonly string[], prefix: string, policy: Policy | undefined): Finding[] =>
   [...new Set(secretsOfNotify(policy ?? {}))]
     .filter((name) => !names.includes(`${prefix}/${name}`))
-    .map((name) =>
-      failure(
-        `secret ${name}`,
-        'notifications need it, but it is not set',
-        `Run \`lockkeeper aws secrets set ${name}\`.`,
-      ),
-    );
+    .map((name) => failure(`secret ${name}`, 'notifications need it, but it is not set', { verb: 'set-secret', name }));
 
 function formatFinding(
   id: string,
   read: Resolution,
   isValid: (value: string) => boolean,
   shape: string,
-  remedy: string,
+  remedy: string | Step,
 ): Finding {
   const check = `secret ${id}`;
   if (!read.found) return failure(check, read.why, remedy);

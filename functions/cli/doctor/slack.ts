@@ -1,10 +1,11 @@
+import type { Step } from '../../../shared/errors/advice.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
 
-const fill = 'Run `lockkeeper aws setup --replace-slack`. See docs/guides/deploy.md.';
+const fill: Step = { verb: 'setup', flags: { 'replace-slack': true }, note: 'See docs/guides/deploy.md.' };
 
 /** Slack is optional. If it is set up, checks the bot token and the interactions route. */
 export async function slackFindings(
@@ -24,7 +25,7 @@ async function tokenFinding(probes: Pick<Probes, 'slackTeam'>, token: string): P
   } catch (error) {
     const { code, message } = problemOf(error);
     if (code !== 'PROVIDER_AUTH') throw error;
-    return failure('Slack', message, `Reinstall the app in the workspace to get a new bot token. ${fill}`);
+    return failure('Slack', message, 'Reinstall the app in the workspace to get a new bot token.', fill);
   }
 }
 

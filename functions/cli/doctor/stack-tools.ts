@@ -20,7 +20,7 @@ export async function stackToolFindings(
   const projects =
     missing.length === 0
       ? [passed('tool projects', names.join(' and ')), await codeFinding(probes, names, remedies)]
-      : [failure('tool projects', says, remedies.revertDrift)];
+      : [failure('tool projects', says, ...remedies.revertDrift)];
   const trust = `must be named lockkeeper-stack-… and trust ${outputs['LineWorkerRoleArn']}`;
   return [
     ...projects,
@@ -40,7 +40,7 @@ async function codeFinding(
   try {
     const missing = await probes.missingSources(projects);
     if (missing.length === 0) return passed(check, 'the code of both projects is in S3');
-    return failure(check, `missing from S3: ${missing.join(', ')}. No stack can be planned or applied`, deploy);
+    return failure(check, `missing from S3: ${missing.join(', ')}. No stack can be planned or applied`, ...deploy);
   } catch (error) {
     const remedy =
       'Allow `s3:GetObject` and `s3:ListBucket` on the bucket with the projects’ source, then run doctor again.';

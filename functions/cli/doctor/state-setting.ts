@@ -6,8 +6,8 @@ import type { Context } from '../model/context.ts';
 import { type Finding, warning } from './finding.ts';
 
 const hosts = [
-  { path: githubPath, init: 'lockkeeper init --ci github' },
-  { path: gitlabPath, init: 'lockkeeper init --ci gitlab' },
+  { path: githubPath, ci: 'github' },
+  { path: gitlabPath, ci: 'gitlab' },
 ];
 
 /** Only warns, because jobs work without the setting. */
@@ -18,5 +18,5 @@ export async function checkStateSetting({
   const host = hosts.find(({ path }) => workflowText(cwd, path) !== '');
   if (!host || (await stateHome(cwd, environment)).store !== 'undeclared') return [];
   const says = `${policyPath} has no \`state\`, so a clone without the secret would start a second ledger`;
-  return [warning('state setting', says, `Run \`${host.init}\`, and merge its changes.`)];
+  return [warning('state setting', says, { verb: 'init', flags: { ci: host.ci }, how: 'and merge its changes' })];
 }

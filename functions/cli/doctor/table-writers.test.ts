@@ -31,7 +31,7 @@ it('names every policy that lets people write to the table, and says to remove i
   expect(finding).toMatchObject({
     ok: true,
     says: 'direct table writes are granted by Decide of user ada, Decide of group ops, Decide of role releases, managed policy Run',
-    remedy: expect.stringContaining('Remove the old Run and Decide policies'),
+    remedy: [expect.stringContaining('Remove the old Run and Decide policies')],
   });
 });
 
@@ -55,6 +55,6 @@ it('still advises removing the old policies without permission to read IAM', asy
   expect(finding).toMatchObject({
     ok: true,
     says: expect.stringContaining('AccessDenied'),
-    remedy: expect.stringContaining('docs/guides/upgrade.md'),
+    remedy: [expect.stringContaining('docs/guides/upgrade.md')],
   });
 });

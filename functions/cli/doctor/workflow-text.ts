@@ -6,7 +6,6 @@ import { placeholderSource } from '../init/ci/source.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 
 const check = 'workflow file';
-const init = 'lockkeeper init --ci github';
 
 /** Git may have converted the line endings. */
 export const isSameText = (one: string, other: string): boolean =>
@@ -21,9 +20,13 @@ export function checkWorkflowText(text: string, pipeline: Pipeline): Finding {
     return warning(
       check,
       'edited or written by an older version, so its filters, conditions, permissions and steps were not checked',
-      `Compare it with \`${init} --dry-run\`.`,
+      { verb: 'init', flags: { ci: 'github', 'dry-run': true }, to: 'compare it with a new one' },
     );
   return isSameText(text, withChecksum(github.text(pipeline, source)))
     ? passed(check, 'up to date')
-    : warning(check, 'out of date, so a job or step may be missing', `Run \`${init}\`, and merge the result.`);
+    : warning(check, 'out of date, so a job or step may be missing', {
+        verb: 'init',
+        flags: { ci: 'github' },
+        how: 'and merge the result',
+      });
 }

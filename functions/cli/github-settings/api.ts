@@ -83,10 +83,11 @@ async function addressOf({ cwd, environment }: Context, named: string | undefine
   const pattern = /^(?:(?:ssh\.(?=github\.com\/)|www\.)?(\w[\w.-]*)\/)?(\w[\w-]*\/[\w.-]+)$/;
   const [, host = environment['GH_HOST'] || 'github.com', name] = pattern.exec(address) ?? [];
   if (name) return [host, name];
-  throw usageError(
-    `${named === undefined ? 'The git remote' : '--github'} names no repository on GitHub.`,
-    'Name it with `lockkeeper state init --github <owner>/<name>`.',
-  );
+  throw usageError(`${named === undefined ? 'The git remote' : '--github'} names no repository on GitHub.`, {
+    verb: 'state-init',
+    flags: { github: { blank: 'owner/name' } },
+    to: 'name it',
+  });
 }
 
 const hasStatus = ({ ok, stderr }: GhResult, status: number): boolean => !ok && stderr.includes(`HTTP ${status}`);

@@ -49,13 +49,19 @@ export function readWorkflowNeeds(cwd: string): NeededEnvironment[] {
   if (!hasGithubWorkflow(cwd))
     throw usageError(
       `${githubPath} is missing.`,
-      'If you renamed it, restore that name: a second workflow would run every job twice. Otherwise run `lockkeeper init --ci github`.',
+      'If you renamed it, restore that name: a second workflow would run every job twice.',
+      { verb: 'init', flags: { ci: 'github' }, when: 'Otherwise' },
     );
   return workflowNeeds(workflowText(cwd, githubPath), policy);
 }
 
 const unusable = (reason: string): Error =>
-  usageError(`${githubPath} ${reason}.`, 'Correct it, or write a new one with `lockkeeper init --ci github`.');
+  usageError(`${githubPath} ${reason}.`, 'Correct it.', {
+    verb: 'init',
+    flags: { ci: 'github' },
+    to: 'write a new one instead',
+    first: 'delete it',
+  });
 
 /** @throws LockkeeperError USAGE */
 export function workflowNeeds(text: string, policy: Policy): NeededEnvironment[] {

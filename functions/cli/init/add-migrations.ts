@@ -1,7 +1,12 @@
 /** A later `init`: offers the migration lines that an existing plan lacks. Calls no provider. */
+
 import { join, relative, resolve } from 'node:path';
 import type { StarterDatabase } from '../../../shared/adapters/definition/starter.ts';
-import type { Problem } from '../../../shared/errors/error.ts';
+import { commandOf } from '../../../shared/advice/command.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
+import { type Problem, withAdvice } from '../../../shared/errors/error.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
 import { createFile, writing } from '../../../shared/platform/write-file.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
@@ -29,6 +34,8 @@ type Offer = { readonly result: CommandResult } | { readonly warnings: readonly 
 
 const incomplete = (message: string): Problem => ({ code: 'INIT_INCOMPLETE', message });
 
+const addStep: Step = { verb: 'init', flags: { 'add-migrations': true }, to: 'add one' };
+
 /** Adds the lines after `--add-migrations` or a yes. @throws LockkeeperError USAGE */
 export async function offerMigrations(
   flags: Answers & { readonly dryRun?: boolean },
@@ -42,8 +49,7 @@ export async function offerMigrations(
     const offered = flags.database === none ? [] : missing.filter(needsPostgres);
     if (offered.length === 0) return { warnings: [] };
     const lack = `No line migrates previews with ${offered.map(titleOf).join(', ')}.`;
-    if (!asking.prompt)
-      return { warnings: [incomplete(`${lack} To add one, run \`lockkeeper init --add-migrations\`.`)] };
+    if (!asking.prompt) return { warnings: [withAdvice(incomplete(lack), addStep)] };
     if (!(await confirm(asking.prompt, `${plain(lack, lack.length)} Add one?`))) return { warnings: [] };
   }
   let answers = await askVariable(flags, missing, asking);
@@ -143,7 +149,12 @@ function write(
   visibility: Answers['visibility'],
   dryRun?: boolean,
 ): CommandResult {
-  const { bytes, added } = extendPlan(cwd, file, lines, "Migrates the preview's database. Added by `lockkeeper init`.");
+  const { bytes, added } = extendPlan(
+    cwd,
+    file,
+    lines,
+    `Migrates the preview's database. Added by \`${commandOf({ verb: 'init' })}\`.`,
+  );
   const root = repositoryRoot(cwd);
   const path = relative(root, resolve(cwd, file.path)).replaceAll('\\', '/');
   const { text, notes: policyNotes } = starterPolicy(root, path, lines, { lines: [], onTerraform: [] }, visibility);
@@ -185,7 +196,11 @@ function resultOf(path: string, { lines, notes, text = '', policy }: Written, dr
             `${plus} Added ${lines.map(({ id }) => id).join(', ')} to ${path}.`,
             policy && `${plus} Created ${policy.path}. Commit it to the default branch.`,
           ];
-      return [...files.filter(Boolean), ...open, 'Next: try the plan with `lockkeeper apply --sim`.\n'].join('\n');
+      return [
+        ...files.filter(Boolean),
+        ...open,
+        `${say({ ...anyReader, plan: path }, { verb: 'simulate', when: 'Next', to: 'try the plan' })}\n`,
+      ].join('\n');
     },
   };
 }

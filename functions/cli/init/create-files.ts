@@ -1,6 +1,8 @@
 import { rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
@@ -12,6 +14,7 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
+import { readerOf } from '../output/reader.ts';
 import type { AnswerName, Answers } from './answers.ts';
 import { type Detected, detect } from './detect.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
@@ -37,10 +40,7 @@ interface Generated {
 export function createPlanFile(input: Input<never, 'adopt' | 'dryRun' | AnswerName>, cwd: string): CommandResult {
   const { dryRun = false } = input;
   if ((input.adopt ?? []).length > 0)
-    throw usageError(
-      `Cannot adopt resources: ${input.plan} does not exist.`,
-      'Run `lockkeeper init` without --adopt first.',
-    );
+    throw usageError(`Cannot adopt resources: ${input.plan} does not exist.`, 'Run the command without --adopt first.');
   const schema = linkSchema(cwd, input.plan);
   const generated = generate(cwd, input.plan, schema.modeline, input);
   const { plan, policy, warnings } = generated;
@@ -61,7 +61,7 @@ export function createPlanFile(input: Input<never, 'adopt' | 'dryRun' | AnswerNa
       warnings,
       ...(dryRun && { dryRun, text: plan[1], ...(policy && { policyText: policy[1] }) }),
     },
-    text: (screen) => createdText(generated, dryRun, screen) + schemaNote,
+    text: (screen) => createdText(generated, dryRun, readerOf(input), screen) + schemaNote,
   };
 }
 
@@ -138,35 +138,36 @@ function stackRows(stacks: StackLines): string[] {
   });
 }
 
-const otherRows = ({ detected: { unsupported, recipes }, starter }: Generated): string[] => [
+const otherRows = ({ detected: { unsupported, recipes }, starter }: Generated, reader: Reader): string[] => [
   ...unsupported.map(({ name, evidence, pointer }) => `${name}: ${listOf(evidence)}. ${pointer}`),
-  ...recipes.map(
-    ({ id, name, evidence }) =>
-      `${name}: ${listOf(evidence)}. For lines to add, run \`lockkeeper tools recipes ${id}\`.`,
+  ...recipes.map(({ id, name, evidence }) =>
+    say(reader, `${name}: ${listOf(evidence)}.`, { verb: 'recipe', name: id, when: 'For lines to add' }),
   ),
   ...(starter.assumed ? [`No provider detected. Using ${exampleTitles} as examples.`] : []),
 ];
 
-function nextStep({ detected, stacks, starter, policy }: Generated): string {
+function nextStep({ detected, stacks, starter, policy }: Generated, reader: Reader): string {
   const commit = `commit ${policyPath} to the default branch`;
   const [first] = [...environmentsOf(stacks), ...detected.cdkApps.flatMap(({ line }) => line.environments)];
-  if (first !== undefined) return `Next: ${commit}. Then run \`lockkeeper plan --env ${first}\`.`;
-  return [
-    `Next: ${starter.todo.length > 0 ? 'fill in the placeholders, then ' : ''}run \`lockkeeper validate\`.`,
-    'Try the plan against simulated providers with `lockkeeper apply --sim`.',
-    ...(policy ? [`Before a real run, ${commit}.`] : []),
+  if (first !== undefined)
+    return say(reader, { verb: 'plan', scope: { environment: first }, when: 'Next', first: commit });
+  return say(
+    reader,
+    { verb: 'validate', when: 'Next', first: starter.todo.length > 0 ? 'fill in the placeholders' : undefined },
+    { verb: 'simulate', to: 'try the plan against simulated providers' },
+    policy && `Before a real run, ${commit}.`,
     'The plan creates previews and leaves production alone.',
-  ].join(' ');
+  );
 }
 
-function createdText(generated: Generated, dryRun: boolean, { paint, columns }: Screen): string {
+function createdText(generated: Generated, dryRun: boolean, reader: Reader, { paint, columns }: Screen): string {
   const { plan, policy, warnings, starter } = generated;
   const paragraph = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
   const open = (row: string): string => `${paint('open', '?')} ${plain(row, row.length)}`;
   const parts = [
     paragraph([
       ...foundRows(generated).map((row) => `${paint('done', '=')} ${plain(row, row.length)}`),
-      ...otherRows(generated).map(open),
+      ...otherRows(generated, reader).map(open),
     ]),
     // Do not wrap a file's content.
     ...[plan, ...(policy ? [policy] : [])].map(([name, text]) =>
@@ -175,7 +176,7 @@ function createdText(generated: Generated, dryRun: boolean, { paint, columns }: 
     paragraph([
       ...warnings.map(({ message }) => open(message)),
       ...starter.todo.map(({ path, placeholder, hint }) => open(`Fill in ${path} (${placeholder}). ${hint}`)),
-      nextStep(generated),
+      nextStep(generated, reader),
     ]),
   ];
   return `${parts.filter((part) => part !== '').join('\n')}\n`;

@@ -2,6 +2,8 @@
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { problemSentences } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
@@ -119,7 +121,7 @@ async function declareFor(
       notes: [`${policyPath} was not changed: the workflow may pin Lockkeeper 0.2.0, which cannot read \`state\`.`],
     };
   const declared = await declareState(context);
-  const notes = declared.status === 'manual' ? [`${declared.warning.message} ${declared.warning.hint}`] : [];
+  const notes = declared.status === 'manual' ? [problemSentences(declared.warning, anyReader)] : [];
   return { isAdded: declared.status === 'added', notes };
 }
 

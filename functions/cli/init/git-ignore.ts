@@ -29,7 +29,7 @@ function readGitignore(cwd: string): string {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     const message = `.gitignore cannot be read: ${(error as NodeJS.ErrnoException).code}.`;
-    const hint = 'Make it a readable file, then run `lockkeeper init` again.';
+    const hint = 'Make it a readable file, then run the command again.';
     throw new LockkeeperError({ code: 'USAGE', message, hint }, { cause: error });
   }
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { type Files, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
 import { parseCommandLine } from '../command-line.ts';
@@ -52,7 +53,9 @@ export async function init(
     each: (key) => Object.fromEntries(changes.flatMap((line) => (key in line ? [[line['id'], line[key]]] : []))),
     plan,
     policy: existsSync(policyFile) ? readFileSync(policyFile, 'utf8') : '',
-    warnings: (result.document['warnings'] as { message: string }[]).map(({ message }) => message),
+    warnings: (result.document['warnings'] as Problem[]).map(({ message, hint }) =>
+      hint ? `${message} ${hint}` : message,
+    ),
     text: result.text({ paint: painter(false), colour: false, width: 100 }).replace(/\s+/g, ' '),
   };
 }

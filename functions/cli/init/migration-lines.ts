@@ -1,5 +1,8 @@
 import { posix } from 'node:path';
 import type { Refusal, StarterDatabase } from '../../../shared/adapters/definition/starter.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import type { Advice, Step } from '../../../shared/errors/advice.ts';
 import type { Params } from '../../../shared/model/config/plan.ts';
 import type { NewLine } from './line-text.ts';
 import { foldersOf, isUsable, type Migration, titleOf } from './migrations/find.ts';
@@ -13,17 +16,31 @@ export interface MigrationLines {
   readonly notes: readonly string[];
 }
 
-const again = 'run `lockkeeper init --add-migrations`';
+const again = { verb: 'init', flags: { 'add-migrations': true } } as const;
+const withVariable: Step = { verb: 'init', flags: { ...again.flags, 'database-variable': { blank: 'name' } } };
 
-const reasons: Readonly<Record<Refusal, string>> = {
-  'other-database': 'its database is not PostgreSQL',
-  'fixed-connection': `its configuration contains a fixed connection string or host. Make it read a variable, and ${again}`,
-  'no-variable': `its configuration names no variable for a connection string. If it reads one, ${again} with \`--database-variable <name>\``,
-  'unknown-connection': `nothing shows that it would connect to the preview's database. If it takes its connection string only from a variable, ${again} with \`--database-variable <name>\``,
-  'overriding-dotenv': `it lets a .env file override the preview's connection. Remove the override, and ${again}`,
-  'unsafe-script': 'it may reset a database, ask questions or choose its own connection',
-  'old-version': `its version has no command that applies migrations. Upgrade it, and ${again}`,
-  'own-program': 'it has migrations in Go, which only your own program can run. Add a command line that starts it',
+/** Each continues a sentence. */
+const reasons: Readonly<Record<Refusal, Advice>> = {
+  'other-database': ['its database is not PostgreSQL.'],
+  'fixed-connection': [
+    'its configuration contains a fixed connection string or host.',
+    { ...again, first: 'make it read a variable' },
+  ],
+  'no-variable': [
+    'its configuration names no variable for a connection string.',
+    { ...withVariable, when: 'If it reads one' },
+  ],
+  'unknown-connection': [
+    "nothing shows that it would connect to the preview's database.",
+    { ...withVariable, when: 'If it takes its connection string only from a variable' },
+  ],
+  'overriding-dotenv': [
+    "it lets a .env file override the preview's connection.",
+    { ...again, first: 'remove the override' },
+  ],
+  'unsafe-script': ['it may reset a database, ask questions or choose its own connection.'],
+  'old-version': ['its version has no command that applies migrations.', { ...again, first: 'upgrade it' }],
+  'own-program': ['it has migrations in Go, which only your own program can run. Add a command line that starts it.'],
 };
 
 /** An id that none of `taken` has. */
@@ -49,13 +66,13 @@ export function migrationLines(
   const refused = migrations.filter((one) => !isUsable(one) || databases.length === 0);
   const reasonOf = ({ tool }: Migration): string =>
     tool.refusal
-      ? reasons[tool.refusal]
-      : 'the plan has no PostgreSQL branch to run it on. If it uses PostgreSQL, choose a provider with `--database`';
+      ? say(anyReader, ...reasons[tool.refusal])
+      : 'the plan has no PostgreSQL branch to run it on. If it uses PostgreSQL, choose a provider with `--database`.';
   const shareOne = new Set(usable.map(({ database }) => database)).size < usable.length;
   return {
     lines: usable.map((one, index) => lineOf(one, ids[index] ?? '', one.database, ids[index - 1])),
     notes: [
-      ...refused.map((one) => `No migration line was written for ${titleOf(one)}: ${reasonOf(one)}.`),
+      ...refused.map((one) => `No migration line was written for ${titleOf(one)}: ${reasonOf(one)}`),
       ...usable.flatMap(notesOf),
       ...(shareOne ? [`The lines ${ids.join(', ')} migrate the same database. Check that they share one.`] : []),
     ],

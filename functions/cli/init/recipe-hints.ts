@@ -3,7 +3,7 @@ import type { ProjectFolder } from './repository/project-folders.ts';
 
 /** A service that the project uses and that has built-in recipes. Its lines need choices that `init` cannot make. */
 export interface RecipeHint {
-  /** The argument of `lockkeeper tools recipes`. */
+  /** The argument of the `recipes` command. */
   readonly id: string;
   readonly name: string;
   readonly evidence: readonly string[];

@@ -63,7 +63,7 @@ export function guessNotes(detected: Detected, answers: Answers): string[] {
   return guesses.flatMap(([kind, flag, choices, guess]) => {
     const title = choices.find(({ id }) => id === guess)?.title;
     return title
-      ? `No ${kind} was detected, so the plan uses ${title}. For another, delete the plan and run \`lockkeeper init\` with ${flag}.`
+      ? `No ${kind} was detected, so the plan uses ${title}. For another, delete the plan and run the command again with ${flag}.`
       : [];
   });
 }

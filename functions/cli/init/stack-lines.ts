@@ -1,4 +1,5 @@
 import { registry } from '../../../shared/adapters/registry.ts';
+import { advised, type Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import { annotate, oneLine } from './line-notes.ts';
@@ -119,9 +120,13 @@ export function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Prob
     ),
   );
   if (missing.size === 0) return [];
-  const hint = 'Run `lockkeeper init --plan new.plan.yaml --dry-run` and copy the lines that you want.';
+  const step: Step = {
+    verb: 'init',
+    flags: { plan: 'new.plan.yaml', 'dry-run': true },
+    how: 'and copy the lines that you want',
+  };
   const message = `The plan has no line for the stacks in ${[...missing].join(', ')}.`;
-  return [{ code: 'INIT_INCOMPLETE', message: oneLine(message), hint }];
+  return [{ code: 'INIT_INCOMPLETE', message: oneLine(message), ...advised(step) }];
 }
 
 function lineOf(stack: PlacedStack, links: Links | undefined): NewLine {

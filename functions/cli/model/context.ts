@@ -1,4 +1,4 @@
-import { type Reader } from '../../../shared/advice/reader.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import type { Input, Invocation } from './input.ts';

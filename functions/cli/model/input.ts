@@ -165,17 +165,11 @@ export function ledgerOptions(flags: Pick<Invocation, 'command' | 'line' | 'all'
   const { command, line, all, orphans, yes } = flags;
   if (command === 'recover') return yes ? { confirmed: true } : {};
   if (command !== 'prune' && command !== 'forget' && command !== 'move') return {};
-  if (line !== undefined && all)
-    throw usageError(
-      'A line and --all cannot be combined.',
-      command === 'prune'
-        ? 'Run `lockkeeper resource prune <line>` or `lockkeeper resource prune --all`.'
-        : 'Remove one of the two.',
-    );
+  if (line !== undefined && all) throw usageError('A line and --all cannot be combined.', 'Remove one of the two.');
   if (line !== undefined || all)
     return { ...definedFields({ only: line }), ...(orphans && { orphans }), confirmed: true };
   if (command === 'prune') return {};
-  throw usageError(`Name the line to ${command}, or pass --all.`, 'Run `lockkeeper show` to list the lines.');
+  throw usageError(`Name the line to ${command}, or pass --all.`, { verb: 'list-resources', to: 'list the lines' });
 }
 
 /** Makes a `plan` or `apply` partial. @throws LockkeeperError USAGE */
@@ -185,7 +179,7 @@ export function selectionOptions(
   const { only, target, replace } = flags;
   if ((only ?? target ?? replace) === undefined) return {};
   const parsed = parseSelection({ only, target, replace: typeof replace === 'object' ? replace : undefined });
-  if ('fault' in parsed) throw usageError(parsed.fault, 'Run `lockkeeper <command> --help`.');
+  if ('fault' in parsed) throw usageError(parsed.fault);
   return parsed;
 }
 
@@ -194,7 +188,7 @@ export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'a
   if (as !== undefined && line === undefined)
     throw usageError('--as renames one line and cannot be combined with --all.', 'Name the line, or remove --as.');
   if (to === '' || as === '')
-    throw usageError(`${to === '' ? '--to' : '--as'} is empty.`, 'Run `lockkeeper resource move --help`.');
+    throw usageError(`${to === '' ? '--to' : '--as'} is empty.`, { verb: 'help', name: 'move' });
   return definedFields({ to, as });
 }
 

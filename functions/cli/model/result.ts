@@ -28,8 +28,6 @@ export interface CommandResult {
   readonly text: (screen: Screen) => string;
   /** The end of failed commands' output. Only the terminal prints it: others read the Action's log and an agent's chat. */
   readonly commandOutput?: string;
-  /** In a CI job: how to start the commands that the result advises from the host. */
-  readonly hostAdvice?: string;
   /** The text is a constant, such as a script. It holds no secret, and masking a password like `local` would corrupt it. */
   readonly verbatim?: true;
   /** The text in chunks, for output too large to build in memory. */

@@ -25,7 +25,7 @@ export async function mergeCheck(folder: string, defaultBranch: string, planFile
   };
   const baseline = await baselineOf(root, defaultBranch, inRepository(planFile)).catch(
     (error: unknown): Baseline => ({
-      difference: problemOf(error).message.replace(/^The /, 'the ').replace(/\.$/, ''),
+      difference: `the checkout cannot be compared with ${defaultBranch}. ${problemOf(error).message.replace(/\.$/, '')}`,
     }),
   );
   return (file) => {

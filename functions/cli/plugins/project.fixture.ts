@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { setPluginOps } from '../../../shared/adapters/registry.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
@@ -112,6 +113,7 @@ export async function pluginProject(files: Files = {}) {
     const context: Context = {
       cwd: root,
       environment: { ...variables, ...changed },
+      reader: anyReader,
       reporter: {
         note: (text) => void messages.push(text),
         progress: { show: () => undefined, clear: () => undefined },

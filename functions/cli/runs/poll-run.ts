@@ -167,8 +167,7 @@ export async function remainsAwaiting(store: Store, run: RunWithRequest): Promis
 
 function leaseTimeoutError({ id }: Run, seconds: number): LockkeeperError {
   const message = `Timed out after ${seconds} s: run ${id.slice(0, 12)} is still waiting for another run to release the lease.`;
-  const hint = `The run stays queued. Check on it with \`lockkeeper run log ${id.slice(0, 12)}\`.`;
-  return codedError('WAIT_TIMEOUT', message, hint);
+  return codedError('WAIT_TIMEOUT', message, 'The run stays queued.', { verb: 'log', run: id, to: 'check on it' });
 }
 
 /** Like `pollRun`, for the command's own run: an interruption reports the run's id. */

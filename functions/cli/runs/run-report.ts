@@ -1,4 +1,4 @@
-import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, ownAdviceOf } from '../../../shared/errors/error.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
@@ -10,7 +10,7 @@ import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts
 import { withApprovalProgress } from '../../../shared/store/runs/reports.ts';
 import type { Store } from '../model/session.ts';
 
-type ReportStore = Pick<Store, 'objects' | 'table' | 'clock'>;
+type ReportStore = Pick<Store, 'objects' | 'table' | 'clock' | 'mode'>;
 
 /**
  * Loads the report of a run's latest round, with its current approvals and its commit's place in the chain.
@@ -24,11 +24,11 @@ async function loadStoredReport(store: ReportStore, run: Run): Promise<RunReport
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
   // A run that could not be finalized has only its reason.
   if (!stored && run.phase === 'done' && run.progress.problem?.code === 'RECEIPT_CORRUPT') {
-    const { message, hint } = run.progress.problem;
+    const { problem } = run.progress;
     throw codedError(
       'RECEIPT_CORRUPT',
-      `Run ${run.id.slice(0, 12)} has ended as failed, without a report. ${message}`,
-      hint,
+      `Run ${run.id.slice(0, 12)} has ended as failed, without a report. ${problem.message}`,
+      ...ownAdviceOf(problem),
     );
   }
   if (!stored) throw codedError('NOT_FOUND', `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`);

@@ -10,6 +10,6 @@ test('an installation needs the receivers’ secrets in production, and doctor n
   );
   expect(secretsOfNotify(policy)).toEqual(['production/HOOK_webhook', 'production/HOOK_KEY']);
   expect(notifySecretFindings(['team/production/HOOK_webhook', 'team/preview/HOOK_KEY'], 'team', policy)).toMatchObject(
-    [{ ok: false, remedy: 'Run `lockkeeper aws secrets set production/HOOK_KEY`.' }],
+    [{ ok: false, remedy: [{ verb: 'set-secret', name: 'production/HOOK_KEY' }] }],
   );
 });

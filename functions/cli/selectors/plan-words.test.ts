@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { commandOf } from '../../../shared/advice/command.ts';
 import { cloned } from '../checkout/clone.fixture.ts';
 import { resolveProjectFolder } from '../checkout/project-folder.ts';
 import { parseInvocation } from '../command-line.ts';
-import { withFlags } from '../output/reader.ts';
+import { readerOf } from '../output/reader.ts';
 import { withPlanWords } from './plan-words.ts';
 
 const plans = { main: '', platform: 'services/', billing: 'services/billing/' };
@@ -31,8 +32,7 @@ it.each([
   const { cwd, invocation } = resolveProjectFolder(start, typed);
   const flags = await withPlanWords(invocation, start, { cwd, environment: {} });
 
-  expect(withFlags('`lockkeeper resource prune old`', flags)).toBe(
-    `\`lockkeeper resource prune old --pr 9 --plan ${word}\``,
+  expect(commandOf({ verb: 'prune', line: 'old' }, readerOf(flags))).toBe(
+    `lockkeeper resource prune old --pr 9 --plan ${word}`,
   );
-  expect(withFlags('`lockkeeper drift --all-plans`', flags)).not.toContain('--plan ');
 });

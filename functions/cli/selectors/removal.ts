@@ -1,4 +1,5 @@
 /** Stops a removal that would fall back to the checked-out branch although the user meant another scope. */
+import type { Advice } from '../../../shared/errors/advice.ts';
 import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { ciFacts, githubEvent } from '../checkout/ci-variables.ts';
@@ -20,7 +21,7 @@ type Place = Pick<Context, 'cwd' | 'environment' | 'reporter'> & {
 /** A flag that suggests another scope than the one that the command would use. */
 interface Doubt {
   readonly cause: string;
-  readonly advice: string;
+  readonly advice: Advice;
   /** Whether the state shows that no other scope can be meant. */
   isSettled(selected: SelectedScope): Promise<boolean>;
 }
@@ -56,7 +57,7 @@ export async function checkRemoval(removes: Selectors['removes'], flags: Selecto
   const ofCommit = isNamed || removes === 'by-commit' ? undefined : await commitDoubt(flags, place);
   for (const doubt of [emptyFlagDoubt(flags, isNamed), ofCommit].filter((one) => one !== undefined)) {
     const scope = await settledScope(doubt, flags, place);
-    if (!scope) throw usageError(`${doubt.cause} Nothing was changed.`, `${doubt.advice} ${sinceRelease}`);
+    if (!scope) throw usageError(`${doubt.cause} Nothing was changed.`, ...doubt.advice, sinceRelease);
     reporter.note(`${doubt.cause} Using ${scope}, because no other scope fits.`);
   }
 }
@@ -67,7 +68,7 @@ function emptyFlagDoubt(flags: Selector, isNamed: boolean): Doubt | undefined {
   const open = { environment: empty.includes('env'), scope: empty.some((name) => name !== 'env') };
   return {
     cause: `--${empty[0]} is empty.`,
-    advice: 'Give it a value, or leave it out to use the default.',
+    advice: ['Give it a value, or leave it out to use the default.'],
     isSettled: (selected) => isOnlyCandidate(selected, open),
   };
 }
@@ -79,8 +80,10 @@ async function commitDoubt(flags: Selector, { cwd, environment }: Place): Promis
   if (own.length === 0 || own.some((one) => one.startsWith(sha))) return undefined;
   return {
     cause: `A commit does not select what is removed, and ${plain(sha.slice(0, 12))} is not the checked-out one.`,
-    advice:
-      'Name the scope with --pr or --branch. `lockkeeper run list --sha <commit>` shows where a commit was applied.',
+    advice: [
+      'Name the scope with --pr or --branch.',
+      { verb: 'list-runs', flags: { sha }, to: 'see where that commit was applied' },
+    ],
     isSettled: (selected) => isOnlyScopeOf(selected, sha),
   };
 }

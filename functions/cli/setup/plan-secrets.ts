@@ -1,3 +1,5 @@
+import { say } from '../../../shared/advice/sentences.ts';
+import { installationReader } from '../backends/remote/remedies.ts';
 import { type Finding, failure, passed } from '../doctor/finding.ts';
 import { isPlanSecret } from '../secrets/needed-secrets.ts';
 import { type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
@@ -17,14 +19,17 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
       warnIfUnmaskable(session, name, value);
     } else
       reporter.note(
-        `Kept the stored ${name}. To change it, run \`lockkeeper aws secrets set ${name} --replace --installation ${installation}\`.`,
+        say(installationReader(installation), `Kept the stored ${name}.`, {
+          verb: 'set-secret',
+          name,
+          flags: { replace: true },
+          to: 'change it',
+        }),
       );
   }
   const check = 'secrets of plans';
-  if (missing.length > 0) {
-    const remedy = `Run \`lockkeeper aws secrets set <name> --installation ${installation}\` for each.`;
-    return failure(check, `not set: ${missing.join(', ')}`, remedy);
-  }
+  if (missing.length > 0)
+    return failure(check, `not set: ${missing.join(', ')}`, { verb: 'set-secret', how: 'for each' });
   return passed(check, [...needed.keys()].join(', ') || 'no plan in this folder needs one');
 }
 

@@ -4,6 +4,7 @@ import { githubSend } from '../../../shared/platform/github/send.ts';
 import { githubSiteUrl } from '../../../shared/platform/github/urls.ts';
 import { explainAwsError } from '../backends/remote/aws-problem.ts';
 import type { AwsClientSettings, CfnStack } from '../backends/remote/outputs.ts';
+import { installationReader } from '../backends/remote/remedies.ts';
 import type { Finding } from '../doctor/finding.ts';
 import { localCodeHash, readSetupPackage } from '../doctor/local-build.ts';
 import { doctorResult } from '../doctor/report.ts';
@@ -31,7 +32,7 @@ export async function runSetup(session: SetupSession, settings: AwsClientSetting
     const document = { stack: session.installation, account: account.id, region: account.region, action, ...summary };
     if (!installed || session.input.dryRun)
       return { exit: 0, document: { ...document, dryRun: true }, text: () => 'Nothing was changed.\n' };
-    const result = doctorResult(session.installation, await configure(session, account, installed));
+    const result = doctorResult(installationReader(session.installation), await configure(session, account, installed));
     const merged = { ...document, outputs: installed.outputs, ...result.document };
     return { ...result, document: merged, outputs: installed.outputs };
   });

@@ -1,4 +1,5 @@
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { say } from '../../../shared/advice/sentences.ts';
 import { codedError, hasCode } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
@@ -8,7 +9,7 @@ import { knownRepository } from '../../../shared/store/repositories/known-reposi
 import { sendCommand, waitForCommand } from '../backends/remote/command.ts';
 import { findRepository, type Installation, installationFromOutputs } from '../backends/remote/installation.ts';
 import { awsClientSettings, outputsOf, prefixOf } from '../backends/remote/outputs.ts';
-import { remediesFor } from '../backends/remote/remedies.ts';
+import { installationReader, remediesFor } from '../backends/remote/remedies.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
 import { findRemote, type Remote } from '../checkout/remote.ts';
 import type { Context } from '../model/context.ts';
@@ -28,7 +29,7 @@ export async function openInstallationPlace(name: string, use: PlaceUse, context
     throw codedError(
       'STACK_UNKNOWN',
       `Installation ${name} is older than this command, and would keep starting runs during a copy.`,
-      remediesFor(name, { outputs }).deploy,
+      say(installationReader(name), ...remediesFor(name, { outputs }).deploy),
     );
   const installation = installationFromOutputs(name, outputs, environment);
   const client = new SecretsManagerClient(awsClientSettings(environment));
@@ -51,7 +52,7 @@ export async function openInstallationPlace(name: string, use: PlaceUse, context
       name: `installation ${name}`,
       repository: await repositoryIn(installation, remote, use, context),
       parts: [{ side: 'single', store, secrets, saveKeys }],
-      flags: ['--installation', name],
+      flags: { installation: name },
       close: async () => client.destroy(),
     };
   } catch (error) {

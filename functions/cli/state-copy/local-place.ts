@@ -3,7 +3,6 @@ import { codedError } from '../../../shared/errors/error.ts';
 import { createDatabase, type Database, openDatabase } from '../../../shared/platform/sqlite/database.ts';
 import { keyUses } from '../../../shared/secrets/key-ring.ts';
 import { moveKey } from '../../../shared/store/moves/move-mark.ts';
-import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import { newKey } from '../backends/key-secret.ts';
 import { databaseFile, hasState } from '../backends/local/migration/migrate.ts';
 import { lockFolder, unlockFolder } from '../backends/local/state/folder-lock.ts';
@@ -39,7 +38,7 @@ export async function openLocalPlace(stateDir: string, { role, access }: PlaceUs
       name: `the folder ${folder}`,
       repository,
       parts: [{ side: 'single', store, secrets, saveKeys }],
-      flags: stateDir === '.lockkeeper' ? [] : ['--state-dir', shellQuote(stateDir)],
+      flags: stateDir === '.lockkeeper' ? {} : { stateDir },
       blockOlderVersions: (other) => refuseNewRuns(database, repository.id, other),
       close: async () => database.close(),
     };

@@ -1,3 +1,4 @@
+import type { StateOptions } from '../../../shared/advice/reader.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Side } from '../../../shared/table/side.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
@@ -22,7 +23,7 @@ export interface Place {
   /** The mark on the first part decides how far a copy has come. The preview side is never first. */
   readonly parts: readonly [Part, ...Part[]];
   /** The flags that send another command here. */
-  readonly flags: readonly string[];
+  readonly flags: StateOptions;
   /** Makes released versions obey the marks, which they do not know. */
   blockOlderVersions?(other: string): Promise<void>;
   close(): Promise<void>;

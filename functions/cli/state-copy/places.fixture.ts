@@ -85,7 +85,7 @@ export function emptyPlace(id: string, context: Context, sides: 1 | 2 = 1, wire:
     name: `store ${id}`,
     repository: { id, owner: 'acme', name: 'storefront', defaultBranch: 'main' },
     parts: sides === 1 ? [part('single')] : [part('production'), part('preview')],
-    flags: [],
+    flags: {},
     close: async () => undefined,
   };
 }

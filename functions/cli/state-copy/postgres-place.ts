@@ -97,7 +97,7 @@ export async function openPostgresPlace(prefix: string, use: PlaceUse, context: 
       name: `PostgreSQL at ${main.name}`,
       repository: { ...repository, id },
       parts,
-      flags: [],
+      flags: {},
       close,
     };
   } catch (error) {

@@ -7,6 +7,7 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { everyRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
+import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import type { StateHome } from '../checkout/state-home.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { CopyOutcome } from './copy-state.ts';
@@ -75,9 +76,10 @@ function pluginWarnings(scopes: readonly StoredScope[]): string[] {
 }
 
 function switchOver({ source, target }: Route): string {
-  const flags = target.flags.length > 0 ? `with ${target.flags.join(' ')} and ` : '';
+  const { installation, stateDir } = target.flags;
+  const flags = stateDir === undefined ? '' : `with --state-dir ${shellQuote(stateDir)} and `;
   const start = {
-    installation: `Set \`installation: ${target.flags[1]}\` in lockkeeper.yaml, and remove any workflow that uses the old state.`,
+    installation: `Set \`installation: ${installation}\` in lockkeeper.yaml, and remove any workflow that uses the old state.`,
     postgres: 'Run Lockkeeper with LOCKKEEPER_STATE or LOCKKEEPER_STATE_URL set to this database.',
     local: `Run Lockkeeper ${flags}without LOCKKEEPER_STATE and LOCKKEEPER_STATE_URL.`,
   }[target.kind];

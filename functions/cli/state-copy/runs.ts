@@ -1,5 +1,8 @@
 /** Open runs stop a copy. Ended ones are copied as history, without their approvals. */
 
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { codedError } from '../../../shared/errors/error.ts';
 import { hasEnded, phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Purpose } from '../../../shared/model/run/purpose.ts';
@@ -40,12 +43,18 @@ export async function refuseOpenRuns({ name, parts, repository, flags }: Place):
       ({ id, request, environment, scope, phase }) =>
         `${id.slice(0, 12)} (${traitsOf({ request }).word} of ${environment}, ${scope}: ${phaseLabels[phase]})`,
     );
-    const commands = named.map(({ id }) => `\`${['lockkeeper run cancel', id, ...flags].join(' ')}\``);
-    const role = part.side === 'single' ? '' : `, with the ${part.side} role’s URL and key`;
+    const how = part.side === 'single' ? undefined : `with the ${part.side} role’s URL and key`;
+    const steps = named.map(({ id }): Step => ({ verb: 'cancel', run: id, how }));
     throw codedError(
       'RUN_NOT_OVER',
       `There ${open.length === 1 ? 'is' : 'are'} ${count(open.length, 'open run')} in ${name}: ${described.join(', ')}.`,
-      `Approvals do not transfer. Let each run end, or run ${commands.join(' and ')}${role}. Then copy again.`,
+      // The command's own flags do not select this store.
+      say(
+        { ...anyReader, ...flags },
+        'Approvals do not transfer. Let each run end, or cancel it.',
+        ...steps,
+        'Then copy again.',
+      ),
     );
   }
 }

@@ -1,3 +1,5 @@
+import { problemSentences } from '../../../shared/advice/problem.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
@@ -29,6 +31,7 @@ export function openTeam(files: Readonly<Record<string, string>>, environment: V
     cwd: clone.folder,
     environment: { ...environment, ...more },
     reporter: { note: (text) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } },
+    reader: anyReader,
     redactor: createRedactor(),
     signal: new AbortController().signal,
     log: () => undefined,
@@ -40,7 +43,7 @@ export function openTeam(files: Readonly<Record<string, string>>, environment: V
   }
   async function refusal(line: string, more?: Variables): Promise<string> {
     const problem = await run(line, more).then((result) => result.problem, problemOf);
-    return problem ? `${problem.code} ${problem.message} ${problem.hint ?? ''}` : 'not refused';
+    return problem ? `${problem.code} ${problemSentences(problem, anyReader)}` : 'not refused';
   }
   async function apply(flags: string, more?: Variables): Promise<Record<string, string>> {
     const { lines } = (await run(`apply ${flags}`, more)).report as RunReport;

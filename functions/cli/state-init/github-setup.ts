@@ -24,7 +24,7 @@ import type { Context } from '../model/context.ts';
 import { confirm, type Prompt } from '../output/prompt.ts';
 import { protectEnvironment, protectionRows } from './github-protection.ts';
 import { tokenRequirements } from './requirements.ts';
-import { missingKeyHint } from './role-secrets.ts';
+import { missingKeyStep } from './role-secrets.ts';
 
 export interface GithubTarget {
   readonly api: SettingsApi;
@@ -169,7 +169,7 @@ function unsentState(setup: GithubSetup, found: FoundEnvironment): Finding[] {
   // Replacing a token does not need the roles' files, which the user was told to delete.
   const needsPassword = renewed.includes(role) || (replace && supplied.size === 0);
   if (unknown.some((secret) => !stored.includes(secret)) || (lacksPassword && needsPassword))
-    return [failure(check, `no working secret of the ${role} role was found for ${name}`, missingKeyHint(role))];
+    return [failure(check, `no working secret of the ${role} role was found for ${name}`, missingKeyStep(role))];
   const sent = secretsToSet(setup, found);
   if (names.some((secret) => !sent.includes(secret) && isOutdated(setup, found, secret)))
     return [

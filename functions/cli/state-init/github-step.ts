@@ -1,10 +1,12 @@
 /** Decides whether `state init` sets up GitHub, and turns the outcome into a part of its result. */
 
-import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
+import { type Advice, advised, type Step } from '../../../shared/errors/advice.ts';
+import { adviceOf, LockkeeperError, type Problem, usageError, withAdvice } from '../../../shared/errors/error.ts';
 import type { Finding } from '../doctor/finding.ts';
 import { earlierSecretRemedy, replaceRemedy } from '../doctor/github-settings.ts';
 import { hasGithubWorkflow } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
+import { noteFor } from '../model/note.ts';
 import { createPrompt } from '../output/prompt.ts';
 import { findGithubTarget, type GithubSetup, type GithubTarget, setUpGithub } from './github-setup.ts';
 
@@ -31,32 +33,40 @@ export async function chooseGithub(
   if (!createPrompt(context) || !hasGithubWorkflow(context.cwd)) return undefined;
   return findGithubTarget(context, undefined, supplied).catch((error: unknown) => {
     if (!(error instanceof LockkeeperError)) throw error;
-    context.reporter.note(`GitHub will not be set up. ${error.message} ${error.problem.hint ?? ''}`);
+    noteFor(context)('GitHub will not be set up.', error.message, ...adviceOf(error.problem));
     return undefined;
   });
 }
 
-const switchState =
-  'Jobs with an earlier secret cannot use these roles. If they used another database, first move its state (see docs/guides/state.md#move-the-state). Keep the files, and run `lockkeeper state init --github --replace`.';
+const switchState: Advice = [
+  'Jobs with an earlier secret cannot use these roles. If they used another database, first move its state (see docs/guides/state.md#move-the-state).',
+  { verb: 'state-init', flags: { github: true, replace: true }, first: 'keep the files' },
+];
 
 /** A failure is returned, because the user must still learn where the new secrets are. */
 export async function githubOutcome(setup: GithubSetup): Promise<GithubOutcome | undefined> {
   const repository = setup.api.address;
-  const flags = setup.renewed.length > 0 || setup.replace ? '--github --replace' : '--github';
-  const again = `Keep the files, and run \`lockkeeper state init ${flags}\` to continue.`;
+  const replace = setup.renewed.length > 0 || setup.replace;
+  const again: Step = { verb: 'state-init', flags: { github: true, replace }, first: 'keep the files', to: 'continue' };
   try {
     const checks = await setUpGithub(setup);
     if (!checks || checks.every(({ ok }) => ok)) return checks && { repository, checks };
-    const remedies = checks.flatMap(({ ok, remedy }) => (ok ? [] : [remedy]));
+    const remedies = checks.flatMap(({ ok, remedy = [] }) => (ok ? [] : remedy));
     const next = remedies.includes(earlierSecretRemedy)
       ? switchState
-      : (remedies.find((one) => one === replaceRemedy) ?? again);
-    const hint = `${next} Without a terminal, pass each token with --secret-from <environment>/<NAME>=<VARIABLE>.`;
-    return { repository, checks, problem: { code: 'CODE_HOST', message: 'The set-up at GitHub is incomplete.', hint } };
+      : [remedies.includes(replaceRemedy) ? replaceRemedy : again];
+    const advice = advised(
+      ...next,
+      'Without a terminal, pass each token with --secret-from <environment>/<NAME>=<VARIABLE>.',
+    );
+    return {
+      repository,
+      checks,
+      problem: { code: 'CODE_HOST', message: 'The set-up at GitHub is incomplete.', ...advice },
+    };
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
-    const hint =
-      error.code === 'CODE_HOST' ? `${again} ${error.problem.hint}` : `${again} --secret-from takes any value.`;
-    return { repository, checks: [], problem: { ...error.problem, hint } };
+    const advice = error.code === 'CODE_HOST' ? adviceOf(error.problem) : ['--secret-from takes any value.'];
+    return { repository, checks: [], problem: withAdvice(error.problem, ...advice, again) };
   }
 }

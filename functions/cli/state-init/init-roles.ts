@@ -1,4 +1,4 @@
-/** The work of `lockkeeper state init`, on the administrator's connection. */
+/** The work of the `state init` command, on the administrator's connection. */
 import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
@@ -100,7 +100,8 @@ function assertNoLiveLease({ items }: Undivided, now: number): void {
   throw codedError(
     'STATE_DATABASE',
     `Run ${run} is writing in ${scopeText(lease.pk)}. Nothing was changed.`,
-    `Run \`lockkeeper state init\` again once it has ended. If its job was killed, first run \`lockkeeper run cancel ${run}\`.`,
+    { verb: 'cancel', run, when: 'If its job was killed' },
+    { verb: 'state-init', when: 'Once it has ended', how: 'again' },
   );
 }
 

@@ -1,6 +1,7 @@
 /** Puts together each role's `LOCKKEEPER_STATE`. The database has no key, so that comes from a file or a variable. */
 
 import { randomBytes } from 'node:crypto';
+import { advised, type Step } from '../../../shared/errors/advice.ts';
 import { hasCode, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { ulids } from '../../../shared/platform/ids.ts';
@@ -75,8 +76,13 @@ export const otherDatabaseWarnings = (admin: Administrator, current: RoleSecrets
     const saved = savedSecrets(admin, side, given).flatMap(({ url }) => (url ? addressText(parseAddress(url)) : []));
     if (current[side] || saved.length === 0 || saved.includes(name)) return [];
     const message = `The ${side} role’s secret names ${saved[0]}, and does not open the state in ${name}. It was not used.`;
-    const hint = `To have jobs use this database, run \`lockkeeper state init --new-password ${side}\`, and replace their secret.`;
-    return [{ code: 'STATE_DATABASE', message, hint }];
+    const advice = advised({
+      verb: 'state-init',
+      flags: { 'new-password': side },
+      to: 'have jobs use this database',
+      how: 'and replace their secret',
+    });
+    return [{ code: 'STATE_DATABASE', message, ...advice }];
   });
 
 /** A role's name has a random part, so it also tells states apart. */
@@ -106,8 +112,11 @@ async function currentKey(
   return undefined;
 }
 
-export const missingKeyHint = (side: RoleSide): string =>
-  `Set LOCKKEEPER_STATE to the role’s latest secret, or put its LOCKKEEPER_STATE_KEY in ${side}.env, and run \`lockkeeper state init --new-password ${side}\`.`;
+export const missingKeyStep = (side: RoleSide): Step => ({
+  verb: 'state-init',
+  flags: { 'new-password': side },
+  first: `set LOCKKEEPER_STATE to the role’s latest secret, or put its LOCKKEEPER_STATE_KEY in ${side}.env`,
+});
 
 /** @throws LockkeeperError USAGE if a new password would go into the file of another state. */
 export function assertOwnFile(admin: Administrator, side: RoleSide): void {
@@ -124,7 +133,7 @@ export async function assertKeyAvailable(admin: Administrator, side: RoleSide, g
   if ((await currentKey(admin, side, saved)) !== undefined) return;
   throw usageError(
     `The new secret needs the ${side} role’s current key, which was not found. The password was not changed.`,
-    `${missingKeyHint(side)} To lock the role out without it, add --force.`,
+    { ...missingKeyStep(side), note: 'To lock the role out without it, add --force.' },
   );
 }
 

@@ -1,6 +1,8 @@
 /** What `state init` tells the administrator. It holds no secret. */
 
 import { basename } from 'node:path';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
@@ -8,6 +10,7 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import { stateVariable } from '../checkout/state-variables.ts';
+import { type SpelledFinding, spellFinding } from '../doctor/finding.ts';
 import { findingRows } from '../doctor/report.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
@@ -33,7 +36,7 @@ export interface InitSummary {
   readonly environments?: readonly string[];
 }
 
-/** The CI environments of the workflow that `lockkeeper init --ci github` writes. */
+/** The CI environments of the workflow that `init` writes for GitHub. */
 const githubEnvironments: Readonly<Record<RoleSide, readonly string[]>> = {
   preview: ['lockkeeper-preview'],
   production: ['lockkeeper-production-plan', 'lockkeeper-production'],
@@ -52,19 +55,23 @@ export function initResult(
   variables: readonly string[],
   isUnusable: boolean,
 ): CommandResult {
-  const { problem: atGithub, ...checked } = github ?? {};
+  const atGithub = github?.problem;
+  const checked = github && {
+    repository: github.repository,
+    checks: github.checks.map((one) => spellFinding(one, anyReader)),
+  };
   const problem = atGithub ?? (isUnusable ? unusable : undefined);
   const problems = [...summary.warnings, ...(problem ? [problem] : [])];
   return {
     exit: atGithub ? codes[atGithub.code].exit : Number(isUnusable),
     ...(problem && { problem }),
-    document: { ...summary, ...(github && { github: checked }) },
+    document: { ...summary, ...(checked && { github: checked }) },
     text(screen) {
       const wrapped = (rows: readonly string[]): string[] => rows.map((row) => wrapLines(row, screen.columns));
       const parts = [
         roleRows(summary),
         fileRows(summary),
-        github ? githubRows(github, screen) : uploadRows(summary, variables),
+        checked ? githubRows(checked.repository, checked.checks, screen) : uploadRows(summary, variables),
         wrapped(summary.requirements),
         wrapped(closingRows(summary)),
         problems.length > 0 ? [findingsText(problems, screen).trimEnd()] : [],
@@ -102,7 +109,7 @@ function fileRows({ created, files, secretFiles, hasCertificates }: InitSummary)
   ];
 }
 
-const githubRows = ({ repository, checks }: GithubOutcome, screen: Screen): string[] =>
+const githubRows = (repository: string, checks: readonly SpelledFinding[], screen: Screen): string[] =>
   checks.length === 0 ? [] : [`At ${repository}:`, findingRows(checks, screen).trimEnd()];
 
 /** Every workflow reads the two separate variables, and newer ones also the one secret. */
@@ -113,7 +120,7 @@ function uploadRows({ created, files, secretFiles }: InitSummary, variables: rea
   });
   if (sources.length === 0) return [];
   return [
-    `On GitHub, run \`lockkeeper state init --github${created ? '' : ' --replace'}\`.`,
+    say(anyReader, { verb: 'state-init', flags: { github: true, replace: !created }, when: 'On GitHub' }),
     'Or create the workflow’s environments, limit production’s to the default branch, and then run:',
     ...sources.flatMap(({ side, file, option }) =>
       githubEnvironments[side].map((name) => `  gh secret set --env ${name} ${option} ${shellQuote(file)}`),
@@ -129,9 +136,12 @@ function uploadRows({ created, files, secretFiles }: InitSummary, variables: rea
 const closingRows = ({ files, secretFiles, divided, declared }: InitSummary): string[] => [
   ...roleSides
     .filter((side) => !files[side] && !secretFiles[side])
-    .map(
-      (side) =>
-        `Not checked: whether the ${side} role can log in and write, because no working secret of it is here. Run \`lockkeeper doctor\` with its LOCKKEEPER_STATE.`,
+    .map((side) =>
+      say(
+        anyReader,
+        `Not checked: whether the ${side} role can log in and write, because no working secret of it is here.`,
+        { verb: 'doctor', how: 'with its LOCKKEEPER_STATE' },
+      ),
     ),
   ...(Object.keys({ ...files, ...secretFiles }).length > 0
     ? [

@@ -1,4 +1,5 @@
 /** What may keep a CI job from using a role's new secret. */
+import { type Advice, advised, type Step } from '../../../shared/errors/advice.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { ipv6OnlyHint, parseAddress } from '../../../shared/platform/postgres/address.ts';
 import { openPostgres, type PostgresDatabase } from '../../../shared/platform/postgres/database.ts';
@@ -10,25 +11,31 @@ import { homeIn, mergedPolicy } from '../checkout/state-home.ts';
 import { formatStateSecret, maxSecretLength } from '../checkout/state-secret.ts';
 import type { Context } from '../model/context.ts';
 import type { NewUrls } from './init-roles.ts';
-import { missingKeyHint, type RoleSecrets } from './role-secrets.ts';
+import { missingKeyStep, type RoleSecrets } from './role-secrets.ts';
 
-const warning = (message: string, hint: string): Problem => ({ code: 'STATE_DATABASE', message, hint });
+const warning = (message: string, ...advice: Advice): Problem => ({
+  code: 'STATE_DATABASE',
+  message,
+  ...advised(...advice),
+});
 
 export function secretWarnings(url: string, urls: NewUrls, secrets: RoleSecrets): Problem[] {
   const ipv6 = ipv6OnlyHint(parseAddress(url));
-  const renew = 'With that URL, run `lockkeeper state init --new-password preview`, and the same for `production`.';
+  const renew = roleSides.map(
+    (side): Step => ({ verb: 'state-init', flags: { 'new-password': side }, how: 'with that URL' }),
+  );
   const tooLong = roleSides
     .filter((side) => urls[side] && secrets[side] && formatStateSecret(secrets[side]).length > maxSecretLength)
     .map((side) =>
       warning(`The ${side} role’s secret is too long for GitLab.`, 'Name smaller certificate files in the URL.'),
     );
-  return [...(ipv6 ? [warning('CI jobs may not reach this database.', `${ipv6} ${renew}`)] : []), ...tooLong];
+  return [...(ipv6 ? [warning('CI jobs may not reach this database.', ipv6, ...renew)] : []), ...tooLong];
 }
 
 export const missingKeyWarnings = (urls: NewUrls, secrets: RoleSecrets): Problem[] =>
   roleSides
     .filter((side) => urls[side] && !secrets[side])
-    .map((side) => warning(`The ${side} role’s key was not found, so only its URL was written.`, missingKeyHint(side)));
+    .map((side) => warning(`The ${side} role’s key was not found, so only its URL was written.`, missingKeyStep(side)));
 
 /** For a database that was empty. Nothing warns later, because `state init` records the repository there. */
 export async function newStateWarnings({ cwd, environment }: Pick<Context, 'cwd' | 'environment'>): Promise<Problem[]> {
@@ -55,7 +62,13 @@ export async function stateFolderWarnings(cwd: string, stateDir: string): Promis
     {
       code: 'STATE_FOLDER',
       message: `The folder ${stateDir} still manages resources of this repository. CI jobs would start a second ledger, and repeat the commands that have run.`,
-      hint: 'Before you merge, set LOCKKEEPER_STATE to production’s secret and LOCKKEEPER_STATE_PREVIEW to the preview role’s, and run `lockkeeper state copy --from local --to postgres`. It writes new secrets for the jobs.',
+      ...advised({
+        verb: 'state-copy',
+        flags: { from: 'local', to: 'postgres' },
+        when: 'Before you merge',
+        first: 'set LOCKKEEPER_STATE to production’s secret and LOCKKEEPER_STATE_PREVIEW to the preview role’s',
+        note: 'It writes new secrets for the jobs.',
+      }),
     },
   ];
 }

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openVault } from '../../../../infra/local/secrets/vault.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
+import { anyReader } from '../../../../shared/advice/reader.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { ledgerKey } from '../../../../shared/table/keys.ts';
 import { defaultPlanName } from '../../model/chosen-plan.ts';
@@ -38,6 +39,7 @@ async function project(policy = 'version: 1') {
   const context: Context = {
     cwd,
     environment: { SLACK_API_URL: sim.urls.slack, CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
+    reader: anyReader,
     reporter: { note: (text) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } },
     redactor: createRedactor(),
     signal: new AbortController().signal,

@@ -1,5 +1,6 @@
 import type { HoldAnswer } from '../../../../events/hold-command.ts';
 import { isWokenBy } from '../../../../shared/approvals/gate/wake-held.ts';
+import type { Advice } from '../../../../shared/errors/advice.ts';
 import { withOutlook } from '../../../../shared/intake/requests/after-lift.ts';
 import { answerOf } from '../../../../shared/intake/requests/hold-command.ts';
 import { recordHold } from '../../../../shared/intake/requests/record-hold.ts';
@@ -45,12 +46,12 @@ export async function changeLocalHolds(
   // On shared state, a run needs the checkout and credentials of its own job.
   const resumed = runner ? [] : await Promise.all(woken.map((run) => followWoken(sessions, run, polling)));
   const isLeft = runner && woken.length > 0 && result.holds.some(({ missing }) => missing === 0);
-  const texts = [
+  const texts: Advice[] = [
     ...(await withOutlook(sessions.current().store, place, result)).texts,
-    ...resumed.filter(({ phase }) => phase !== 'awaiting').map(resumedText),
-    ...(isLeft ? ['Nothing is applied until the job that releases it runs again.'] : []),
+    ...resumed.filter(({ phase }) => phase !== 'awaiting').map(resumedAdvice),
+    ...(isLeft ? [['Nothing is applied until the job that releases it runs again.']] : []),
   ];
-  return answerOf({ ...result, texts });
+  return answerOf({ ...result, texts }, context.reader);
 }
 
 /** An allowed run leaves `awaiting` by its third step: one starts its execution, and one completes the task. */
@@ -66,5 +67,7 @@ async function followWoken(sessions: RecoverableSession, woken: Run, polling: Po
   return followRun(sessions, run.id, polling);
 }
 
-const resumedText = ({ id, commit, outcome, phase }: Run): string =>
-  `The run of commit ${commit.slice(0, 7)} went on, and is now ${outcome ?? phaseLabels[phase]}. See \`lockkeeper run receipt ${id.slice(0, 12)}\`.`;
+const resumedAdvice = ({ id, commit, outcome, phase }: Run): Advice => [
+  `The run of commit ${commit.slice(0, 7)} went on, and is now ${outcome ?? phaseLabels[phase]}.`,
+  { verb: 'receipt', run: id, when: 'For details' },
+];

@@ -1,9 +1,11 @@
 /** Stacks and commands whose files are not those of a commit, with real git and Terraform. */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
+import { hintOf } from '../../../../shared/advice/problem.ts';
 import { isInstalled } from '../../../../test/support/installed-tools.ts';
 import type { CommandResult } from '../../model/result.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
@@ -212,9 +214,10 @@ it.skipIf(!hasTerraform)('a removal whose commit is gone keeps what it needs, an
   const problem = report?.lines.find(({ id }) => id === 'migrate')?.problem;
   expect([exit, ran(), hasUrl()]).toEqual([1, 'create;', true]);
   expect(problem?.message).toContain(applied.slice(0, 7));
-  expect(problem?.hint).toContain('`lockkeeper resource forget migrate');
+  const hint = problem ? hintOf(problem) : '';
+  expect(hint).toContain('`lockkeeper resource forget migrate');
 
-  const [, ...push] = /`(git push .*?)`/.exec(problem?.hint ?? '')?.[1]?.split(' ') ?? [];
+  const [, ...push] = /`(git push .*?)`/.exec(hint)?.[1]?.split(' ') ?? [];
   git('-C', colleague, 'remote', 'set-url', 'origin', origin);
   git('-C', colleague, ...push);
   expect([(await run('destroy --pr 1')).exit, ran(), hasUrl()]).toEqual([0, undefined, false]);

@@ -1,8 +1,10 @@
 /** A row of state.db that is not an item is named, and `recover` replaces a head or a ledger line. */
+
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
+import { hintOf } from '../../../../shared/advice/problem.ts';
 import { decodeItem } from '../../../../shared/table/item-json.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 import { planOf } from './project.fixture.ts';
@@ -77,7 +79,8 @@ it('replaces a lease that is not JSON, and says so', async () => {
   const { run, sql } = await withRequest();
   await run('apply --pr 7');
   sql("UPDATE items SET json = '[{' WHERE sk = 'LEASE' AND pk LIKE '%pr-7'");
-  expect((await run('apply --pr 7')).report?.problem?.hint).toContain('lockkeeper state recover');
+  const refusal = (await run('apply --pr 7')).report?.problem;
+  expect(refusal && hintOf(refusal)).toContain('lockkeeper state recover');
   expect((await run('recover --pr 7')).report?.recovery).toMatchObject({ dry: true, lease: 'replace' });
   expect((await run('recover --pr 7 --yes')).report?.recovery).toMatchObject({ dry: false, lease: 'replace' });
   expect((await run('apply --pr 7')).exit).toBe(0);

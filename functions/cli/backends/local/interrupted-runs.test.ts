@@ -1,4 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
+import { anyReader } from '../../../../shared/advice/reader.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { grantLease } from '../../../../shared/store/lease/lease.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
@@ -7,6 +9,7 @@ import { manualClock } from '../../../../test/support/ports/manual-clock.ts';
 import { memoryObjects } from '../../../../test/support/ports/memory-objects.ts';
 import { memoryQueues } from '../../../../test/support/ports/memory-queues.ts';
 import { memoryTable } from '../../../../test/support/ports/memory-table.ts';
+import type { Note } from '../../model/note.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
@@ -61,7 +64,7 @@ async function end(id: string): Promise<void> {
   if (run) await saveRun(store, run, { phase: 'done', status: 'complete', outcome: 'complete' }, ['since']);
 }
 
-const note = (text: string) => void notes.push(text);
+const note: Note = (...advice) => void notes.push(say(anyReader, ...advice));
 const polling = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
 it('lists a run as active until it pauses or finishes', async () => {

@@ -4,6 +4,7 @@ import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readIntactLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
+import type { Note } from '../../model/note.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { listActiveRuns, type PollOptions, pollRun } from '../../runs/poll-run.ts';
 import { cancelAbandoned, type Takeover, takeOverScope } from './postgres/take-over.ts';
@@ -17,7 +18,7 @@ import { wakeAwaitingRuns } from './wake-awaiting.ts';
 export async function resumeInterruptedRuns(
   sessions: RecoverableSession,
   polling: PollOptions,
-  note: (text: string) => void,
+  note: Note,
   exceptDigest?: string,
   next?: Takeover,
 ): Promise<void> {
@@ -30,7 +31,7 @@ export async function resumeInterruptedRuns(
 export async function finishInterruptedRuns(
   sessions: RecoverableSession,
   polling: PollOptions,
-  note: (text: string) => void,
+  note: Note,
   next?: Takeover,
 ): Promise<void> {
   if (sessions.current().runner) return next && takeOverScope(sessions, next, polling, note);
@@ -45,9 +46,7 @@ export async function finishInterruptedRuns(
       );
     const { outcome } = await pollRun(sessions, run.id, polling);
     if (outcome === 'failed')
-      note(
-        `The interrupted run failed. To see why and what it rolled back, run \`lockkeeper run receipt ${run.id.slice(0, 12)}\`.`,
-      );
+      note('The interrupted run failed.', { verb: 'receipt', run: run.id, to: 'see why and what it rolled back' });
   }
 }
 

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { problemSentences } from '../../../../shared/advice/problem.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { codedError, type LockkeeperError } from '../../../../shared/errors/error.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
 import { stateHome } from '../../checkout/state-home.ts';
@@ -34,12 +36,13 @@ export async function locateState(options: StorageOptions, context: Context): Pr
   const stored = await (await import('./postgres/find-repository.ts')).findInDatabase(url, options.command, context);
   const { warning } = stored;
   if (warning && !reportWarnings.has(options.command))
-    context.reporter.note(`${warning.code}: ${warning.message} ${warning.hint}`);
+    context.reporter.note(`${warning.code}: ${problemSentences(warning, context.reader)}`);
   return { ...options, stored };
 }
 
 /** `checkTarget` has already refused a write to an installation's repository. */
-async function checkFolderUse({ stateDir }: StorageOptions, { cwd, environment, reporter }: Context): Promise<void> {
+async function checkFolderUse({ stateDir, command }: StorageOptions, context: Context): Promise<void> {
+  const { cwd, environment, reporter } = context;
   assertUrlNotLost(environment);
   const home = await stateHome(cwd, environment);
   if (home.store === 'installation')
@@ -47,18 +50,28 @@ async function checkFolderUse({ stateDir }: StorageOptions, { cwd, environment, 
       `This uses only the local state. To use the repository’s installation, add \`--installation ${home.name}\`.`,
     );
   if (home.store === 'postgres')
-    throw secretMissing(inCi(environment), existsSync(databaseFile(resolve(cwd, stateDir))));
+    throw secretMissing(command, context, existsSync(databaseFile(resolve(cwd, stateDir))));
 }
 
-function secretMissing(isJob: boolean, hasFolder: boolean): LockkeeperError {
-  const ways = isJob
-    ? 'Give this job the secret LOCKKEEPER_STATE of its environment.'
-    : 'Do it in CI, with “Run workflow” on GitHub or a manual lockkeeper:run job on GitLab, or set LOCKKEEPER_STATE to the secret from `state init`. To try the plan here, add --sim.';
-  const folder =
-    ' To move this clone’s state folder there, run `lockkeeper state copy --from local --to postgres`. To use the folder anyway, add --local.';
+function secretMissing(command: string, { environment, reader }: Context, hasFolder: boolean): LockkeeperError {
+  const isJob = inCi(environment);
+  // Unlike --sim, --local also plans stacks.
+  const planHere =
+    !isJob &&
+    (command === 'plan' || command === 'apply') &&
+    say({ ...reader, local: true }, { verb: 'plan', to: 'plan with your own credentials and without that state' });
   return codedError(
     'STATE_REQUIRED',
     'lockkeeper.yaml says that this repository’s state is in PostgreSQL, but neither LOCKKEEPER_STATE nor LOCKKEEPER_STATE_URL is set.',
-    hasFolder ? ways + folder : ways,
+    isJob
+      ? 'Give this job the secret LOCKKEEPER_STATE of its environment.'
+      : 'Do it in CI, with “Run workflow” on GitHub or a manual lockkeeper:run job on GitLab, or set LOCKKEEPER_STATE to the secret of a database role.',
+    planHere,
+    hasFolder && 'To use this clone’s state folder anyway, add --local.',
+    hasFolder && {
+      verb: 'state-copy',
+      flags: { from: 'local', to: 'postgres' },
+      to: 'move that folder into the database',
+    },
   );
 }

@@ -1,5 +1,6 @@
 /** A close can start no job, so a pull request's apply on PostgreSQL removes the closed previews that are in its way (P13). */
-import type { Problem } from '../../../../shared/errors/error.ts';
+
+import { adviceOf, ownAdviceOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import {
@@ -11,6 +12,7 @@ import {
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import type { Release } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
+import { noteFor } from '../../model/note.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { problemOfReport } from '../../output/exit-code.ts';
 import { defaultWaitSeconds, followRun, type PollOptions } from '../../runs/poll-run.ts';
@@ -59,23 +61,24 @@ async function findClosed(
   scopes: readonly string[],
 ): Promise<ClosedPreview[]> {
   const ports = { table: sessions.current().store.table, codeHost: runnerHost(release.folder, context) };
-  const note = ({ message, hint = '' }: Problem): void =>
-    context.reporter.note(`${message} Its preview stays. ${hint}`.trim());
+  const note = noteFor(context);
   const own: string[] = [];
   for (const scope of new Set(scopes)) {
     const place = { repository: release.repository.id, environment: release.environment, scope };
     const refusal = await inheritedRefusal(sessions.current().store, newHost, place, 'read');
-    if (refusal) context.reporter.note(`${refusal.message} ${refusal.problem.hint}`);
+    if (refusal) note(refusal.message, ...adviceOf(refusal.problem));
     else own.push(scope);
   }
-  return closedPreviews(ports, release, own, note);
+  return closedPreviews(ports, release, own, (problem) =>
+    note(problem.message, 'Its preview stays.', ...ownAdviceOf(problem)),
+  );
 }
 
 /** Returns whether the preview is gone. */
 async function remove(job: PreviewJob, { scope, pullRequest, removals }: ClosedPreview): Promise<boolean> {
   if (removals.length === 0) return true;
   const { sessions, release } = job;
-  const { note } = job.context.reporter;
+  const note = noteFor(job.context);
   const polling = { leaseSeconds: defaultWaitSeconds, ...job.polling };
   note(`Pull request ${pullRequest} is closed, and its preview is in the way. Removing it first.`);
   await takeOverScope(sessions, { ...release, scope, intent: 'destroy' }, polling, note);

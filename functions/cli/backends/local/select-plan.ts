@@ -2,7 +2,7 @@
 
 import { realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import { codedError, LockkeeperError, type Problem, problemOf } from '../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, type Problem, problemOf, withAdvice } from '../../../../shared/errors/error.ts';
 import {
   formerPlan,
   isSameFile,
@@ -116,8 +116,9 @@ export function selectPlan(known: KnownPlans, given: string): PlanSource {
   if (problem && !(isSameFile(path, defaultPlanPath) && stored.every(({ name }) => name === defaultPlanName))) {
     const applied = planThatApplied(stored, path);
     if (applied) return { name: applied.name, path: given };
-    const hint = `The policy names the ledger of ${given}. Correct it, then run \`lockkeeper validate\`.`;
-    throw new LockkeeperError({ ...problem, hint });
+    throw new LockkeeperError(
+      withAdvice(problem, `The policy names the ledger of ${given}.`, { verb: 'validate', first: 'correct it' }),
+    );
   }
   if (exists) return { name: nameOfUnlisted(known, path), path: given };
   if (given === defaultPlanName && listed.length === 0) return { name: given, path: spelled(cwd, defaultPlanPath) };

@@ -14,6 +14,7 @@ import type { Checkout } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
+import { noteFor } from '../../model/note.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { followRun, leaseTimeout, listActiveRuns, type PollOptions } from '../../runs/poll-run.ts';
 import type { RollbackStart } from '../backend.ts';
@@ -30,7 +31,7 @@ export async function startLocalRollback(
   { environment, flags: { plan: given, reconcile, ...flags }, ...waiting }: RollbackStart,
   author: Pick<RunOptions, 'localUser'>,
 ): Promise<Run> {
-  const { note } = context.reporter;
+  const note = noteFor(context);
   const polling = { ...unlimited, ...leaseTimeout(waiting) };
   const place = { repository, folder, environment, scope: mainScope };
   await checkRole(sessions.current().store, place, 'write');

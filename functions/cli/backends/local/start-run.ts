@@ -1,16 +1,18 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
+import type { Reader } from '../../../../shared/advice/reader.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { lineTraitsOf } from '../../../../shared/model/op/line-kind.ts';
 import { purposeOfCommand } from '../../../../shared/model/run/command-purpose.ts';
-import { flagsForPlan } from '../../../../shared/model/run/run-steps.ts';
 import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import type { MoveTarget, Purpose } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
+import { scopeOfPlan } from '../../../../shared/model/run/run-steps.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
@@ -34,8 +36,8 @@ import { worktreesOf } from '../../checkout/worktrees.ts';
 import type { Context } from '../../model/context.ts';
 import { type Selector, type Target, worksFromLedger } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
+import { noteFor } from '../../model/note.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
-import { withFlags } from '../../output/reader.ts';
 import { awaitOutcome, type RunOutcome } from '../../runs/outcome.ts';
 import { finishSuperseded, followRun, isSamePlace, leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
@@ -173,7 +175,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       const earlier = pending.filter(({ run }) => !runner || isSamePlace(run, release)).map(({ run }) => run.id);
       if (!context.readOnly) await finishSuperseded(sessions, earlier, polling);
       if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
-        notes.push(...otherPlanNotes(known, plan, release, target));
+        notes.push(...otherPlanNotes(known, plan, release, context.reader));
       for (const text of notes) reporter.note(text);
       return { ...outcome, removals, report: withWarnings(outcome.report, [...warnings, ...(await otherRuns(id))]) };
     },
@@ -197,14 +199,16 @@ function localPurpose({ intent, options }: StartRequest, branch?: string, moveTo
 }
 
 /** A destroy without `--plan` covers only the default plan. */
-function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, target: Target): string[] {
-  const scope = { ...release, plan: own };
+function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, reader: Reader): string[] {
   return plansWithState(known)
     .filter(({ name, lines }) => name !== own.name && lines.length > 0)
-    .map(({ name, plan }) => {
-      const destroy = `lockkeeper destroy${flagsForPlan(scope, plan)}`;
-      return withFlags(`Plan ${name} keeps its resources. To delete them too: \`${destroy}\`.`, { ...target });
-    });
+    .map(({ name, plan }) =>
+      say(reader, `Plan ${name} keeps its resources.`, {
+        verb: 'destroy',
+        scope: scopeOfPlan(release, plan),
+        to: 'delete them too',
+      }),
+    );
 }
 
 export async function startLocalScan(request: ScanRequest, context: LocalContext): Promise<ScanOutcome> {
@@ -252,7 +256,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
 /** Opens the storage and finishes interrupted runs before calling `use`, unless the command only reads. */
 function withResumedState<T>(
   next: Checkout & Takeover & Pick<PollOptions, 'leaseSeconds'>,
-  { storage, reporter, signal, readOnly, cwd, target, environment, isTyped }: LocalContext,
+  { storage, reporter, reader, signal, readOnly, cwd, target, environment, isTyped }: LocalContext,
   use: (sessions: RecoverableSession, polling: PollOptions, otherRuns: OtherRuns) => Promise<T>,
 ): Promise<T> {
   return storage.write(next.folder, async (sessions) => {
@@ -275,7 +279,7 @@ function withResumedState<T>(
     if (readOnly) return use(sessions, polling, async () => []);
     const otherRuns = await watchOtherRuns(sessions, next);
     await refreshBlockedRemovals(sessions, next, { cwd, stateDir: target.stateDir }, next);
-    await resumeInterruptedRuns(sessions, limited, reporter.note, undefined, next);
+    await resumeInterruptedRuns(sessions, limited, noteFor({ reader, reporter }), undefined, next);
     return use(sessions, polling, otherRuns);
   });
 }

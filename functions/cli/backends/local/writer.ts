@@ -5,6 +5,8 @@ import { authorizeHold } from '../../../../shared/approvals/hold-voters.ts';
 import { setFreeze } from '../../../../shared/approvals/set-freeze.ts';
 import { submitDecision } from '../../../../shared/approvals/submit-decision.ts';
 import { withdrawDecisionByDigest } from '../../../../shared/approvals/withdraw-decision.ts';
+import type { Advice } from '../../../../shared/errors/advice.ts';
+import { ownAdviceOf } from '../../../../shared/errors/error.ts';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { RetryLater } from '../../../../shared/errors/retry-later.ts';
 import { recordHotfix } from '../../../../shared/intake/requests/record-hotfix.ts';
@@ -18,6 +20,7 @@ import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { isCancelled, type Run } from '../../../../shared/model/run/run.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
+import { stepScope } from '../../../../shared/model/run/run-steps.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
 import { plannedText } from '../../../../shared/render/text/outcome.ts';
 import { findActiveFreeze } from '../../../../shared/store/freezes/active-freeze.ts';
@@ -35,6 +38,7 @@ import { jobUser } from '../../ci/job-user.ts';
 import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
+import { noteFor } from '../../model/note.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
 import { runKindOf } from '../../output/approval-list.ts';
 import { listDecidedRuns } from '../../runs/decided-runs.ts';
@@ -80,7 +84,8 @@ export function createLocalWriter(
   { repository, folder }: Checkout,
   context: Context & Pick<Target, 'stateDir'>,
 ): Writer {
-  const { note, progress } = context.reporter;
+  const { progress } = context.reporter;
+  const note = noteFor(context);
   const polling = { progress, signal: context.signal, everyMs: localPollMs };
   const store = (): Store => sessions.current().store;
   const user = () => actingUser(sessions, context);
@@ -163,8 +168,8 @@ export function createLocalWriter(
       if (intent === 'retry' && wasContinued(named, run)) return run.id;
       if (intent === 'retry' && run.phase === 'done' && isHeldBack(run)) {
         const { runUpstreamCheck } = await import('./soak/upstream-check.ts');
-        for (const { message, hint = '' } of await runUpstreamCheck({ sessions, polling, note }, run, context))
-          note(`${message} ${hint}`.trim());
+        for (const warning of await runUpstreamCheck({ sessions, polling, note }, run, context))
+          note(warning.message, ...ownAdviceOf(warning));
       }
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
@@ -206,7 +211,7 @@ export function createLocalWriter(
       if (sessions.current().runner) {
         // Such a run needs the checkout and credentials of its own scope.
         for (const run of approved.filter((one) => one.environment === environment && change === 'thaw'))
-          note(await stillWaitingText(store(), run));
+          note(...(await stillWaitingAdvice(store(), run)));
         return { current, resumed: [] };
       }
       // The user who lifts a freeze may not know what was approved, so announce it before applying.
@@ -247,11 +252,18 @@ async function isApproved({ table }: Store, run: Run): Promise<boolean> {
   return hasQuorum && !(await isHeldSinceRequest(table, run));
 }
 
-async function stillWaitingText(store: Store, run: Run): Promise<string> {
+async function stillWaitingAdvice(store: Store, run: Run): Promise<Advice> {
+  const [digest, scope] = [run.approval.request?.digest, stepScope(run)];
   const what = await describeRun(store, run);
   return (await isApproved(store, run))
-    ? `The approved ${what} is still waiting. To apply it, run \`lockkeeper approve ${run.approval.request?.digest.slice(0, 12)}\`, or run its job again.`
-    : `The ${what} still needs approval. See \`lockkeeper status\`.`;
+    ? [
+        `The approved ${what} is still waiting.`,
+        { verb: 'approve', digest, scope, to: 'apply it', note: 'Or run its job again.' },
+      ]
+    : [
+        `The ${what} still needs approval.`,
+        { verb: 'status', scope: { environment: run.environment }, when: 'For details' },
+      ];
 }
 
 async function describeRun(store: Store, run: Run): Promise<string> {

@@ -7,8 +7,9 @@ import type {
   RunRequest,
 } from '../../../../events/cli-request.ts';
 import { repeatUntil } from '../../../../shared/async/retry.ts';
+import type { Advice } from '../../../../shared/errors/advice.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
-import { codedError, LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, type Problem, withHint } from '../../../../shared/errors/error.ts';
 import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
@@ -57,14 +58,18 @@ const policyNames: Readonly<Record<CliRoute, string>> = {
 
 export const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
 
+const mayBeRecorded: Advice = [
+  'The request may have been recorded.',
+  { verb: 'list-runs', when: 'Before you repeat it', to: 'look for its run' },
+];
+
 function failure(
   route: CliRoute,
   { statusCode, body }: Awaited<ReturnType<Post>>,
   problem?: z.infer<typeof refusal>['problem'],
 ): LockkeeperError {
-  const hint =
-    'The request may have been recorded: check `lockkeeper run list` with the same --installation before you repeat it.';
-  if (problem) return installationError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
+  const reported = problem && installationError(problem);
+  if (reported) return reported.code === 'STORE_UNREACHABLE' ? withHint(reported, ...mayBeRecorded) : reported;
   // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
   if (statusCode === 403) {
     const needed = `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`;
@@ -77,7 +82,7 @@ function failure(
       'Update it (docs/guides/upgrade.md).',
     );
   const message = `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`;
-  return codedError('STORE_UNREACHABLE', message, hint);
+  return codedError('STORE_UNREACHABLE', message, ...mayBeRecorded);
 }
 
 /** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */

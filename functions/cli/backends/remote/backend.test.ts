@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { STSClient } from '@aws-sdk/client-sts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { anyReader } from '../../../../shared/advice/reader.ts';
 import { editPull } from '../../../../shared/intake/tests/previews.fixture.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { renderComment } from '../../../../shared/render/github/comment.ts';
@@ -32,6 +33,7 @@ function contextOf(harness: Harness, cwd: string, login: string): Context {
     cwd,
     environment: {},
     reporter,
+    reader: anyReader,
     redactor: createRedactor(),
     signal: new AbortController().signal,
     log: vi.fn(),
@@ -183,7 +185,8 @@ describe('with two plans that have a line of the same name', () => {
       expect(scan.text(screen)).toContain('Removed, and not checked: api.');
       expect(scan.document['warnings']).toEqual(status.document['warnings']);
       const advised = new RegExp(`\`lockkeeper (${verb} .*?)\``).exec(scan.text(screen))?.[1] ?? '';
-      expect((await run(advised)).exit).toBe(0);
+      expect(advised.includes('--to <plan>')).toBe(verb === 'resource move');
+      expect((await run(advised.replace('<plan>', 'main'))).exit).toBe(0);
       expect(harness.provider.names().some((name) => name.includes('api-tip'))).toBe(verb !== 'destroy');
       expect((await run('status --installation lockkeeper')).text(screen)).not.toContain('api');
     },
@@ -250,9 +253,7 @@ describe('with two plans that have a line of the same name', () => {
       '/lockkeeper reconcile a --plan api.yaml',
       '/lockkeeper reconcile a --plan release.plan.yaml',
     ]);
-    const typed = [...harness.code.comments.values()]
-      .join()
-      .match(/`lockkeeper drift reconcile a --pr 7 --plan [^ `]+/g);
+    const typed = [...harness.code.comments.values()].join().match(/`lockkeeper drift absorb a --pr 7 --plan [^ `]+/g);
     expect([...new Set(typed?.map((command) => command.split(' ').at(-1)))].sort()).toEqual(['api', 'main']);
   });
 
@@ -262,7 +263,7 @@ describe('with two plans that have a line of the same name', () => {
     harness.clock.advance(1_000);
     await harness.event('reopened', 7, 'head');
     await harness.quiet();
-    const advice = 'lockkeeper drift reconcile a --pr 7 --plan main';
+    const advice = 'lockkeeper drift absorb a --pr 7 --plan main';
     expect([...harness.code.comments.values()].join()).toContain(advice);
 
     const { document } = await execute('runs', { ...input, plan: 'main', pr: 7 }, context());
@@ -320,12 +321,8 @@ describe('with two plans that have a line of the same name', () => {
       await execute('destroy', { ...input, ...flags }, own);
       return vi.mocked(own.reporter.note).mock.calls.join();
     };
-    expect(await notes({ branch: 'feat-7' })).toContain(
-      '`lockkeeper destroy --env preview --pr 7 --installation lockkeeper`',
-    );
-    expect(await notes({ pr: 7 })).toContain(
-      '`lockkeeper destroy --env preview --pr 7 --plan api --installation lockkeeper`',
-    );
+    expect(await notes({ branch: 'feat-7' })).toContain('`lockkeeper destroy --pr 7 --installation lockkeeper`');
+    expect(await notes({ pr: 7 })).toContain('`lockkeeper destroy --pr 7 --plan api --installation lockkeeper`');
     expect(harness.provider.names()).toEqual(['api-head=1', 'api-tip=1', 'web-tip=1']);
   });
 });

@@ -1,5 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
+import { anyReader } from '../../../../shared/advice/reader.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/support/harness/cli-api.ts';
@@ -109,7 +111,7 @@ describe('waiting for a command', () => {
     leaving.abort();
     const left = await waiting.catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);
-    expect((left as Interrupted).hint).toContain(id);
+    expect(say(anyReader, ...(left as Interrupted).advice)).toContain(id);
     expect(shown).toEqual(['Waiting for the installation']);
     expect((await itemOf(id)).status).toBe('recorded');
   });

@@ -51,7 +51,7 @@ export async function waitForRecord<T extends Pick<CommandRecord, 'status' | 'pr
     if (command.problem) throw installationError(command.problem);
     if (command.status !== 'recorded') return command;
     if (signal.aborted)
-      throw new Interrupted(undefined, `Command ${id} was already sent. Find its run with \`lockkeeper run list\`.`);
+      throw new Interrupted(undefined, `Command ${id} was already sent.`, { verb: 'list-runs', to: 'find its run' });
     await setTimeout(pollIntervalMs);
   }
 }

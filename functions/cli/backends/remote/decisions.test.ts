@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { say } from '../../../../shared/advice/sentences.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { RequestedApproval } from '../../../../shared/model/run/run-approval.ts';
@@ -8,6 +9,7 @@ import { stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { createHarness, type Harness } from '../../../../test/support/harness/harness.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import { waitUntilEvaluated } from './decisions.ts';
+import { installationReader } from './remedies.ts';
 
 const principal = 'arn:aws:iam::111122223333:user/ada';
 const decision: Decision = {
@@ -77,6 +79,8 @@ describe('waiting for a remote decision', () => {
     leaving.abort();
     const left = await evaluated(leaving.signal).catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);
-    expect((left as Interrupted).hint).toContain(`lockkeeper run log ${run.id.slice(0, 12)} --installation Lockkeeper`);
+    expect(say(installationReader('Lockkeeper'), ...(left as Interrupted).advice)).toContain(
+      `lockkeeper run log ${run.id.slice(0, 12)} --installation Lockkeeper`,
+    );
   });
 });

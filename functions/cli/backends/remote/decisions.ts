@@ -70,7 +70,7 @@ export async function waitUntilEvaluated(
     const isCurrent = why !== before || clock.now() - since > reevaluationTimeoutMs;
     if (why !== undefined && isCurrent)
       throw codedError('NOT_AN_APPROVER', `Your decision was recorded but does not count. ${why}`);
-    if (signal.aborted) throw stillRunning(installation, request.run);
+    if (signal.aborted) throw stillRunning(request.run);
     // While GitHub is unavailable, the controller evaluates decisions only when it is woken.
     if (clock.now() - woken > wakeEveryMs) {
       woken = clock.now();

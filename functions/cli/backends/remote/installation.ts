@@ -50,7 +50,8 @@ const outdated = (name: string, outputs: Readonly<Record<string, string>>): Lock
   codedError(
     'STACK_UNKNOWN',
     `Installation ${name} is older than this CLI and has no API for commands and decisions. Nothing was sent.`,
-    `${remediesFor(name, { outputs }).deploy} See docs/guides/upgrade.md. Until then, use the CLI version it was deployed with.`,
+    ...remediesFor(name, { outputs }).deploy,
+    'Use the CLI version that it was deployed with, or update it as docs/guides/upgrade.md describes.',
   );
 
 /** Adapts an installation to the session interface used for polling. */
@@ -79,14 +80,11 @@ export async function waitForRemoteRun(
   decidedRequest?: number,
 ): Promise<Run> {
   const run = await pollRun(remoteSession(installation), id, polling, decidedRequest).catch((error: unknown) => {
-    throw error instanceof Interrupted ? stillRunning(installation, id) : error;
+    throw error instanceof Interrupted ? stillRunning(id) : error;
   });
   polling.progress.clear();
   return run;
 }
 
-export const stillRunning = ({ name }: Installation, id: string): Interrupted =>
-  new Interrupted(
-    id,
-    `The run continues in the installation. Follow it with \`lockkeeper run log ${id.slice(0, 12)} --installation ${name}\`.`,
-  );
+export const stillRunning = (id: string): Interrupted =>
+  new Interrupted(id, 'The run continues in the installation.', { verb: 'log', run: id, to: 'follow it' });

@@ -54,7 +54,8 @@ const installationNotFound = (name: string): LockkeeperError =>
   codedError(
     'STACK_UNKNOWN',
     `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.`,
-    'Check --installation, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper aws setup`.',
+    'Check --installation, AWS_PROFILE and AWS_REGION.',
+    { verb: 'setup', to: 'create the installation' },
   );
 
 export function requireOutputs(

@@ -1,16 +1,18 @@
 import { defaultInstallation, defaultSecretsPrefix, setupDescription } from '../../../../infra/constructs/settings.ts';
+import { type Reader, readerAt } from '../../../../shared/advice/reader.ts';
+import { type Advice, adviceFrom } from '../../../../shared/errors/advice.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import { type CfnStack, prefixOf } from './outputs.ts';
 
-/** Sentences that say how to change a stack with the tool that made it. Deploying with another tool can replace its secrets. */
+/** Advice on how to change a stack with the tool that made it. Deploying with another tool can replace its secrets. */
 export interface Remedies {
   /** Deploys this version and uploads its code. */
-  readonly deploy: string;
+  readonly deploy: Advice;
   /** An ordinary update does not restore what was edited or deleted outside CloudFormation. */
-  readonly revertDrift: string;
-  allow(repositories: string): string;
-  setConsole(isOn: boolean): string;
-  setConcurrency(control: number, lines: number): string;
+  readonly revertDrift: Advice;
+  allow(repositories: string): Advice;
+  setConsole(isOn: boolean): Advice;
+  setConcurrency(control: number, lines: number): Advice;
 }
 
 type Origin = Pick<CfnStack, 'outputs' | 'description'>;
@@ -19,27 +21,35 @@ type Origin = Pick<CfnStack, 'outputs' | 'description'>;
 export const isDeployedBySetup = ({ outputs, description }: Origin): boolean =>
   Object.keys(outputs).length > 0 ? Boolean(outputs['TemplateHash']) : description === setupDescription;
 
+/** For an installation that the command's flags may not name. */
+export const installationReader = (installation: string): Reader =>
+  readerAt({ mode: 'installation', installation }, 'terminal');
+
 export function remediesFor(name: string, cfnStack: Origin): Remedies {
   if (isDeployedBySetup(cfnStack)) {
-    const setup = (flags = ''): string => `Run \`lockkeeper aws setup${flags} --installation ${shellQuote(name)}\`.`;
     return {
-      deploy: setup(),
-      revertDrift: setup(' --revert-drift'),
-      allow: (repositories) => setup(` --repositories ${shellQuote(repositories)}`),
-      setConsole: (isOn) => setup(isOn ? ' --console' : ' --no-console'),
-      setConcurrency: (control, lines) => setup(` --control-concurrency ${control} --line-concurrency ${lines}`),
+      deploy: [{ verb: 'setup' }],
+      revertDrift: [{ verb: 'setup', flags: { 'revert-drift': true } }],
+      allow: (repositories) => [{ verb: 'setup', flags: { repositories } }],
+      setConsole: (isOn) => [{ verb: 'setup', flags: { console: isOn, 'no-console': !isOn } }],
+      setConcurrency: (control, lines) => [
+        { verb: 'setup', flags: { 'control-concurrency': String(control), 'line-concurrency': String(lines) } },
+      ],
     };
   }
-  const deploy = (flags = ''): string => cdkCommand(name, cfnStack, `deploy${flags}`);
+  const deploy = (flags = ''): Advice => [cdkCommand(name, cfnStack, `deploy${flags}`)];
   return {
     deploy: deploy(),
     revertDrift: deploy(' --revert-drift'),
     allow: (repositories) =>
       isOwnApp(cfnStack)
-        ? `Set the prop \`repositories\`. ${deploy()}`
+        ? ['Set the prop `repositories`.', ...deploy()]
         : deploy(` --parameters ${shellQuote(`Repositories=${repositories}`)}`),
     setConsole: (isOn) =>
-      `${isOwnApp(cfnStack) ? `Set the prop \`console\` to ${isOn}. ` : ''}${cdkCommand(name, cfnStack, 'deploy', isOn)}`,
+      adviceFrom(
+        isOwnApp(cfnStack) && `Set the prop \`console\` to ${isOn}.`,
+        cdkCommand(name, cfnStack, 'deploy', isOn),
+      ),
     setConcurrency: (control, lines) =>
       deploy(` --parameters ControlConcurrency=${control} --parameters LineConcurrency=${lines}`),
   };

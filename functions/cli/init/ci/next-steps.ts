@@ -1,4 +1,6 @@
 import { parse } from 'yaml';
+import { anyReader } from '../../../../shared/advice/reader.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { statePair } from '../../checkout/state-variables.ts';
@@ -15,11 +17,14 @@ export function remainingSteps(
   const pin = `Replace ${placeholder} in ${host.path}: push a copy of Lockkeeper to your host, and pass --ci-source <owner>/lockkeeper@<commit>, or @action-v<version> for a release.`;
   const steps = [
     [
-      'Check the plan with `lockkeeper validate`. If you change it, run this command again.',
+      say(anyReader, { verb: 'validate', to: 'check the plan' }, 'If you change it, run this command again.'),
       ...(placeholder ? [pin] : []),
     ],
     [
-      'Run `lockkeeper state init` with the URL of a PostgreSQL database that no plan manages or copies.',
+      say(anyReader, {
+        verb: 'state-init',
+        how: 'with the URL of a PostgreSQL database that no plan manages or copies',
+      }),
       host.secretsStep,
       ...groups.map(groupRow),
       ...host.otherSteps(pipeline),

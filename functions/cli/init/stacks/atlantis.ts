@@ -97,7 +97,7 @@ function configOf(file: string, text: string): Config {
 }
 
 const refusal = (message: string): LockkeeperError =>
-  usageError(message, 'Nothing was written. Fix or move the file, then run `lockkeeper init` again.');
+  usageError(message, 'Nothing was written. Fix or move the file, then run the command again.');
 
 /** One project per folder that `dir` matches. */
 function expanded({ start, folders }: RepositoryFiles, project: Project): Project[] {

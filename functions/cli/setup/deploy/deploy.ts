@@ -106,20 +106,21 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
   const message = `${session.installation} was deployed with the CDK, so setup does not update it.`;
   const remedies = remediesFor(session.installation, found);
   const { repositories, controlConcurrency, lineConcurrency, revertDrift } = session.input;
-  if (revertDrift) throw usageError(message, remedies.revertDrift);
+  if (revertDrift) throw usageError(message, ...remedies.revertDrift);
   const wanted = updatedSettings(session, settingsOf(found));
   if (!isDeepStrictEqual(wanted, settingsOf(found))) {
     const { ControlConcurrency: control, LineConcurrency: lines } = wanted.parameters;
     const hints = [
-      ...(repositories === undefined ? [] : [remedies.allow(repositories)]),
-      ...(session.input.console === undefined ? [] : [remedies.setConsole(wanted.hasConsole)]),
+      ...(repositories === undefined ? [] : remedies.allow(repositories)),
+      ...(session.input.console === undefined ? [] : remedies.setConsole(wanted.hasConsole)),
       ...(controlConcurrency || lineConcurrency
-        ? [remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))]
+        ? remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))
         : []),
     ];
     throw usageError(
       message,
-      hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/deploy.md#deploy-with-the-cdk.',
+      ...hints,
+      hints.length === 0 && 'Set the prop `githubUrl` in a CDK app. See docs/guides/deploy.md#deploy-with-the-cdk.',
     );
   }
   session.reporter.note(message);
@@ -147,7 +148,8 @@ async function checkSecretNamesFree(account: Account, { resources }: RenderedTem
     if (await account.secretExists(name))
       throw setupFailed(
         `The secret ${name} belongs to another or an earlier installation.`,
-        'Name that installation with --installation, delete its data with `lockkeeper aws setup --remove`, or choose another --secrets-prefix.',
+        'Name that installation with --installation, or choose another --secrets-prefix.',
+        { verb: 'setup', flags: { remove: true }, when: 'If it had this name and was removed', to: 'delete its data' },
       );
   }
 }

@@ -4,6 +4,7 @@ import {
   defaultSecretsPrefix,
   setupDescription,
 } from '../../../../infra/constructs/settings.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
@@ -87,9 +88,9 @@ function withFlags({ input, supplied }: SetupSession, base: Settings): Settings 
 }
 
 /** Reports the CodeBuild and Lambda quotas, and returns lower concurrency parameters if the defaults do not fit. */
-async function checkQuotas({ reporter }: SetupSession, probes: Probes): Promise<Record<string, string>> {
+async function checkQuotas({ reporter, reader }: SetupSession, probes: Probes): Promise<Record<string, string>> {
   const builds = await buildQuotaFinding(probes.buildQuota);
-  reporter.note(`Quota: ${builds.says}. ${builds.remedy ?? ''}`.trimEnd());
+  reporter.note(say(reader, `Quota: ${builds.says}.`, ...(builds.remedy ?? [])));
   try {
     const quota = await probes.concurrency();
     const fit = fitConcurrency(quota, {});

@@ -158,7 +158,7 @@ async function syncWebhookSecret(
   if (generated) await store.update('github-webhook', generated);
   else {
     const secret = await store.read('github-webhook');
-    if (!secret) throw setupFailed('The installation has no webhook secret.', 'Run `lockkeeper doctor`.');
+    if (!secret) throw setupFailed('The installation has no webhook secret.', { verb: 'doctor' });
     await configureWebhook(key, send, { url: webhookUrl, secret });
   }
   await storeApp(store, key);

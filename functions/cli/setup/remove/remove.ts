@@ -1,6 +1,7 @@
+import { say } from '../../../../shared/advice/sentences.ts';
+import type { Step } from '../../../../shared/errors/advice.ts';
 import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
-import { shellQuote } from '../../../../shared/text/shell-quote.ts';
-import { cdkCommand, isDeployedBySetup } from '../../backends/remote/remedies.ts';
+import { cdkCommand, installationReader, isDeployedBySetup } from '../../backends/remote/remedies.ts';
 import type { CommandResult } from '../../model/result.ts';
 import { confirm } from '../../output/prompt.ts';
 import type { Account } from '../account/account.ts';
@@ -36,7 +37,7 @@ export async function removeInstallation(session: SetupSession, account: Account
   const next = [
     ...(cfnStack ? ['Delete the GitHub App and the Slack app in their settings.\n'] : []),
     ...(ownsData(survey) && !consent.data
-      ? [`To delete the data within 90 days, run ${removeCommand(session, ' --delete-data')}.\n`]
+      ? [`${say(installationReader(session.installation), deleteDataStep)}\n`]
       : []),
   ];
   const summary = () => `${`${section('Deleted:', deleted)}${section('Kept:', kept)}${next.join('')}`.trimEnd()}\n`;
@@ -46,8 +47,11 @@ export async function removeInstallation(session: SetupSession, account: Account
 const ownsCode = ({ hasCode, codeUsedBy }: Survey): boolean => hasCode && codeUsedBy.length === 0;
 const ownsData = ({ data, dataUsedBy }: Survey): boolean => data.length > 0 && dataUsedBy === undefined;
 
-const removeCommand = ({ installation }: SetupSession, flags = ''): string =>
-  `\`lockkeeper aws setup --remove${flags} --installation ${shellQuote(installation)}\``;
+const deleteDataStep: Step = {
+  verb: 'setup',
+  flags: { remove: true, 'delete-data': true },
+  to: 'delete the data within 90 days',
+};
 
 /** A CDK app's CloudFormation stack can hold other resources, and the app's next deployment would create it again. */
 function cdkInstallationError(
@@ -58,7 +62,13 @@ function cdkInstallationError(
   session.reporter.note(`\n${surveyText({ ...survey, cfnStack: undefined }, '').trimEnd()}\n`);
   return usageError(
     `${session.installation} was deployed with the CDK, so setup does not delete its CloudFormation stack.`,
-    `${cdkCommand(session.installation, cfnStack, 'destroy')} Then run ${removeCommand(session)} for its data.`,
+    cdkCommand(session.installation, cfnStack, 'destroy'),
+    say(installationReader(session.installation), {
+      verb: 'setup',
+      flags: { remove: true },
+      when: 'Then',
+      how: 'for its data',
+    }),
   );
 }
 

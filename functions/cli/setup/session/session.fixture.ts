@@ -1,3 +1,4 @@
+import { anyReader } from '../../../../shared/advice/reader.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
 import type { SetupInput, SetupSession } from './session.ts';
@@ -12,6 +13,7 @@ export function testSession(
     notes,
     cwd: '/',
     environment: {},
+    reader: anyReader,
     reporter: {
       note: (text) => notes.push(text),
       progress: { show: (step, detail) => notes.push(`${step}: ${detail}`), clear: () => undefined },

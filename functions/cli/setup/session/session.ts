@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { checkSetting, settingForms } from '../../../../infra/constructs/settings.ts';
+import type { Advice } from '../../../../shared/errors/advice.ts';
 import { codedError, type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
@@ -27,8 +28,8 @@ export interface SetupSession extends Context {
 
 const resumeHint = 'Run the same command again to continue. Finished steps are skipped.';
 
-export const setupFailed = (message: string, hint = resumeHint): LockkeeperError =>
-  codedError('STACK_INCOMPLETE', message, hint);
+export const setupFailed = (message: string, ...advice: Advice): LockkeeperError =>
+  codedError('STACK_INCOMPLETE', message, ...(advice.length > 0 ? advice : [resumeHint]));
 
 export function stopIfInterrupted({ signal }: Pick<Context, 'signal'>): void {
   if (signal.aborted) throw new Interrupted(undefined, resumeHint);

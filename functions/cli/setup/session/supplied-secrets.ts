@@ -1,4 +1,3 @@
-import { spelled } from '../../../../events/command-spelling.ts';
 import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import type { Context } from '../../model/context.ts';
 import type { SetupFlags } from '../../model/setup-flags.ts';
@@ -9,7 +8,7 @@ export const githubKeyInput = 'github-private-key';
 export const clientSecretInput = 'github-client-secret';
 
 const usage = (message: string, command = 'setup'): LockkeeperError =>
-  usageError(message, `Run \`lockkeeper ${spelled(command)} --help\` for an example.`);
+  usageError(message, { verb: 'help', name: command, when: 'For an example' });
 
 /** Reads the variables that `--secret-from` names. Errors never quote the variable, because the user may have passed its value. */
 export function readSuppliedSecrets(

@@ -4,12 +4,16 @@ import { demoSeed } from '../../../../infra/simulator/registry/state.ts';
 import { demo } from '../../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../../infra/simulator/sim.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
+import { anyReader } from '../../../../shared/advice/reader.ts';
+import { spellReport } from '../../../../shared/advice/report.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath, type Plan } from '../../../../shared/model/config/plan.ts';
 import { readPlan } from '../../../../shared/plan/read.ts';
 import { renderTerminal } from '../../../../shared/render/terminal/terminal.ts';
 import type { Context } from '../../model/context.ts';
 import type { CommandResult } from '../../model/result.ts';
+import { readerOf } from '../../output/reader.ts';
 import { secretsOfPlan } from '../../secrets/needed-secrets.ts';
 import { runSetup } from '../run-setup.ts';
 import { type SetupInput, type SetupSession, setupFailed } from '../session/session.ts';
@@ -38,10 +42,11 @@ const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 export async function runTrial(input: SetupInput, context: Context): Promise<CommandResult> {
   const { repositories, githubUrl, githubAppId, secretFrom, slack, replaceSlack } = input;
   if (repositories || githubUrl || githubAppId || secretFrom || slack || replaceSlack)
-    throw usageError(
-      '--sim uses a simulated repository, App and secrets, and no Slack.',
-      'Run `lockkeeper aws setup --sim` alone.',
-    );
+    throw usageError('--sim uses a simulated repository, App and secrets, and no Slack.', {
+      verb: 'setup',
+      flags: { sim: true },
+      how: 'alone',
+    });
   return withMinistack(context, async (endpoint) => {
     const id = String(randomInt(1e7, 1e8));
     const plan = withTrialId(samplePlan, id);
@@ -55,12 +60,13 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
       const receipt = await releasePullRequest(session, sim, result.outputs, plan);
       if (receipt.status !== 'complete')
         throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
-      const next =
-        'That is the receipt of the simulated pull request.\nTo install in your AWS account, run `lockkeeper aws setup` in your repository.\nIn a checkout of Lockkeeper, `npm link` puts that command on your path.\n';
+      const reader = readerOf(input, receipt);
+      const install = say(anyReader, { verb: 'setup', to: 'install in your AWS account', how: 'in your repository' });
+      const next = `That is the receipt of the simulated pull request.\n${install}\nIn a checkout of Lockkeeper, \`npm link\` puts that command on your path.\n`;
       return {
         exit: 0,
-        document: { ...result.document, receipt },
-        text: (screen) => `${renderTerminal(receipt, screen)}\n${next}`,
+        document: { ...result.document, receipt: spellReport(receipt, reader) },
+        text: (screen) => `${renderTerminal(receipt, { ...screen, reader })}\n${next}`,
       };
     } finally {
       await sim.stop();

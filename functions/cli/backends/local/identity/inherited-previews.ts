@@ -8,7 +8,6 @@ import { readLedger } from '../../../../../shared/store/ledger/ledger-line.ts';
 import { assertReadableItem } from '../../../../../shared/table/damaged.ts';
 import { type ScopeAddress, scopeAddress, scopeKey } from '../../../../../shared/table/keys.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
-import { shellQuote } from '../../../../../shared/text/shell-quote.ts';
 import { repositoriesPartition } from './records.ts';
 
 type Place = Omit<ScopeAddress, 'plan'>;
@@ -59,10 +58,11 @@ const creatingRuns = async (table: Table, scope: string): Promise<string[]> =>
   (await readLedger(table, scope)).flatMap(({ entries }) => entries.map(({ run }) => run));
 
 function inheritedError({ plan, environment, scope }: ScopeAddress): LockkeeperError {
-  const flags = `--plan ${shellQuote(plan)} --env ${shellQuote(environment)} --pr ${scope.slice('pr-'.length)}`;
+  const pullRequest = Number(scope.slice('pr-'.length));
   return codedError(
     'STATE_IDENTITY',
     `The preview ${scope} belongs to a pull request of the repository that had this state before, so it was left as it is.`,
-    `Delete it with \`lockkeeper destroy ${flags}\`. Until then, only pull requests with other numbers get a preview.`,
+    'While it exists, only pull requests with other numbers get a preview.',
+    { verb: 'destroy', scope: { plan, environment, pullRequest }, to: 'delete it' },
   );
 }

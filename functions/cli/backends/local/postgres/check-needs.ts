@@ -1,5 +1,6 @@
 /** What the last check of a soak takes from the job that runs it. */
 
+import { advised } from '../../../../../shared/errors/advice.ts';
 import { type Problem, problemOf } from '../../../../../shared/errors/error.ts';
 import { endsTheRun, loadPlan } from '../../../../../shared/lifecycle/prepare/load-plan.ts';
 import { stackSecrets } from '../../../../../shared/lifecycle/prepare/prepare-stacks.ts';
@@ -12,6 +13,7 @@ import type { LedgerLine } from '../../../../../shared/model/ledger/entry.ts';
 import { selectionOf } from '../../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { runScope } from '../../../../../shared/model/run/run-scope.ts';
+import { stepScope } from '../../../../../shared/model/run/run-steps.ts';
 import { environmentPolicy } from '../../../../../shared/policy/policy.ts';
 import { isStack } from '../../../../../shared/runtime/line-call.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
@@ -83,6 +85,6 @@ export async function lackOf(ports: Ports, check: Run): Promise<Problem | undefi
   return {
     code: 'PROMOTION_PENDING',
     message: `The last check of commit ${check.commit.slice(0, 7)} in ${check.environment} was not run. ${why}`,
-    hint: `Correct that, and run \`lockkeeper run retry ${check.id.slice(0, 12)}\` in a job of ${check.environment}.`,
+    ...advised({ verb: 'retry', run: check.id, scope: stepScope(check), first: 'correct that' }),
   };
 }

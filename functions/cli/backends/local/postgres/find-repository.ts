@@ -30,7 +30,8 @@ const neverSetUp = (): LockkeeperError =>
   codedError(
     'STATE_DATABASE',
     'lockkeeper.yaml says that the state is in PostgreSQL, but this database is empty. Nothing was changed.',
-    'Check that the state’s secret names the right database, or restore its backup. To start a new state here, run `lockkeeper state init`.',
+    'Check that the state’s secret names the right database, or restore its backup.',
+    { verb: 'state-init', to: 'start a new state here' },
   );
 
 async function missingState(

@@ -27,7 +27,8 @@ export async function leftoverFolderError(cwd: string, stateDir: string): Promis
   return codedError(
     'STATE_FOLDER',
     `LOCKKEEPER_STATE or LOCKKEEPER_STATE_URL is set, but the folder ${stateDir} still manages resources of this repository.`,
-    'Move its state into the database with `lockkeeper state copy --from local --to postgres`. To keep using the folder, or to destroy its resources, unset that variable and pass --local. Delete the folder only if you know that it is outdated.',
+    'To keep using the folder, or to destroy its resources, unset that variable and pass --local. Delete the folder only if you know that it is outdated.',
+    { verb: 'state-copy', flags: { from: 'local', to: 'postgres' }, to: 'move its state into the database' },
   );
 }
 

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { advised, type Step } from '../../../../../shared/errors/advice.ts';
 import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { openPostgres, type PostgresDatabase } from '../../../../../shared/platform/postgres/database.ts';
 import { postgresObjects } from '../../../../../shared/platform/postgres/objects.ts';
@@ -14,6 +15,7 @@ import type { Side } from '../../../../../shared/table/side.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
 import { stateAccessIn } from '../../../checkout/state-variables.ts';
 import type { Context } from '../../../model/context.ts';
+import { noteFor } from '../../../model/note.ts';
 import { type KeySecrets, keysIn, parseStateKey } from '../../state-key.ts';
 import { createLocalStore, type LocalStore } from '../state/store.ts';
 
@@ -60,8 +62,14 @@ export async function connectState(url: string, access: 'read' | 'write', contex
   };
 }
 
+export const separateRolesStep: Step = {
+  verb: 'state-init',
+  first: 'take away its memberships and its SUPERUSER or BYPASSRLS',
+  how: 'as the administrator',
+};
+
 /** @throws LockkeeperError STATE_ROLE if the state has roles and the URL has neither. */
-async function sideOf(database: PostgresDatabase, access: 'read' | 'write', { reporter }: Context): Promise<Side> {
+async function sideOf(database: PostgresDatabase, access: 'read' | 'write', context: Context): Promise<Side> {
   if (database.side === undefined)
     throw codedError(
       'STATE_ROLE',
@@ -69,9 +77,7 @@ async function sideOf(database: PostgresDatabase, access: 'read' | 'write', { re
       'Unset it, and set LOCKKEEPER_STATE to the text of preview.secret or production.secret, which state init wrote.',
     );
   if (database.side === 'production' && access === 'write' && (await isProductionExposed(database)))
-    reporter.note(
-      'STATE_SHARED: the preview role can reach production’s state. Take away its memberships and its SUPERUSER or BYPASSRLS, then run `lockkeeper state init` as the administrator.',
-    );
+    noteFor(context)('STATE_SHARED: the preview role can reach production’s state.', separateRolesStep);
   return database.side;
 }
 
@@ -117,7 +123,12 @@ export async function checkKeys(store: Writer, keys: Keys, access: 'read' | 'wri
   throw new LockkeeperError({
     code: 'KEY_CHANGED',
     message: `The key in LOCKKEEPER_STATE or LOCKKEEPER_STATE_KEY is not the key of this state, which was written with ${use} key ${recorded[use]}, not ${keys[use].id}. Nothing was changed.`,
-    hint: 'Use the latest value for this database and role. If that key is lost, run `lockkeeper state keys reset` to see how to continue without it.',
+    ...advised('Use the latest value for this database and role.', {
+      verb: 'keys',
+      name: 'reset',
+      when: 'If that key is lost',
+      to: 'see how to continue without it',
+    }),
     details: { key: use, needed: recorded[use], current: keys[use].id },
   });
 }

@@ -1,4 +1,5 @@
 /** Keeps a command to the environments of the database role that it uses (P16). */
+import { advised, type Step } from '../../../../../shared/errors/advice.ts';
 import type { Problem } from '../../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../../shared/model/config/policy.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
@@ -33,6 +34,6 @@ export const accessOf = (intent: string): EnvironmentUse['access'] =>
 export async function sharedRoleWarnings({ runner, store }: Session, place: Place): Promise<Problem[]> {
   if (!runner || store.table.otherSide || !isProtected(await policyAt(place), place.environment)) return [];
   const message = `${place.environment} shares its database role and key with previews, so a pull request’s job can read and change its state.`;
-  const hint = 'Give it its own: run `lockkeeper state init` with the URL of the database’s administrator.';
-  return [{ code: 'STATE_SHARED', message, hint }];
+  const step: Step = { verb: 'state-init', to: 'give it its own', how: 'with the URL of the database’s administrator' };
+  return [{ code: 'STATE_SHARED', message, ...advised(step) }];
 }

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
+import { anyReader } from '../../../../../shared/advice/reader.ts';
+import { say } from '../../../../../shared/advice/sentences.ts';
 import { checkScopeHistory } from '../../../../../shared/lifecycle/prepare/check-commit.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
@@ -27,6 +29,7 @@ const progress = { show: () => undefined, clear: () => undefined };
 const context: Context = {
   cwd: tmpdir(),
   environment: { LOCKKEEPER_STATE_KEY: 'k'.repeat(32), OTHER: 'visible' },
+  reader: anyReader,
   reporter: { note: () => undefined, progress },
   redactor: createRedactor(),
   signal: new AbortController().signal,
@@ -140,7 +143,9 @@ test.each([
   const sessions = { current: () => ({ store: next.store, holds: true, since: 0, runner }) };
   const notes: string[] = [];
   const polling = { progress, signal: stop.signal };
-  const takeover = takeOverScope(sessions, { ...place, intent }, polling, (text) => notes.push(text));
+  const takeover = takeOverScope(sessions, { ...place, intent }, polling, (...advice) =>
+    notes.push(say(anyReader, ...advice)),
+  );
   await expect(takeover).rejects.toThrow('interrupted');
   expect(notes).toEqual([expect.stringContaining(`(${word} of c1) has stopped. ${action} that run first.`)]);
   expect((await readRun(table, id))?.progress.stopping?.cause).toBe(action === 'Cancelling' ? 'cancelled' : undefined);

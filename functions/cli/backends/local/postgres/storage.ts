@@ -77,7 +77,10 @@ export function createPostgresStorage(url: string, options: StorageOptions, cont
 }
 
 function withRunnerHint(error: Interrupted): Interrupted {
-  if (error.hint !== undefined || error.run === undefined) return error;
-  const hint = `The next command for this scope and environment finishes or cancels the run, on any machine. To abandon it now, run \`lockkeeper run cancel ${error.run.slice(0, 12)}\`.`;
-  return new Interrupted(error.run, hint);
+  if (error.advice.length > 0 || error.run === undefined) return error;
+  return new Interrupted(
+    error.run,
+    'The next command for this scope and environment finishes or cancels the run, on any machine.',
+    { verb: 'cancel', run: error.run, to: 'abandon it now' },
+  );
 }

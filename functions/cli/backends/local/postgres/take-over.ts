@@ -11,6 +11,7 @@ import { readCurrentReport } from '../../../../../shared/store/runs/reports.ts';
 import { readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { readShownOutputs } from '../../../../../shared/store/runs/shown-output.ts';
 import { throwIfInterrupted } from '../../../model/interrupted.ts';
+import type { Note } from '../../../model/note.ts';
 import type { Place, RecoverableSession, Store } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, isSamePlace, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
 import { attendedUntil } from './run-claim.ts';
@@ -39,7 +40,7 @@ export async function takeOverScope(
   sessions: RecoverableSession,
   next: Takeover,
   polling: PollOptions,
-  note: (text: string) => void,
+  note: Note,
 ): Promise<void> {
   const open = await sessions.current().store.table.list({ index: 'due', partition: 'open' });
   const listed = open.filter((item) => !isDamagedRun(item));
@@ -63,7 +64,7 @@ export async function takeOverScope(
   for (const run of abandoned) await sessions.current().runner?.serve(run);
   for (const { id } of abandoned) {
     const run = await pollRun(sessions, id, unlimited);
-    if (run.outcome === 'failed') for (const text of await failureNotes(sessions.current().store, run)) note(text);
+    if (run.outcome === 'failed') await noteFailure(sessions.current().store, run, note);
   }
 }
 
@@ -76,13 +77,16 @@ async function isCheckOfOtherJob(sessions: RecoverableSession, run: Run, next: T
 }
 
 /** The run's own job is gone, so this job's log gets the output that the policy shows. An unreadable report stops nothing. */
-async function failureNotes(store: Store, run: Run): Promise<string[]> {
+async function noteFailure(store: Store, run: Run, note: Note): Promise<void> {
   const report = await readCurrentReport(store, run).catch(() => undefined);
   const outputs = report ? await readShownOutputs(store, report).catch(() => []) : [];
   const line = report?.lines.find(({ problem }) => problem?.code === 'COMMAND_FAILED');
-  const why = line ? ` The command of line ${line.id} did not succeed, so the next apply runs it again.` : '';
-  const advice = `To see why and what it rolled back, run \`lockkeeper run receipt ${run.id.slice(0, 12)}\`.`;
-  return [...outputs.map((end) => outputText(end)), `That run failed. ${advice}${run.kind === 'apply' ? why : ''}`];
+  for (const end of outputs) note(outputText(end));
+  note(
+    'That run failed.',
+    line && run.kind === 'apply' && `The command of line ${line.id} did not succeed, so the next apply runs it again.`,
+    { verb: 'receipt', run: run.id, to: 'see why and what it rolled back' },
+  );
 }
 
 /** Returns the run once its claim has expired. Undefined if it pauses or ends, or if its runner need not be waited for. */

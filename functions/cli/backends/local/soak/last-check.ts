@@ -1,11 +1,13 @@
 /** On PostgreSQL no timer ends a soak, so a job that comes after the soak time runs its last check (P15). */
 
 import { setTimeout } from 'node:timers/promises';
+import { advised } from '../../../../../shared/errors/advice.ts';
 import type { Problem } from '../../../../../shared/errors/error.ts';
 import { advanceStage } from '../../../../../shared/lifecycle/promotion/advance.ts';
 import { type Candidate, isHeld, nextStepAt } from '../../../../../shared/model/promotion/promotion.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { runScope } from '../../../../../shared/model/run/run-scope.ts';
+import { stepScope } from '../../../../../shared/model/run/run-steps.ts';
 import { isLive, readIntactLease } from '../../../../../shared/store/lease/lease.ts';
 import { readStage, type StageAddress, type StageTarget } from '../../../../../shared/store/promotion/stage.ts';
 import { readIntactRun } from '../../../../../shared/store/runs/run-store.ts';
@@ -88,6 +90,6 @@ async function stoppedHolder(store: Store, check: Run): Promise<Problem | undefi
   return {
     code: 'PROMOTION_PENDING',
     message: `The last check in ${check.environment} waits for run ${shortId(holder)}, whose runner has stopped.`,
-    hint: `Run \`lockkeeper run retry ${shortId(holder)}\` in a job of ${check.environment}.`,
+    ...advised({ verb: 'retry', run: holder.id, scope: stepScope(check), to: 'finish it' }),
   };
 }

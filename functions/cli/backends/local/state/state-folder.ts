@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { advised } from '../../../../../shared/errors/advice.ts';
 import { codes } from '../../../../../shared/errors/codes.ts';
 import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
@@ -24,7 +25,7 @@ export function createStateFolder(cwd: string, stateDir: string, sim: boolean): 
 export function stateFolderError(folder: string, cause: unknown): LockkeeperError {
   const fault = diskFault(cause);
   const message = `Cannot use the state folder ${folder}: ${fault ? `${fault}.` : (cause as Error).message}`;
-  const problem = { code: 'STATE_FOLDER', message, ...(fault && { hint: codes.WRITE_FAILED.hint }) } as const;
+  const problem = { code: 'STATE_FOLDER', message, ...(fault && advised(...codes.WRITE_FAILED.advice)) } as const;
   return new LockkeeperError(problem, { cause });
 }
 

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { problemSentences } from '../../../../../shared/advice/problem.ts';
+import { anyReader } from '../../../../../shared/advice/reader.ts';
 import { problemOf } from '../../../../../shared/errors/error.ts';
 import { fakeNetwork } from '../../../../../test/support/network/fake-network.ts';
 import { networkOf, policyWith, type RunFacts, runOf } from './network.fixture.ts';
@@ -15,7 +17,7 @@ function setUp(files: Record<string, string> = policyWith({ production: [vault] 
       .fetchFor(runOf(run))(url)
       .then(
         () => 'sent',
-        (error: unknown) => `${problemOf(error).message} ${problemOf(error).hint}`,
+        (error: unknown) => problemSentences(problemOf(error), anyReader),
       );
   return { wire, call, files };
 }

@@ -1,7 +1,7 @@
 /** Gives local and CI runs the private hosts of the default branch's policy. An installation has no such port. */
 
 import { isPermanent } from '../../../../../shared/errors/details.ts';
-import { codedError, LockkeeperError, problemOf } from '../../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, problemOf, withAdvice } from '../../../../../shared/errors/error.ts';
 import { PrivateAddressError } from '../../../../../shared/http/address-refusals.ts';
 import type { Transport } from '../../../../../shared/http/checked-fetch.ts';
 import type { Fetch } from '../../../../../shared/http/exchange.ts';
@@ -56,7 +56,7 @@ export function localNetwork(ports: NetworkPorts, transport: Transport): LocalNe
           () => entryHint(run.environment, url, error.addresses),
           (cause: unknown) => `Private hosts need a readable policy. Fix this first: ${problemOf(cause).message}`,
         );
-        throw new LockkeeperError({ ...error.problem, hint });
+        throw new LockkeeperError(withAdvice(error.problem, hint));
       });
     };
   return { fetchFor, listedHost };
@@ -77,7 +77,7 @@ async function openHost(
 ): Promise<Fetch> {
   const withheld = await withheldHosts(ports, policy, run);
   if (withheld)
-    throw codedError('POLICY_DENIED', `The private host ${quoted(entry.host)} ${withheld.why}.`, withheld.hint);
+    throw codedError('POLICY_DENIED', `The private host ${quoted(entry.host)} ${withheld.why}.`, ...withheld.advice);
   return fetchOfHost(ports, transport, run.repository, run.environment, entry);
 }
 

@@ -1,3 +1,4 @@
+import { advised } from '../../../../../shared/errors/advice.ts';
 import { hasCode, LockkeeperError, problemOf } from '../../../../../shared/errors/error.ts';
 import { statusOf } from '../../../../../shared/platform/aws/aws-errors.ts';
 import type { Roles } from '../../../../../shared/ports/roles.ts';
@@ -18,8 +19,8 @@ const unlessUnreachable =
     const { cause } = error as Error;
     if (!hasCode(error, 'STORE_UNREACHABLE') || statusOf(cause) !== undefined) throw error;
     const message = `The role ${role} cannot be assumed, because AWS STS did not answer: ${problemOf(cause).message}`;
-    const hint = 'Check the network, AWS_REGION and AWS_ENDPOINT_URL, then run `lockkeeper run retry`.';
-    throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
+    const advice = advised({ verb: 'retry', first: 'check the network, AWS_REGION and AWS_ENDPOINT_URL' });
+    throw new LockkeeperError({ code: 'ROLE_REFUSED', message, ...advice }, { cause });
   };
 
 /** @throws LockkeeperError ROLE_REFUSED if the caller has no AWS credentials or no region. */
@@ -32,11 +33,10 @@ async function rolesOfCaller(environment: Context['environment'], role: string):
   const client = sts(withCredentials(environment, callerCredentials(environment)));
   await Promise.all([client.config.region(), client.config.credentials()]).catch((cause: unknown) => {
     const message = `Assuming the role ${role} needs your AWS credentials and a region.`;
-    const hint = 'Sign in to AWS and set AWS_PROFILE or AWS_REGION, then run `lockkeeper run retry`.';
-    throw new LockkeeperError({ code: 'ROLE_REFUSED', message, hint }, { cause });
+    const advice = advised({ verb: 'retry', first: 'sign in to AWS and set AWS_PROFILE or AWS_REGION' });
+    throw new LockkeeperError({ code: 'ROLE_REFUSED', message, ...advice }, { cause });
   });
-  const untrusted = 'Add your own AWS principal to the role’s trust policy, then run `lockkeeper run retry`.';
-  return assumedRoles(client, untrusted);
+  return assumedRoles(client, { verb: 'retry', first: 'add your own AWS principal to the role’s trust policy' });
 }
 
 /** `--sim` asks no STS. */
