@@ -202,7 +202,7 @@ export const runEvents = {
     .describe('Scans have failed as often in a row as `drift.notify_after_failures` says.'),
   'notification.test': z
     .object({ id: ofRun.id, repository: ofRun.repository })
-    .describe('Somebody ran `lockkeeper doctor --send-test`.'),
+    .describe('Somebody ran the `doctor` command with `--send-test`.'),
 };
 
 export type BusEventType = keyof typeof busEvents;

@@ -6,7 +6,7 @@ import type { LineCommandRequest } from './line-command.ts';
 
 /** The part of a comment that its event stores. With no field, it is a bare `retry`. */
 export type CommentCommand = Omit<InboundEventOf<'issue_comment'>['comment'], 'pullRequest' | 'id'>;
-/** `/lockkeeper withdraw|cancel|undo|retry`. */
+/** A `withdraw`, `cancel`, `undo` or `retry` comment. */
 export type RunComment = NonNullable<CommentCommand['runCommand']>;
 export type Unclear = NonNullable<CommentCommand['unclear']>;
 

@@ -1,4 +1,4 @@
-/** Reads the flags of `/lockkeeper plan`, `apply` and `rollback`. */
+/** Reads the flags of `plan`, `apply` and `rollback` comments. */
 
 import type { InboundEventOf } from './inbound-event.ts';
 import { parseRollbackFlags } from './rollback-command.ts';

@@ -5,7 +5,7 @@ export const variableNamePattern = /^[A-Za-z_][A-Za-z0-9_]{0,127}$/;
 export const outputReferencePattern = /^[\w-]{1,128}\.[\w.-]{1,128}$/;
 export const maxExecVariables = 50;
 
-/** What `lockkeeper exec` asks for. It holds no secret. */
+/** What the `exec` command asks for. It holds no secret. */
 export const execRequest = z.strictObject({
   variables: z
     .array(

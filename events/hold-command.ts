@@ -28,7 +28,7 @@ export const holdAnswer = z.object({
       missing: z.int(),
     }),
   ),
-  /** Plain sentences that may hold user input, and commands that still lack flags such as `--installation`. */
+  /** Plain sentences that may hold user input, and complete commands. */
   texts: z.array(z.string()),
 });
 export type HoldAnswer = z.infer<typeof holdAnswer>;

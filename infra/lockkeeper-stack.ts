@@ -25,7 +25,7 @@ export class LockkeeperStack extends Stack {
 
 /** Webhooks from unlisted repositories are rejected, so an empty list allows none. */
 function allowList(stack: Stack, { repositories = '', console: hasConsole = false }: LockkeeperStackProps): string {
-  // `lockkeeper aws setup` renames the CloudFormation stack and its secrets, so this is the room under any name.
+  // The `aws setup` command renames the CloudFormation stack and its secrets, so this is the room under any name.
   const maxLength = allowListRoom('', '', hasConsole);
   const parameter = new CfnParameter(stack, 'Repositories', {
     type: 'String',

@@ -1,7 +1,16 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
 import { decideRequest, outputsRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
-import { codedError, type LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
+import { hintOf } from '../../shared/advice/problem.ts';
+import { readerAt } from '../../shared/advice/reader.ts';
+import {
+  codedError,
+  hasOwnAdvice,
+  type LockkeeperError,
+  ownAdviceOf,
+  problemOf,
+  usageError,
+} from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
@@ -36,12 +45,17 @@ export async function handleRequest(ports: CliApiPorts, event: CliApiEvent): Pro
     ports.log.info('CLI request accepted', fields);
     return json(200, result);
   } catch (error) {
-    const { code, message, hint } = problemOf(error);
+    const cause = problemOf(error);
+    const { code, message } = cause;
     if (code === 'INTERNAL') throw error;
+    // Released CLIs read only `hint`. Only the CLI knows the installation's name, so it spells the steps if it can.
     const problem = {
       code,
-      message: ports.redactor.mask(message),
-      ...(hint !== undefined && { hint: ports.redactor.mask(hint) }),
+      ...ports.redactor.maskJson({
+        message,
+        ...(hasOwnAdvice(cause) && { hint: hintOf(cause, readerAt(ports, 'terminal')) }),
+        ...(cause.next && { advice: ownAdviceOf(cause) }),
+      }),
     };
     ports.log.warn('CLI request refused', { ...fields, code, reason: problem.message });
     return json(isTransientProblem(problem) ? 503 : caller ? 400 : 403, { problem });
@@ -78,10 +92,10 @@ function parseBody<T>(schema: z.ZodType<T>, { body = '', isBase64Encoded }: CliA
 }
 
 const invalid = (reason: string): LockkeeperError =>
-  usageError(
-    `The installation rejected the request: ${reason}.`,
-    'Check the arguments. Run `lockkeeper doctor --installation <name>` to compare the CLI and installation versions.',
-  );
+  usageError(`The installation rejected the request: ${reason}.`, 'Check the arguments.', {
+    verb: 'doctor',
+    to: 'compare the CLI and installation versions',
+  });
 
 const json = (statusCode: number, body: object): CliApiResponse => ({
   statusCode,

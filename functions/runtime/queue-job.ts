@@ -1,6 +1,7 @@
 import { BatchProcessor, EventType, processPartialResponse } from '@aws-lambda-powertools/batch';
 import type { Context, SQSBatchResponse, SQSEvent, SQSRecord } from 'aws-lambda';
 import type { z } from 'zod';
+import { hintOf } from '../../shared/advice/problem.ts';
 import { problemOf } from '../../shared/errors/error.ts';
 import { RetryLater } from '../../shared/errors/retry-later.ts';
 import type { Log } from '../../shared/ports/log.ts';
@@ -107,7 +108,7 @@ function errorFields(error: unknown, ports: LoggingPorts | undefined): Record<st
           message: error.message,
           hint: undefined,
         }
-      : problemOf(error);
+      : { ...problemOf(error), hint: hintOf(problemOf(error)) };
   return { code, why: ports?.redactor.mask(message) ?? message, hint };
 }
 

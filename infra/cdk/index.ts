@@ -22,7 +22,7 @@ export interface LockkeeperProps {
   readonly adapters?: string;
   /** Runs the jobs of stacks and commands in a VPC. */
   readonly toolJobs?: ToolJobNetwork;
-  /** Serves the web console, where users sign in with GitHub. Afterwards, `lockkeeper aws setup` connects it to the App. */
+  /** Serves the web console, where users sign in with GitHub. Afterwards, the `aws setup` command connects it to the App. */
   readonly console?: boolean;
   /** GitHub Enterprise URL, such as `https://github.example.com`. Defaults to github.com. */
   readonly githubUrl?: string;
@@ -75,7 +75,7 @@ export class Lockkeeper extends Construct {
 }
 
 /**
- * A CloudFormation stack with the same logical ids as `lockkeeper aws setup` and `npx cdk deploy`, so it can take over an
+ * A CloudFormation stack with the same logical ids as the `aws setup` command and `npx cdk deploy`, so it can take over an
  * installation of the same name.
  */
 export class LockkeeperStack extends Stack {

@@ -93,7 +93,7 @@ export function addInstallation(scope: Construct, props: InstallationProps): Ins
     SlackInteractionsUrl: api.urls.slack,
     CliApiUrl: api.urls.cli,
     ApiId: api.apiId,
-    // Tells `lockkeeper state copy` that the functions obey its marks.
+    // Tells the `state copy` command that the functions obey its marks.
     MoveMarkFormat: '1',
     TableName: table.table.tableName,
     BucketName: bucket.bucket.bucketName,

@@ -1,4 +1,4 @@
-/** What the CDK app and `lockkeeper aws setup` must agree on. This file does not import the CDK. */
+/** What the CDK app and the `aws setup` command must agree on. This file does not import the CDK. */
 import { usageError } from '../../shared/errors/error.ts';
 
 const repository = '([\\w.-]+/([\\w.-]+|\\*)|\\d+|\\*)';
@@ -51,7 +51,7 @@ export function checkAllowListFits(
   );
 }
 
-/** A template and its file list, with which `lockkeeper aws setup` deploys without the CDK. */
+/** A template and its file list, with which the `aws setup` command deploys without the CDK. */
 export interface SetupPackage {
   readonly template: {
     readonly Resources: Readonly<
@@ -68,12 +68,12 @@ export interface SetupPackages extends SetupPackage {
   readonly withConsole: SetupPackage;
 }
 
-/** Values in the packaged template that `lockkeeper aws setup` replaces. */
+/** Values in the packaged template that the `aws setup` command replaces. */
 export const placeholders = {
   secretsPrefix: '__SECRETS_PREFIX__',
   githubApiUrl: '__GITHUB_API_URL__',
   codeBucket: 'lockkeeper-code-bucket-placeholder',
 };
 
-/** Lets `lockkeeper aws setup` recognize its own CloudFormation stack after a failed creation. */
+/** Lets the `aws setup` command recognize its own CloudFormation stack after a failed creation. */
 export const setupDescription = 'Lockkeeper: release control plane, deployed by lockkeeper aws setup';

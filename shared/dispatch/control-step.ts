@@ -1,5 +1,7 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { ControlMessage } from '../../events/control-message.ts';
+import { readerAt } from '../advice/reader.ts';
+import { say } from '../advice/sentences.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater, StillWorking } from '../errors/retry-later.ts';
@@ -16,7 +18,7 @@ import { completeAllTasks, completeObsoleteTasks } from '../lifecycle/control/ta
 import { advanceStage } from '../lifecycle/promotion/advance.ts';
 import { isIdle } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
-import { damagedRunHint, isDamagedRun, parseRun, runIdOfItem } from '../model/run/run-codec.ts';
+import { damagedRunAdvice, isDamagedRun, parseRun, runIdOfItem } from '../model/run/run-codec.ts';
 import { present } from '../ports/condition.ts';
 import { type Item, ResponseLost } from '../ports/table.ts';
 import { publishDamagedRun } from '../reporting/publish/damaged-run.ts';
@@ -90,7 +92,7 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
 async function setAside(ports: Ports, item: Item, task: StateMachineTask | undefined): Promise<void> {
   const id = runIdOfItem(item);
   const key = runKey(id);
-  const why = `Item ${key.pk} ${key.sk} is damaged. ${damagedRunHint}`;
+  const why = `Item ${key.pk} ${key.sk} is damaged. ${say(readerAt(ports, 'terminal'), ...damagedRunAdvice)}`;
   ports.log.error('a damaged run was set aside', { run: id, code: 'RECEIPT_CORRUPT', why });
   if (task) await ports.machine.succeed(task.token, { next: 'done' });
   if (await publishDamagedRun(ports, item)) await write(ports, key, { remove: ['since'] }, present);

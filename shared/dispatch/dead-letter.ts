@@ -1,6 +1,9 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { ControlMessage } from '../../events/control-message.ts';
 import type { LineMessage } from '../../events/line-message.ts';
+import { spellProblem } from '../advice/problem.ts';
+import { readerAt } from '../advice/reader.ts';
+import { advised } from '../errors/advice.ts';
 import type { Problem } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { storeCommandResult } from '../intake/cli/command-step.ts';
@@ -44,7 +47,7 @@ const commandGivenUp: Problem = {
   code: 'INTERRUPTED',
   message:
     'The installation gave up on the command after repeated failures, such as a GitHub outage. It may have had no effect.',
-  hint: 'Check `lockkeeper status`, then run the command again.',
+  ...advised({ verb: 'status', to: 'see whether it took effect', note: 'If not, repeat the command.' }),
 };
 
 /** How long a line rests before it is tried again beside a tool job that may be running, in seconds. */
@@ -125,7 +128,10 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
     });
   // The line also polls its tool job.
   if (message.format === controlFormat.toolEnded) return ports.log.error('tool job completion was dead-lettered');
-  if (isCommandId(message.run)) return storeCommandResult(ports, message.run, 'died', { problem: commandGivenUp });
+  if (isCommandId(message.run))
+    return storeCommandResult(ports, message.run, 'died', {
+      problem: spellProblem(commandGivenUp, readerAt(ports, 'terminal')),
+    });
   if (isClickId(message.run)) return handleDeadClick(ports, message.run);
   if (isConsoleRequestId(message.run)) return giveUpConsoleRequest(ports, message.run);
   const item = await ports.table.get(runKey(message.run));

@@ -19,9 +19,7 @@ export function failedStatus(run: Run): LineStatus {
 
 /** The result of a job that threw or crashed. A failed redeploy triggers no rollback (P8). */
 export const failedResult = (run: Run, { spec }: RunLine, problem: Problem): LineResult =>
-  spec.redeploy
-    ? redeployFailed(spec, problem.message)
-    : { changes: [], outputs: {}, status: failedStatus(run), problem };
+  spec.redeploy ? redeployFailed(spec, problem) : { changes: [], outputs: {}, status: failedStatus(run), problem };
 
 /** A failed or blocked line stops an apply: running lines finish, then the run rolls back. */
 const stopsTheRun = (run: Run, result: LineResult): boolean =>

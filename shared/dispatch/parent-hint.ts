@@ -1,7 +1,8 @@
 /** Advice for a line whose project, site or other parent may have been deleted. */
 
+import type { AdviceParts, Step } from '../errors/advice.ts';
 import { requestOf } from '../errors/details.ts';
-import type { Problem } from '../errors/error.ts';
+import { type Problem, withAdvice } from '../errors/error.ts';
 import { type Entry, isIntent } from '../model/ledger/entry.ts';
 import { isRollingBack } from '../model/phase/phase.ts';
 import { hasPurpose, purposeIf } from '../model/run/purpose.ts';
@@ -9,10 +10,9 @@ import type { Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import type { LineResult, LineSpec } from '../model/run/run-line.ts';
 import { runScope } from '../model/run/run-scope.ts';
-import { scopeFlagsOf } from '../model/run/run-steps.ts';
+import { stepScope } from '../model/run/run-steps.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readLedgerLine } from '../store/ledger/ledger-line.ts';
-import { shellQuote } from '../text/shell-quote.ts';
 
 /** Responses that a deleted parent and a credential without access can both cause. */
 function mayBeGone(problem: Problem): boolean {
@@ -49,23 +49,33 @@ export async function withParentHint(
     return result;
   const entries = (await readLedgerLine(table, runScope(run), id))?.entries ?? [];
   if (entries.length === 0) return result;
-  if (!removing) return entries.every(isIntent) ? result : { ...result, problem: { ...problem, hint: declaredHint } };
+  if (!removing) return entries.every(isIntent) ? result : { ...result, problem: withAdvice(problem, declaredHint) };
   // `forget` takes the whole line or its orphans, so it is no help for other resources beside ones that are meant to stay.
   const isUnwanted = (entry: Entry): boolean =>
     run.kind === 'destroy' || entry.orphan === true || entry.run === (purposeIf(run, 'undo')?.run ?? run.id);
   const isWholeLine = entries.every(isUnwanted);
   if (!isWholeLine && (run.kind !== 'prune' || hasPurpose(run, 'undo'))) return result;
-  const forget = `lockkeeper resource forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
-  if (isBrokenRead(problem)) {
-    const hint = `Try again later. If the resource was deleted with its parent, run \`${forget}\`.`;
-    return { ...result, problem: { ...problem, hint } };
-  }
-  const unprotect =
-    requestOf(problem).status === 403
-      ? 'If the provider protects the resource, lift that protection and try again. '
-      : '';
-  const hint = hasMoved(problem)
-    ? `A removal uses the recorded address. If the resource has moved, delete it at the provider and run \`${forget}\`. Otherwise check the credential.`
-    : `${unprotect}If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
-  return { ...result, problem: { ...problem, hint } };
+  const forget: Step = { verb: 'forget', line: id, scope: stepScope(run), flags: { orphans: !isWholeLine } };
+  const again: Step = { verb: isRollingBack(run) ? 'undo' : 'retry', run: run.id };
+  return { ...result, problem: withAdvice(problem, ...removalAdvice(problem, again, forget)) };
+}
+
+function removalAdvice(problem: Problem, again: Step, forget: Step): AdviceParts {
+  if (isBrokenRead(problem))
+    return [
+      { ...again, when: 'When the provider has recovered' },
+      { ...forget, when: 'If the resource was deleted with its parent' },
+    ];
+  if (hasMoved(problem))
+    return [
+      'A removal uses the recorded address.',
+      { ...forget, when: 'If the resource has moved', first: 'delete it at the provider' },
+      { ...again, when: 'Otherwise', first: 'check the credential' },
+    ];
+  return [
+    requestOf(problem).status === 403 && 'If the provider protects the resource, lift that protection.',
+    'If the credential is wrong or lacks access, fix it.',
+    { ...again, to: 'try again' },
+    { ...forget, when: 'If the resource was deleted with its project or account' },
+  ];
 }

@@ -1,3 +1,4 @@
+import { advised } from '../errors/advice.ts';
 import { LockkeeperError, permanentError } from '../errors/error.ts';
 import { stillReachable } from '../intake/cli/retire.ts';
 import { findOnCodeHost } from '../intake/requests/find-repository.ts';
@@ -7,7 +8,7 @@ import type { CodeHost } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';
 
 /**
- * The ports for a run's control step. A run of `lockkeeper aws retire` needs no approval, so it checks again before each round that the repository
+ * The ports for a run's control step. A retirement needs no approval, so it checks again before each round that the repository
  * is still gone.
  * @throws LockkeeperError USAGE, which fails the run, if the repository is back.
  */
@@ -30,7 +31,12 @@ const emptyCodeHost: CodeHost = {
     throw new LockkeeperError({
       code: 'PLAN_MISSING',
       message: 'The repository was deleted.',
-      hint: `Destroy it with its own tool from a copy of the source, then run \`lockkeeper aws retire ${id} --forget\`.`,
+      ...advised({
+        verb: 'retire',
+        name: id,
+        flags: { forget: true },
+        first: 'destroy it with its own tool from a copy of the source',
+      }),
     });
   },
   pullRequest: nothing,

@@ -1,4 +1,5 @@
 import type { Code } from '../errors/codes.ts';
+import { withAdvice } from '../errors/error.ts';
 import type { LineResult, LineSpec } from '../model/run/run-line.ts';
 
 /** Failures that a difference between the real API and the simulated one can cause. */
@@ -22,6 +23,6 @@ const hint =
 export function withSimulatorHint({ adapter }: LineSpec, result: LineResult): LineResult {
   const { problem } = result;
   return problem && mismatches.has(problem.code) && (adapter === 'http' || adapter === 'manual')
-    ? { ...result, problem: { ...problem, hint } }
+    ? { ...result, problem: withAdvice(problem, hint) }
     : result;
 }

@@ -6,9 +6,11 @@ import { runLineJob } from '../engine/jobs/line-jobs.ts';
 import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-outputs.ts';
 import { emptyResult } from '../engine/values/job-outcomes.ts';
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
+import { advised } from '../errors/advice.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
 import { hasCode, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
+import { definedFields } from '../json/defined-fields.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import { isPlanning } from '../model/phase/phase.ts';
@@ -233,7 +235,7 @@ async function requeue(
   const overdue = overdueLine(line.spec.id, waitsFor, waited, outcome.busy);
   if (overdue)
     return finish(ports, run, line, {
-      result: { ...failedResult(run, line, overdue), ...(outcome.notes ? { notes: outcome.notes } : {}) },
+      result: { ...failedResult(run, line, overdue), ...definedFields({ notes: outcome.notes, next: outcome.next }) },
     });
   // Time lost to a busy provider does not count towards the shorter limit of a poll.
   const pollingSince = outcome.busy && line.pollingSince !== undefined ? now : outcome.pollingSince;
@@ -275,7 +277,7 @@ function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number)
   return {
     ...emptyResult,
     status: failedStatus(run),
-    problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper run retry` after the pause.' },
+    problem: { code: 'PROVIDER_AGAIN', message, ...advised({ verb: 'retry', run: run.id, when: 'After the pause' }) },
   };
 }
 

@@ -1,3 +1,4 @@
+import { advised } from '../errors/advice.ts';
 import type { Problem } from '../errors/error.ts';
 import { isPlainMap } from '../json/json-value.ts';
 import type { Params, Plan, PlanLine, PlanPath } from '../model/config/plan.ts';
@@ -137,7 +138,8 @@ function reportMissing(expansion: Expansion, name: string, path: PlanPath, openi
     const message = isOpInBlock
       ? `name the provider only: write \`recipe: ${providerOf(name)}\``
       : unknownRecipe(catalog, name);
-    return { code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf(path) };
+    const advice = advised(!isOpInBlock && { verb: 'list-recipes', to: 'list the built-in recipes' });
+    return { code: 'PARAM_INVALID', message: `${opening}${message}`, ...advice, at: plan.positionOf(path) };
   });
 }
 

@@ -50,5 +50,5 @@ export function unknownRecipe(catalog: RecipeCatalog, name: string): string {
   if (instead) return `there is no recipe ${quoted(name)}: ${instead}, or ${define}`;
   if (unsupportedRecipes.includes(provider))
     return `the recipe ${quoted(name)} is not supported in this version: ${define}`;
-  return `there is no recipe ${quoted(name)}${didYouMean(provider, builtinRecipes.keys())}: choose one from \`lockkeeper tools recipes\`, or ${define}`;
+  return `there is no recipe ${quoted(name)}${didYouMean(provider, builtinRecipes.keys())}: choose a built-in one, or ${define}`;
 }

@@ -5,7 +5,7 @@ import { exampleLine, exampleProviders, flowYaml } from './recipes/example.ts';
 import type { Recipe, RecipeOp, RecipeParam } from './recipes/schema.ts';
 import { expandTemplate } from './recipes/template.ts';
 
-/** One op of a recipe, for `lockkeeper tools recipes` and the reference page. */
+/** One op of a recipe, for the `tools recipes` command and the reference page. */
 export interface RecipeListing {
   readonly name: string;
   readonly kind: RecipeOp['kind'];

@@ -9,7 +9,9 @@ import { privateHostDenials, type Withheld } from './private-hosts.ts';
 
 const onInstallation: Withheld = {
   why: 'cannot be reached from an installation: `private_hosts` is for local and CI runs',
-  hint: 'Move the line to a plan that runs locally or in CI. If the host has a public address, list it in `http_hosts` instead.',
+  advice: [
+    'Move the line to a plan that runs locally or in CI. If the host has a public address, list it in `http_hosts` instead.',
+  ],
 };
 
 /** Everything that the policy denies to these lines. Runs, merge previews and `validate` all ask here, so they agree. */

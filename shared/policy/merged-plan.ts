@@ -1,10 +1,12 @@
 /** Only merged plans get the private hosts of a protected environment. */
+
 import { combinedError } from '../errors/details.ts';
 import { decodeText } from '../input/decode.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
+import { stepScope } from '../model/run/run-steps.ts';
 import { planFileAt } from '../plan/plan-path.ts';
 import { mainScope } from '../plan/scope.ts';
 import type { FileContent } from '../ports/code-host.ts';
@@ -27,19 +29,19 @@ export async function withheldHosts(ports: PlanPorts, policy: Policy, run: Run):
   const { isUnmerged, appliesReleased, intent } = traitsOf(run);
   const isFromLedger = intent === 'destroy' || intent === 'prune' || intent === 'recover';
   const rule = `is only for merged plans, because ${quoted(run.environment)} is protected`;
-  const hint = `Merge and push the change, then run the command on an up-to-date ${defaultBranch}.`;
+  const advice = [`Merge and push the change, then run the command on an up-to-date ${defaultBranch}.`];
   // mutation-point: private-hosts.default-scope
   if (isUnmerged || run.scope !== mainScope)
     return {
       why: `${rule}, and this run is not on ${defaultBranch}`,
-      hint: isFromLedger
-        ? 'Remove the resource at the server, then run `lockkeeper resource forget` for its line.'
-        : hint,
+      advice: isFromLedger
+        ? [{ verb: 'forget', scope: stepScope(run), first: 'remove the resource at the server' }]
+        : advice,
     };
   // The ledger and earlier releases have only what the default branch's scope has applied.
   // mutation-point: private-hosts.merged-file
   if (isFromLedger || appliesReleased || (await isMerged(ports, run))) return undefined;
-  return { why: `${rule}, and this version of ${run.plan.path} is not on ${defaultBranch}`, hint };
+  return { why: `${rule}, and this version of ${run.plan.path} is not on ${defaultBranch}`, advice };
 }
 
 /** A local run reads the plan file on disk, and flags can name any branch and commit, so the file's text decides. */

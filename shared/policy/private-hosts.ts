@@ -1,4 +1,5 @@
 /** Queries of an environment's `private_hosts`. */
+import { type Advice, advised } from '../errors/advice.ts';
 import type { CodedProblem } from '../errors/error.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
 import type { EnvironmentPolicy, Policy } from '../model/config/policy.ts';
@@ -38,7 +39,7 @@ export const privateHostDeferral = 'it calls a private host of a protected envir
 /** Why a run gets none of its environment's private hosts. `why` follows the host's name. */
 export interface Withheld {
   readonly why: string;
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 /** A denial for each line that calls a private host. */
@@ -46,11 +47,11 @@ export const privateHostDenials = (
   policy: Policy,
   environment: string,
   lines: readonly ActiveLine[],
-  { why, hint }: Withheld,
+  { why, advice }: Withheld,
 ): CodedProblem<'POLICY_DENIED'>[] =>
   lines.flatMap((line) => {
     const called = privateHostCalled(policy, environment, line);
     if (!called) return [];
     const message = `line ${quoted(line.id)}: the private host ${quoted(called.host)} ${why}`;
-    return { code: 'POLICY_DENIED', message, hint, details: { line: line.id, environment } };
+    return { code: 'POLICY_DENIED', message, ...advised(...advice), details: { line: line.id, environment } };
   });

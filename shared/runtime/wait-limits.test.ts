@@ -5,6 +5,7 @@ import { configureApprovers, runAwaitingApproval, wake, writeDecision } from '..
 import { deliverUntil } from '../../test/support/harness/deliver-until.ts';
 import { createHarness, type Harness, scopeOf } from '../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../test/support/harness/stacks.ts';
+import { offering } from '../engine/tests/steps.fixture.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import { grantLease } from '../store/lease/lease.ts';
 
@@ -13,7 +14,7 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 const timedOut = (text: string) => ({
   code: 'WAIT_TIMEOUT',
   message: expect.stringContaining(text),
-  hint: expect.stringContaining('lockkeeper run retry'),
+  next: offering({ verb: 'retry' }),
 });
 
 function rateLimitForEver(harness: Harness): void {

@@ -2,6 +2,7 @@
  * Deadlines for jobs that requeue themselves and have no shorter limit of their own. Lambda's recursive loop detection is off for the
  * queue functions, so nothing else ends such a chain. docs/reference/limits.md#aws-limits lists every self-requeue.
  */
+import { advised } from '../errors/advice.ts';
 import { type Problem, permanentError } from '../errors/error.ts';
 import { isoTime } from '../time/timestamps.ts';
 
@@ -29,7 +30,7 @@ export function overdueLine(
   return {
     code: 'WAIT_TIMEOUT',
     message: `Line ${line} waited more than ${text}.${lastAnswer ? ` Last response: ${lastAnswer}` : ''}`,
-    hint: `Check ${check}, then run \`lockkeeper run retry\`.`,
+    ...advised({ verb: 'retry', first: `check ${check}` }),
   };
 }
 
@@ -41,7 +42,10 @@ export function limitLeaseWait(run: string, holder: string, waitedMs: number): v
   throw permanentError({
     code: 'LOCK_HELD',
     message: `The run waited more than ${LEASE_WAIT_HOURS} hours for the lease, which run ${holder} holds.`,
-    hint: `Check \`lockkeeper run log ${holder}\`, then run \`lockkeeper run retry ${run}\`.`,
+    ...advised(
+      { verb: 'log', run: holder, to: 'see what that run is doing' },
+      { verb: 'retry', run, when: 'Once it has ended' },
+    ),
   });
 }
 
@@ -57,6 +61,6 @@ export function limitHostWait(run: string, deadline: number, now: number): void 
   throw permanentError({
     code: 'WAIT_TIMEOUT',
     message: `GitHub was still unreachable at ${isoTime(deadline)}, so the run stopped waiting.`,
-    hint: `When GitHub responds again, run \`lockkeeper run retry ${run}\`.`,
+    ...advised({ verb: 'retry', run, when: 'When GitHub responds again' }),
   });
 }

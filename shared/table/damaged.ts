@@ -1,3 +1,4 @@
+import { type Advice, advised } from '../errors/advice.ts';
 import { hasCode, LockkeeperError, type Problem } from '../errors/error.ts';
 import { absent, type Condition, equal, present } from '../ports/condition.ts';
 import type { Item } from '../ports/table.ts';
@@ -13,7 +14,7 @@ export function rejectNewerFormat(what: string, format: unknown, newest: number)
  * Throws for an unreadable item, so that it is never mistaken for a missing one.
  * @param what names the item in the error.
  * @param newest the newest supported format. An item without `format` has format 1.
- * @param hint the way out, if it is not `recover`.
+ * @param advice the way out, if it is not `recover`.
  * @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for an invalid item.
  */
 export function assertReadableItem(
@@ -21,20 +22,20 @@ export function assertReadableItem(
   what: string,
   newest: number,
   isValid: (item: Item) => boolean,
-  hint?: string,
+  advice?: Advice,
 ): void {
   const format = item['format'] ?? 1;
   if (typeof format === 'number') rejectNewerFormat(what, format, newest);
   if (typeof format !== 'number' || format < 1 || !isValid(item)) {
     const [, scope] = /^SCOPE#(.*)/s.exec(item.pk) ?? [];
-    throw new LockkeeperError({ ...damagedProblem(what, hint), ...(scope !== undefined && { details: { scope } }) });
+    throw new LockkeeperError({ ...damagedProblem(what, advice), ...(scope !== undefined && { details: { scope } }) });
   }
 }
 
-export const damagedProblem = (what: string, hint?: string): Problem & { readonly details?: never } => ({
+export const damagedProblem = (what: string, advice: Advice = []): Problem & { readonly details?: never } => ({
   code: 'RECEIPT_CORRUPT',
   message: `${what} is damaged: required fields are missing or invalid.`,
-  ...(hint !== undefined && { hint }),
+  ...advised(...advice),
 });
 
 /** For a reader that can do without a damaged item. An item of a newer format still throws. */

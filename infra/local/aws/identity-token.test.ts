@@ -48,7 +48,10 @@ test('a caller without a session is the account’s root user', async () => {
 test('an account without outbound federation is told how to enable it', async () => {
   const { client } = await serve();
   await expect(assumedRoles(client).federate(role, 'run', ['azure'])).rejects.toMatchObject({
-    problem: { code: 'ROLE_REFUSED', hint: expect.stringMatching(/enable-outbound.* account 000000000000/) },
+    problem: {
+      code: 'ROLE_REFUSED',
+      next: [{ verb: 'retry', first: expect.stringMatching(/enable-outbound.* account 000000000000/) }],
+    },
   });
 });
 

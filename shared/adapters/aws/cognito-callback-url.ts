@@ -99,7 +99,7 @@ const removal = (entry: ClientUrl, call: OpCall): DocumentEdit<AppClient> => ({
       throw codedError(
         'PROVIDER_INVALID',
         `${entry.url} is the default redirect URL of app client ${entry.client}, so Cognito cannot remove it.`,
-        'Choose another default in Cognito, then run again.',
+        { verb: 'retry', first: 'choose another default in Cognito' },
       );
     const rest = urlsOf(client, entry).filter((url) => url !== entry.url);
     return writeClient(call, { ...client, [lists[entry.type]]: rest });

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hasCode, LockkeeperError, problemOf } from '../../errors/error.ts';
+import { hasCode, LockkeeperError, problemOf, withAdvice } from '../../errors/error.ts';
 import type { ProviderRequest } from '../../http/request.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
@@ -53,5 +53,5 @@ export const namedBy = <T>(keys: string, read: Promise<T>): Promise<T> =>
   read.catch((thrown: unknown) => {
     if (!hasCode(thrown, 'PROVIDER_NOT_FOUND')) throw thrown;
     const hint = `Check the line’s ${keys}, and the provider’s \`account\` and \`region\`.`;
-    throw new LockkeeperError({ ...problemOf(thrown), hint });
+    throw new LockkeeperError(withAdvice(problemOf(thrown), hint));
   });

@@ -118,7 +118,7 @@ function findRule(rules: readonly CorsRule[], { bucket, name }: RuleAddress): Co
   const found = rules.filter(({ ID }) => ID === name);
   if (found.length < 2) return found[0];
   const message = `Bucket ${bucket} has ${found.length} CORS rules with the ID ${name}.`;
-  throw codedError('PROVIDER_CONFLICT', message, 'Give each rule its own ID in S3, then run again.');
+  throw codedError('PROVIDER_CONFLICT', message, { verb: 'retry', first: 'give each rule its own ID in S3' });
 }
 
 const addressOf = (params: ResolvedParams): RuleAddress => ({

@@ -32,7 +32,7 @@ export async function editDocument<Document>(
       throw codedError(
         'PROVIDER_CONFLICT',
         `AWS does not show the change to ${edit.label} after ${maxWrites} writes.`,
-        'Check whether another tool manages the same list, then run again.',
+        { verb: 'retry', first: 'check whether another tool manages the same list' },
       );
     document = (await tryWrite(edit, document)) ? await readBack(edit, call) : await edit.read();
   }

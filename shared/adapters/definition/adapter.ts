@@ -10,8 +10,8 @@ export interface Adapter {
   readonly ops: readonly (readonly [op: Op, summary: string])[];
   /** The published description that tests compare its traffic with, if any. */
   readonly validatedAgainst?: string;
-  /** The vendor's plan and the token's scope that a CI job needs. `lockkeeper state init` prints it. */
+  /** The vendor's plan and the token's scope that a CI job needs. The `state init` command prints it. */
   readonly requirements?: string;
-  /** Without it, `lockkeeper init` does not detect the provider. */
+  /** Without it, the `init` command does not detect the provider. */
   readonly starter?: Starter;
 }

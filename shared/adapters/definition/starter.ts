@@ -1,6 +1,6 @@
 import type { Op } from '../../model/op/op.ts';
 
-/** How `lockkeeper init` detects a provider, and what that adds to the starter plan. */
+/** How the `init` command detects a provider, and what that adds to the starter plan. */
 export interface Starter {
   /** What `init` calls the provider. Default: the adapter's title. */
   readonly title?: string;

@@ -15,6 +15,6 @@ export function explainOverlong(thrown: unknown, body: unknown): unknown {
     [valueAt(body, field)].flat().some((value) => typeof value === 'string' && value.length > columnLength),
   );
   if (overlong.length === 0) return thrown;
-  const hint = `Keycloak stores at most ${columnLength} characters for each value of ${listed(overlong, 'and')}. Shorten it, then run again.`;
-  return withHint(thrown, hint);
+  const hint = `Keycloak stores at most ${columnLength} characters for each value of ${listed(overlong, 'and')}.`;
+  return withHint(thrown, hint, { verb: 'apply', first: 'shorten it' });
 }

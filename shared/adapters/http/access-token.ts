@@ -1,6 +1,7 @@
 import { z } from 'zod';
+import { advised } from '../../errors/advice.ts';
 import { failedRequest, withoutDetails } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { adviceOf, LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../http/request.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { TokenRequest } from '../../model/op/call.ts';
@@ -88,7 +89,7 @@ function tokenError({ code, problem }: LockkeeperError): LockkeeperError {
   return new LockkeeperError({
     code: isRefusal ? 'PROVIDER_AUTH' : code,
     message: `Cannot get an OAuth2 access token. ${problem.message}`,
-    ...(problem.hint !== undefined && { hint: problem.hint }),
+    ...advised(...adviceOf(problem)),
     details,
   });
 }

@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { badResponse, LockkeeperError } from '../../errors/error.ts';
 
 /** For an API that would overwrite silently: a resource to create has appeared since the line was inspected. */
@@ -5,7 +6,7 @@ export const createdMeanwhile = (label: string): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
     message: `${label} already exists. It was created after Lockkeeper read the live state.`,
-    hint: 'Run `lockkeeper plan` to compare it with the plan.',
+    ...advised({ verb: 'plan', to: 'compare it with the plan file' }),
     details: { exists: true },
   });
 

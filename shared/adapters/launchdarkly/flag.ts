@@ -1,7 +1,7 @@
 /** A feature flag's variations and its individual targets in one environment. */
 import { z } from 'zod';
 import { requestOf } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, withHint } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 import { writeNotShown } from '../http/write-errors.ts';
@@ -101,5 +101,5 @@ function explain(error: unknown, call: OpCall): unknown {
     );
   const hint =
     "This environment requires approvals in LaunchDarkly. Make the change there, or let the token's role bypass required approvals.";
-  return status === 405 ? new LockkeeperError({ ...error.problem, hint }, { cause: error }) : error;
+  return status === 405 ? withHint(error, hint) : error;
 }

@@ -1,7 +1,8 @@
 /** The parameters of `neon.branch` that only a create can set, other than `parent`. */
 
+import type { Step } from '../../errors/advice.ts';
 import { requestOf } from '../../errors/details.ts';
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { LockkeeperError, type Problem, withAdvice, withHint } from '../../errors/error.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { isoTime, startOfSecond } from '../../time/timestamps.ts';
 import { oneValue } from '../params/param.ts';
@@ -29,13 +30,15 @@ export function withLimitHint(error: unknown, { schemaOnly }: Creation): unknown
   if (!(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') return error;
   const { overQuota } = requestOf(error.problem);
   if (!schemaOnly && !overQuota) return error;
-  const hint = [
-    schemaOnly
-      ? 'Neon counts each schema-only branch as a root branch. If the project has reached their limit, close a pull request and run again.'
-      : 'Close a pull request, or delete an unused branch in Neon, and run again.',
-    'To make previews wait instead, set `previews.max` in lockkeeper.yaml below the limit.',
-  ].join(' ');
-  return new LockkeeperError({ ...error.problem, hint }, { cause: error });
+  const note = 'To make previews wait instead, set `previews.max` in lockkeeper.yaml below the limit.';
+  return schemaOnly
+    ? withHint(error, 'Neon counts each schema-only branch as a root branch.', {
+        verb: 'retry',
+        when: 'If the project has reached their limit',
+        first: 'close a pull request',
+        note,
+      })
+    : withHint(error, { verb: 'retry', first: 'close a pull request or delete an unused branch in Neon', note });
 }
 
 /** Warns about parameters that the existing branch does not follow. @param isOurs whether the line created it. */
@@ -55,8 +58,8 @@ export async function creationWarnings(
   if (oneValue(params, 'expires_in_days') && !branch.expires_at)
     warnings.push(ignored('expires_in_days', 'does not expire'));
   if (warnings.length === 0) return [];
-  const hint = (await isOurs())
-    ? 'To delete the branch with its data and create it again, run `lockkeeper resource recreate <line>`.'
+  const advice: Step | string = (await isOurs())
+    ? { verb: 'recreate', to: 'delete the branch with its data and create it again' }
     : 'For a new branch, give the line a new `name`. The existing branch stays.';
-  return warnings.map((warning) => ({ ...warning, hint }));
+  return warnings.map((warning) => withAdvice(warning, advice));
 }

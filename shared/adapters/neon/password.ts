@@ -1,5 +1,6 @@
 /** A Neon branch inherits its parent's passwords. An ancestor's password is only compared, never stored or returned. */
 
+import { advised } from '../../errors/advice.ts';
 import { hasCode, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
@@ -60,7 +61,8 @@ export async function checkPassword(
   if (await isMarkedForReset(call, branch)) return 'reset';
   return {
     code: 'PASSWORD_SHARED',
-    message: `${subject} has the same password as on ${ancestor.name}. Reset it on both branches in Neon's console, then run \`lockkeeper apply\`.`,
+    message: `${subject} has the same password as on ${ancestor.name}.`,
+    ...advised({ verb: 'apply', first: "reset it on both branches in Neon's console" }),
   };
 }
 

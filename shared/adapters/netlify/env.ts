@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -95,7 +96,7 @@ export const netlifyEnv: Op<Live> = {
       throw new LockkeeperError({
         code: 'PROVIDER_CONFLICT',
         message: `Netlify variable \`${slot.name}\` has one value for all deploy contexts, so a change could affect production.`,
-        hint: 'Give it a different value for each deploy context at Netlify, then run `lockkeeper apply`.',
+        ...advised({ verb: 'apply', first: 'give it a different value for each deploy context at Netlify' }),
         details: { adapter: 'netlify', name: slot.name },
       });
     });

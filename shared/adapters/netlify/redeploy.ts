@@ -2,7 +2,9 @@
  * A deploy keeps the values it was built with, so a write needs a newer build (P8). All times come from Netlify, so a retry finds the build
  * that an interrupted attempt started. The redeploy group is the line's deploy context.
  */
+
 import { z } from 'zod';
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { Params } from '../../model/config/plan.ts';
@@ -139,7 +141,8 @@ async function rebuild(outdated: Deploy, call: OpCall): Promise<void> {
 const deployError = ({ id }: Deploy, problem: string): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Netlify deploy ${id} ${problem}. Deploy again at Netlify, then run \`lockkeeper run retry\`.`,
+    message: `Netlify deploy ${id} ${problem}.`,
+    ...advised({ verb: 'retry', first: 'deploy again at Netlify' }),
     details: { adapter: 'netlify', deployment: id },
   });
 const notRebuilt = (outdated: Deploy, reason: string): LockkeeperError =>
@@ -149,7 +152,12 @@ const notRebuilt = (outdated: Deploy, reason: string): LockkeeperError =>
 const rebuildIgnored = ({ id }: Deploy): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Netlify deploy ${id} still has the old variables, because the site’s \`ignore\` command canceled its rebuild. Make that command exit 1 when CACHED_COMMIT_REF equals COMMIT_REF, and push. Or build the branch through a build hook, then run \`lockkeeper run retry\`.`,
+    message: `Netlify deploy ${id} still has the old variables, because the site’s \`ignore\` command canceled its rebuild.`,
+    ...advised('Make that command exit 1 when CACHED_COMMIT_REF equals COMMIT_REF, and push.', {
+      verb: 'retry',
+      when: 'Alternatively',
+      first: 'build the branch through a build hook',
+    }),
     details: { adapter: 'netlify', deployment: id },
   });
 

@@ -1,4 +1,5 @@
 /** At Netlify, "secret" is a permanent flag of the whole variable, and covers the values of every deploy context. */
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { PlannedVariable } from '../params/named-variable.ts';
 import type { Slot } from './slot.ts';
@@ -17,7 +18,7 @@ export function needsConversion(variables: readonly Variable[], slot: Slot & Pla
   throw new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
     message: `Netlify variable \`${slot.name}\` also has readable values for other deploy contexts or branches. Making it secret would hide those for good.`,
-    hint: 'Mark the variable as secret at Netlify, or leave it out of `sensitive`. Then run `lockkeeper apply`.',
+    ...advised({ verb: 'apply', first: 'mark the variable as secret at Netlify, or leave it out of `sensitive`' }),
     details: { adapter: 'netlify', name: slot.name },
   });
 }

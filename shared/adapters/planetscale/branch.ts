@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { keptAfterMerge } from '../../model/op/after-merge.ts';
@@ -113,7 +114,10 @@ export const planetscaleBranch: Op<Live> = {
     throw new LockkeeperError({
       code: 'PROVIDER_CONFLICT',
       message: `Lockkeeper does not delete ${found.production ? 'production' : 'protected'} branches.`,
-      hint: 'In PlanetScale, make it an unprotected development branch, or rename it to keep it. Then try again.',
+      ...advised('In PlanetScale, make it an unprotected development branch, or rename it to keep it.', {
+        verb: 'retry',
+        when: 'After that',
+      }),
     });
   },
 };

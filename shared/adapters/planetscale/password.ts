@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
@@ -90,8 +91,10 @@ export const planetscalePassword: Op<Live> = {
     if (found === undefined) return absent;
     const resource = resourceOf(wanted.branch, found);
     if (found.role !== wanted.role)
-      throw invalid(
-        `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper resource prune\`.`,
+      throw codedError(
+        'PARAM_INVALID',
+        `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}.`,
+        { verb: 'prune', first: 'give the line a new `name` and apply', how: 'to delete the old password' },
       );
     return call.begun?.has(resource.key)
       ? { ...absent, live: { branch, lost: found } }
@@ -194,7 +197,7 @@ async function findByName(
   throw new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
     message: `PlanetScale branch ${branch} has ${found.length} passwords named \`${name}\`: ${found.map(({ id }) => id).join(', ')}.`,
-    hint: 'Rename or delete the extra ones in PlanetScale, then try again.',
+    ...advised({ verb: 'retry', first: 'rename or delete the extra ones in PlanetScale' }),
   });
 }
 

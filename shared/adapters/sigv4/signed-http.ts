@@ -1,5 +1,5 @@
 /** The HTTP client of a line that calls AWS. It has no credentials but those of the policy's roles. */
-import { codedError, hasCode, LockkeeperError, problemOf } from '../../errors/error.ts';
+import { codedError, hasCode, LockkeeperError, problemOf, withAdvice } from '../../errors/error.ts';
 import { type ProviderHttpOptions, providerHttp } from '../../http/client.ts';
 import type { Fetch } from '../../http/exchange.ts';
 import type { ProviderHttp, ProviderRequest } from '../../http/request.ts';
@@ -70,7 +70,7 @@ export function signingClients(settings: SigningSettings): (api: SignedApi, bind
           .catch((thrown: unknown) => {
             if (!hasCode(thrown, 'PROVIDER_AUTH')) throw thrown;
             const hint = `Allow this request to the role ${role}, and check that the resource is in account ${account}.`;
-            throw new LockkeeperError({ ...problemOf(thrown), hint });
+            throw new LockkeeperError(withAdvice(problemOf(thrown), hint));
           });
       },
     };
@@ -85,8 +85,8 @@ async function roleFor(request: ProviderRequest<unknown>, account: string, bindi
   const role = isRead ? binding.roles?.plan : binding.roles?.apply;
   const refusal = roleRefusal(role, account, binding.context.environment);
   if (role !== undefined && refusal === undefined) return role;
-  const hint = 'Merge a valid policy with these roles into the default branch, then run again.';
-  throw codedError('POLICY_DENIED', `Line \`${binding.line}\` cannot run: ${refusal}.`, hint);
+  const retry = { verb: 'retry', first: 'merge a valid policy with these roles into the default branch' } as const;
+  throw codedError('POLICY_DENIED', `Line \`${binding.line}\` cannot run: ${refusal}.`, retry);
 }
 
 /** An emulator or a private endpoint, named by the variables that the AWS SDKs read. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { advised } from '../../errors/advice.ts';
 import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
@@ -142,7 +143,10 @@ export const supabaseBranch: Op<Live> = {
     throw new LockkeeperError({
       code: 'PROVIDER_CONFLICT',
       message: 'Lockkeeper does not delete persistent branches.',
-      hint: 'In the Supabase dashboard, switch it back to a preview branch, or rename it to keep it. Then try again.',
+      ...advised('In the Supabase dashboard, switch it back to a preview branch, or rename it to keep it.', {
+        verb: 'retry',
+        when: 'After that',
+      }),
     });
   },
 };

@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { withDetails, withoutDetails } from '../../errors/details.ts';
 import { badResponse, codedError, hasCode, LockkeeperError, withHint } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
@@ -159,7 +160,7 @@ async function patchVariable(record: VariableRecord, write: VariableWrite, call:
       {
         code: 'PROVIDER_CONFLICT',
         message: `vercel: variable \`${write.place.name}\` was deleted since it was read.`,
-        hint: 'Run `lockkeeper apply` to create it again.',
+        ...advised({ verb: 'apply', to: 'create it again' }),
         details: { adapter: 'vercel' },
       },
       { cause: thrown },

@@ -1,5 +1,7 @@
 /** Moves production traffic to a staged deployment (V18). Every step can be repeated. */
+
 import { z } from 'zod';
+import { advised } from '../../errors/advice.ts';
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
@@ -74,7 +76,7 @@ async function moveDomains(
     throw new LockkeeperError({
       code: 'EXTERNAL_FAILED',
       message: `Vercel could not assign every production domain to deployment ${id}.`,
-      hint: 'Check the project’s domains at Vercel, wait three minutes, then run `lockkeeper run retry`.',
+      ...advised({ verb: 'retry', first: 'check the project’s domains at Vercel and wait three minutes' }),
     });
   }
   let state: Promotion['state'] = 'running';

@@ -3,6 +3,7 @@
  * crash or lost response finds the build that was already started.
  */
 
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -85,7 +86,8 @@ const startedSince = (builds: readonly Deployment[], since: number, call: OpCall
 export const rebuildCanceled = (rebuild: Deployment, outdated: Deployment): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Vercel canceled the rebuild ${rebuild.id}, so deployment ${outdated.id} still has the old variables. Redeploy it at Vercel without the Ignored Build Step, then run \`lockkeeper run retry\`.`,
+    message: `Vercel canceled the rebuild ${rebuild.id}, so deployment ${outdated.id} still has the old variables.`,
+    ...advised({ verb: 'retry', first: 'redeploy it at Vercel without the Ignored Build Step' }),
     details: { adapter: 'vercel', deployment: rebuild.id },
   });
 

@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import type { Step } from '../../errors/advice.ts';
 import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { areEffectsApproved, type Effect } from '../../model/approval/effect.ts';
@@ -7,6 +8,8 @@ import type { Entry } from '../../model/ledger/entry.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, OutputReasons, Outputs } from '../../model/op/resource.ts';
 import { reconciles } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { isUser, takeClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
@@ -56,6 +59,7 @@ export type ApplyOutcome =
       readonly resources: readonly EvaluatedResource[];
       readonly problem: Problem;
       readonly notes?: Readonly<Record<string, string>>;
+      readonly next?: readonly Step[];
     }
   | { readonly outcome: 'moved' }
   | {
@@ -64,6 +68,7 @@ export type ApplyOutcome =
       readonly seconds: number;
       readonly why: string;
       readonly notes?: Readonly<Record<string, string>>;
+      readonly next?: readonly Step[];
     };
 
 const pollIn = (seconds: number, why: string): ApplyOutcome => ({
@@ -302,7 +307,7 @@ async function writeAndRecord(
     const failed = isRefused ? await dropRefusedUpdates(job, begun, writes) : begun;
     const outcome = await handleFailure(failed, inspection.resources, error.problem);
     return replacedLabels.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later')
-      ? { ...outcome, notes: deletedNote(replacedLabels) }
+      ? { ...outcome, ...leftDeleted(job, replacedLabels) }
       : outcome;
   }
   if (!applied.done) return pollIn(applied.seconds, applied.why);
@@ -344,8 +349,9 @@ function recordPart(
 }
 
 /** Warns the user that a failed replacement left resources deleted. */
-const deletedNote = (labels: readonly string[]): Record<string, string> => ({
-  deleted: `${labels.join(', ')} (not recreated); run \`lockkeeper apply\` to create ${labels.length === 1 ? 'it' : 'them'}`,
+const leftDeleted = ({ run, line }: ApplyContext, labels: readonly string[]): Pick<LineResult, 'notes' | 'next'> => ({
+  notes: { deleted: `${labels.join(', ')} (not recreated)` },
+  next: [{ verb: 'apply', scope: stepScope(run), to: `create what line ${line.spec.id} deleted` }],
 });
 
 type Done = Extract<Applied, { done: true }>;

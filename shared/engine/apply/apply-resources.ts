@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs } from '../../model/op/resource.ts';
@@ -16,7 +17,7 @@ import { unselectedNote } from '../inspect/dashboard-selection.ts';
 import { ignoredNote } from '../inspect/ignored-drift.ts';
 import { shownChanges } from '../inspect/inspect.ts';
 import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
-import { rebuildNote } from '../inspect/rebuild.ts';
+import { rebuildNote, rebuildSteps } from '../inspect/rebuild.ts';
 import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/stored-once.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
 import { compareKnown } from '../values/compare-known.ts';
@@ -43,7 +44,7 @@ export async function applyResources(job: ApplyContext, secrets: RunSecrets): Pr
     return { result: { ...found, outputs: {}, status: 'blocked', problem, ...(warnings.length > 0 && { warnings }) } };
   }
   if (outcome.outcome === 'failed') {
-    const notes = outcome.notes ? { notes: outcome.notes } : {};
+    const notes = definedFields({ notes: outcome.notes, next: outcome.next });
     return { result: { ...found, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
   }
 
@@ -68,6 +69,7 @@ export async function applyResources(job: ApplyContext, secrets: RunSecrets): Pr
       ...rebuildNote(outcome.resources),
       ...unselectedNote(job, outcome.resources),
     },
+    ...rebuildSteps(outcome.resources),
     ...externalFields(job, awaited),
     ...(!op.redeploy && addressFields(job, awaited.outputs)),
     ...unavailableOutputs(op, line.spec, given, outcome.unavailable),
@@ -99,7 +101,7 @@ function reuseOnceOutputs(job: ApplyContext, secrets: RunSecrets, resources: rea
 /** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
 async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobOutcome> {
   const { ports, line } = job;
-  const notes = outcome.notes && { notes: outcome.notes };
+  const notes = definedFields({ notes: outcome.notes, next: outcome.next });
   if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...notes };
   if (outcome.cause === 'pause') {
     await pauseProvider(ports, line.spec, ports.clock.now() + outcome.seconds * 1000);

@@ -52,7 +52,7 @@ function waitForConfirmation(job: ApplyContext, evaluation: StepEvaluation): Lin
     waitingFor: 'confirmation',
     changes: [],
     outputs: {},
-    problem: pendingStep(job.line.spec.id, todo.manual),
+    problem: pendingStep(job.line.spec.id, job.run, todo.manual),
     ...todo,
     ...outdatedConfirmationNote(evaluation),
   };

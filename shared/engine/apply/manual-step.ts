@@ -1,4 +1,6 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { commandOf } from '../../advice/command.ts';
+import { type Step as AdviceStep, advised } from '../../errors/advice.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -6,9 +8,10 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { ManualOp, Step } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
-import { confirmCommand } from '../../model/run/run-steps.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -137,20 +140,20 @@ export function todoOf(
   { step, shown, observable, drift }: StepEvaluation,
 ): Required<Pick<LineResult, 'manual'>> & Pick<LineResult, 'drift'> {
   const { title, instructions } = step;
-  const confirm = confirmCommand(line.spec.id, run);
+  const confirm = commandOf(confirmStep(line.spec.id, run));
   const manual = { title, action: 'do' as const, instructions, observable, confirm, shown };
   return { manual, ...(drift ? { drift: [drift] } : {}) };
 }
 
+/** Confirms a manual step or its undo. */
+export const confirmStep = (line: string, run: Run): AdviceStep => ({ verb: 'confirm', line, scope: stepScope(run) });
+
 /** The problem reported while a line or its removal waits for a manual step. */
-export const pendingStep = (
-  line: string,
-  { title, action, confirm = `lockkeeper run confirm ${line}` }: ManualTodo,
-) => ({
-  code: 'MANUAL_STEP_PENDING' as const,
+export const pendingStep = (line: string, run: Run, { title, action }: ManualTodo): Problem => ({
+  code: 'MANUAL_STEP_PENDING',
   message:
     action === 'undo'
       ? `The manual step "${title}" must be undone before line ${line} can be removed.`
       : `Line ${line} is waiting for the manual step "${title}".`,
-  hint: `Follow the instructions, then run \`${confirm}\`. The run continues automatically.`,
+  ...advised({ ...confirmStep(line, run), first: 'follow the instructions', note: 'The run continues automatically.' }),
 });

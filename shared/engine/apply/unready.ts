@@ -1,9 +1,10 @@
 /** A create that is cancelled or fails while its resource starts leaves an entry without `cleanAt`. Later applies finish the wait. */
 
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, withHint } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Reading } from '../../model/op/resource.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
+import { recreateStep } from '../inspect/recreate-advice.ts';
 
 export const isUnready = ({ op }: ApplyContext, { live, ownership: { entry } }: EvaluatedResource): boolean =>
   op.whyNotReady !== undefined &&
@@ -31,7 +32,9 @@ export async function whyStillUnready(
   if (!resources.some((resource) => isUnready(job, resource))) return undefined;
   return op.whyNotReady?.(params, reading ?? (await op.read(params, call)), call).catch((error: unknown) => {
     if (!(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') throw error;
-    const hint = 'Repair it at the provider, or delete and create it again with `lockkeeper resource recreate <line>`.';
-    throw new LockkeeperError({ ...error.problem, hint });
+    throw withHint(error, 'Repair it at the provider.', {
+      ...recreateStep([job.line.spec.id], job.run),
+      to: 'delete and create it again instead',
+    });
   });
 }

@@ -46,7 +46,7 @@ const unlessDenied = <T>(read: Promise<T>): Promise<T | undefined> =>
 
 const cannotLook: StartRefusal = {
   message:
-    'AWS denies the line worker `dynamodb:Query` on the table’s index `repo`. Unlike 0.2.0, it checks there that no other scope uses what a `destroy` command removes. Allow that in its permissions boundary, and run again.',
+    'AWS denies the line worker `dynamodb:Query` on the table’s index `repo`. Unlike 0.2.0, it checks there that no other scope uses what a `destroy` command removes. Allow that in its permissions boundary.',
   permanent: true,
 };
 

@@ -1,4 +1,5 @@
-import type { Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { ownAdviceOf, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
 import type { Teardown } from '../../model/ledger/command-entry.ts';
@@ -10,7 +11,7 @@ import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { moreWarnings, previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
 import { destroyCommandEffect } from '../remove/removal-effects.ts';
 import { sourceProblem } from '../stacks/job.ts';
-import { forgetCommand } from '../stacks/state-problem.ts';
+import { forgetStep } from '../stacks/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
@@ -135,9 +136,11 @@ function variablesFor(
   const stored = openValues(ports, teardown);
   if (!stored) {
     const message = 'Its stored variables are damaged, or the key that encrypted them is lost.';
-    const hint =
-      'Restore the key or the ledger item. Otherwise remove what it made by hand, and run `lockkeeper resource forget <line>`.';
-    return { code: 'SEAL_UNREADABLE', message, hint };
+    return {
+      code: 'SEAL_UNREADABLE',
+      message,
+      hint: 'Restore the key or the ledger item, or remove what it made by hand.',
+    };
   }
   const values = { ...stored.variables };
   for (const [name, output] of Object.entries(stored.outputs))
@@ -178,11 +181,14 @@ function failed(
   command: LineResult['command'] = {},
   noticed: readonly Problem[] = [],
 ): JobOutcome {
-  const giveUp = `Fix the cause and remove it again. To skip the command instead, run ${forgetCommand(job.ledger.line, job.run)} first.`;
   const problem: Problem = {
     code: 'DESTROY_FAILED',
     message: `The \`destroy\` command did not succeed. ${cause.message}`,
-    hint: [cause.hint, giveUp].filter(Boolean).join(' '),
+    ...advised(
+      ...ownAdviceOf(cause),
+      !cause.next?.some(({ verb }) => verb === 'retry') && { verb: 'retry', run: job.run.id, first: 'fix the cause' },
+      { ...forgetStep(job.ledger.line, job.run), to: 'skip the command instead' },
+    ),
   };
   const { destroyed, kept, warnings = [] } = previousUndoOutcome(job);
   const done = {

@@ -1,8 +1,9 @@
 /** A `once` command does not run again when it is edited, so each run says what its database lacks. */
 
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
-import { reseedAdvice } from '../inspect/recreate-advice.ts';
+import { reseedStep } from '../inspect/recreate-advice.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import type { CommandContext } from './context.ts';
 import type { CurrentInputs } from './inputs.ts';
@@ -13,15 +14,20 @@ import { variablesOf } from './values.ts';
 /** For a seed that is not due, although one of its databases may be empty. */
 export function unseededWarning(job: CommandContext, current: CurrentInputs, last: CommandInputs): Problem | undefined {
   const { id } = job.line.spec;
-  const again = reseedAdvice(id, job.run);
+  const again = reseedStep(id, job.run);
   if (hasGainedDatabase(current, last))
     return {
       code: 'TOOL_WARNING',
       message: `Line ${id} has not run on a database address that its \`env\` has gained. It stays unchanged, because it has already run on another.`,
-      hint: `Restore the line, and give the new database a seed line of its own. Or, to seed all of them, ${again}`,
+      ...advised('Restore the line, and give the new database a seed line of its own.', {
+        ...again,
+        to: 'seed all of them instead',
+      }),
     };
   const message = relayDoubt(job, current.databases, last);
-  return message ? { code: 'TOOL_WARNING', message, hint: `If the seed’s rows are gone, ${again}` } : undefined;
+  return message
+    ? { code: 'TOOL_WARNING', message, ...advised({ ...again, when: 'If the seed’s rows are gone' }) }
+    : undefined;
 }
 
 export function editedWarning(job: CommandContext, current: CurrentInputs, last: CommandInputs): Problem | undefined {
@@ -33,7 +39,10 @@ export function editedWarning(job: CommandContext, current: CurrentInputs, last:
   return {
     code: 'TOOL_WARNING',
     message: `Line ${id} runs once per database, so the change to ${edits.join(' and ')} was not applied.`,
-    hint: `Move the change to a new seed line, with its files outside this one’s folder. Or ${reseedAdvice(id, job.run)}`,
+    ...advised('Move the change to a new seed line, with its files outside this one’s folder.', {
+      ...reseedStep(id, job.run),
+      when: 'Alternatively',
+    }),
   };
 }
 

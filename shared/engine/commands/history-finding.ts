@@ -1,3 +1,4 @@
+import { adviceOf, withAdvice } from '../../errors/error.ts';
 import {
   type HistoryFinding,
   joinFindings,
@@ -7,7 +8,7 @@ import {
 import type { LineResult } from '../../model/run/run-line.ts';
 import { isReclaimed } from '../inspect/owner-mark.ts';
 import { keptNote, needlessNote } from '../inspect/rebuild.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { rebuildStep } from '../inspect/recreate-advice.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
 import type { CommandContext } from './context.ts';
 import type { CurrentInputs } from './inputs.ts';
@@ -45,8 +46,12 @@ function preparedFinding(job: CommandContext, current: CurrentInputs): HistoryFi
     return ifUnapplied;
   const why = onSameDatabase && whyKept(current, onSameDatabase);
   if (!onSameDatabase || why === undefined) return onSameDatabase;
-  const message = `${onSameDatabase.problem.message} ${why}`;
-  return { ...onSameDatabase, problem: { ...onSameDatabase.problem, message } };
+  const { problem } = onSameDatabase;
+  const next = current.databases.flatMap(({ result }) => (result?.notes?.[keptNote] && result.next) || []);
+  return {
+    ...onSameDatabase,
+    problem: withAdvice({ ...problem, message: `${problem.message} ${why}` }, ...next, ...adviceOf(problem)),
+  };
 }
 
 /** A line that uses another scope's database has none to rebuild, so it gives no reason of its own. */
@@ -86,8 +91,8 @@ function withLostHistory(
   const reclaimed = databases.find((one) => one.isUsed && !one.isPlanned && one.entries.some(isReclaimed));
   if (!reclaimed || !spec.command?.history) return finding;
   const message = `Line ${spec.id} cannot tell which migrations have run, because the state had lost its database.`;
-  const hint = `If you changed one that had run, rebuild with \`${recreateCommand([reclaimed.line], run)}\`, which deletes the database’s data.`;
-  return joinFindings(finding, migrationsChanged('warn', message, hint));
+  const rebuild = { ...rebuildStep([reclaimed.line], run), when: 'If you changed one that had run' };
+  return joinFindings(finding, migrationsChanged('warn', message, rebuild));
 }
 
 /** The note puts the warning into the plan document, so an approval covers it. */

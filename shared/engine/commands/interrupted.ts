@@ -1,17 +1,17 @@
 /** An interrupted command waits for a person, as a manual step does. */
 
+import { commandOf } from '../../advice/command.ts';
+import { type Advice, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { confirmCommand, rollbackCommand } from '../../model/run/run-steps.ts';
-import { fingerprintOfStep } from '../apply/manual-step.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
+import { confirmStep, fingerprintOfStep } from '../apply/manual-step.ts';
 import type { InspectContext } from '../inspect/context.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
-
-type Step = NonNullable<LineResult['manual']>;
+import { recreateStep } from '../inspect/recreate-advice.ts';
 
 /** An interrupted command recorded no outputs. If it has any, a confirmation cannot skip it, and lets it run again. */
 export const hasOutputs = ({ op, line }: InspectContext): boolean =>
@@ -22,7 +22,7 @@ export function interruptionStep(
   job: InspectContext,
   attempt: CommandAttempt,
   how = 'The command was interrupted.',
-): Step {
+): NonNullable<LineResult['manual']> {
   const { ports, run, line } = job;
   return {
     title: 'Check an interrupted command',
@@ -35,30 +35,31 @@ export function interruptionStep(
         : `If it finished, confirm this step. To run it again, ${hasPurpose(run, 'rollback') ? `repeat the rollback with --include ${line.spec.id}` : 'use "recreate" in place of "confirm"'}.`,
     ].join('\n'),
     observable: false,
-    confirm: confirmCommand(line.spec.id, run),
+    confirm: commandOf(confirmStep(line.spec.id, run)),
     shown: fingerprintOfStep(ports, 'do', attempt.run, `${attempt.at} ${hasOutputs(job)}`),
   };
 }
 
 /** `recreate` applies the latest commit, which a rollback is taking back. */
-function rerunCommand(line: string, run: Run): string {
+function rerunStep(line: string, run: Run): Step {
   const back = purposeIf(run, 'rollback');
-  if (!back) return recreateCommand([line], run);
-  return rollbackCommand(run, run.commit, { ...back, include: [...new Set([...(back.include ?? []), line])] });
+  if (!back) return recreateStep([line], run);
+  return rollbackStep(run, run.commit, { ...back, include: [...new Set([...(back.include ?? []), line])] });
 }
 
 /** @param how what happened to the job, if this run saw it. */
 export function interruptionProblem(job: InspectContext, how = 'The command was interrupted.'): Problem {
   const { run, line } = job;
-  const [confirm, recreate] = [confirmCommand(line.spec.id, run), rerunCommand(line.spec.id, run)];
-  const next = run.progress.stopping
-    ? `Run \`${recreate}\` to run it again. Otherwise the next apply waits for a confirmation.`
+  const confirm = confirmStep(line.spec.id, run);
+  const rerun: Step = { ...rerunStep(line.spec.id, run), to: 'run it again' };
+  const advice: Advice = run.progress.stopping
+    ? [{ ...rerun, note: 'Otherwise the next apply waits for a confirmation.' }]
     : hasOutputs(job)
-      ? `Its outputs are lost. When it is safe to run again, run \`${confirm}\`.`
-      : `Run \`${confirm}\` if it finished, or \`${recreate}\` to run it again.`;
+      ? ['Its outputs are lost.', { ...confirm, when: 'When it is safe to run again' }]
+      : [{ ...confirm, when: 'If it finished' }, rerun];
   return {
     code: 'COMMAND_INTERRUPTED',
     message: `${how} Its outcome is unknown, so Lockkeeper does not repeat it.`,
-    hint: `Check what it did. ${next}`,
+    ...advised('Check what it did.', ...advice),
   };
 }

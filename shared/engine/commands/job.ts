@@ -1,5 +1,6 @@
 /** Runs a command in a tool job, and describes how it ended. */
 
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
@@ -157,7 +158,7 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
   const problem: Problem = {
     code: cause === 'source-unusable' ? 'SOURCE_UNUSABLE' : 'COMMAND_FAILED',
     message: ports.redactor.mask(message),
-    ...(offer && { hint: offer.hint }),
+    ...advised(...(offer?.advice ?? ran.next ?? [])),
     details: { cause },
   };
   return {

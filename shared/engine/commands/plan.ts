@@ -1,5 +1,6 @@
 /** Plans a command line. Nothing here starts a job. */
 
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
@@ -7,7 +8,7 @@ import { needsEffects } from '../../model/run/run.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { effectOf } from '../inspect/effects.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { recreateStep } from '../inspect/recreate-advice.ts';
 import { sourceProblem } from '../stacks/job.ts';
 import { blockedBy } from '../values/job-outcomes.ts';
 import { type CheckedOutputs, checkProductionOutputs } from '../values/production-outputs.ts';
@@ -60,6 +61,6 @@ function whyUnavailable({ ports, run, params }: CommandContext): Problem | undef
   return {
     code: 'OUTPUT_UNAVAILABLE',
     message: `${lost.path} needs a one-time output that is not stored.`,
-    hint: `Run \`${recreateCommand([...new Set(producers)], run)}\` to get a new value.`,
+    ...advised({ ...recreateStep([...new Set(producers)], run), to: 'get a new value' }),
   };
 }

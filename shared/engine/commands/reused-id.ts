@@ -3,6 +3,7 @@
  * run at the same time, so neither can safely take the other's record. They stop instead.
  */
 
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { CommandEntry, CommandInputs } from '../../model/ledger/command-entry.ts';
@@ -11,7 +12,7 @@ import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { recreateStep } from '../inspect/recreate-advice.ts';
 import type { CommandContext } from './context.ts';
 import { editedVariables } from './edited-seed.ts';
 import { commandOf, hasSameVariables } from './entry.ts';
@@ -29,7 +30,10 @@ export async function reusedIdProblem(
   return {
     code: 'PLAN_INVALID',
     message: `Line ${to} has the seed that already ran as ${from}, and ${from} now names another seed. The old seed would run twice, and the new one never.`,
-    hint: `Keep the \`id\` ${from} for the old seed, and give the new seed a new \`id\`. If ${to} should run anyway, run \`${recreateCommand([to], job.run)}\`.`,
+    ...advised(`Keep the \`id\` ${from} for the old seed, and give the new seed a new \`id\`.`, {
+      ...recreateStep([to], job.run),
+      when: `If ${to} should run anyway`,
+    }),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Decides whether the readers of a job's log or a check may see the end of a failed command's output. */
 
+import type { Advice } from '../../errors/advice.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
@@ -8,20 +9,22 @@ import { alwaysProtected } from '../../policy/policy.ts';
 import { outputEnd } from '../../redact/output-end.ts';
 import { storeShownOutput } from '../../store/runs/shown-output.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
-import { toolOutputAdvice } from '../stacks/diagnostics.ts';
+import { toolOutputStep } from '../stacks/diagnostics.ts';
 import type { StackContext } from '../stacks/job.ts';
 import { requireToolPorts } from '../stacks/job.ts';
 
-type Offer = Pick<NonNullable<LineResult['command']>, 'shownOutput'> & { readonly hint: string };
+type Offer = Pick<NonNullable<LineResult['command']>, 'shownOutput'> & { readonly advice: Advice };
 
-/** Stores the end of the output if the policy shows it. The hint says where to read it. */
+/** Stores the end of the output if the policy shows it. The advice says where to read it. */
 export async function offerOutput({ ports, run, line }: StackContext & LeasedLine, output: string): Promise<Offer> {
-  const advice = toolOutputAdvice(run.id, line.spec.id);
-  if (isAlwaysHidden(run)) return { hint: advice };
+  const read = toolOutputStep(run.id, line.spec.id);
+  if (isAlwaysHidden(run)) return { advice: [read] };
   const where = 'on the check or in the CI job’s log';
   if (line.spec.command?.failureOutput !== 'shown') {
     const setting = `\`environments.${run.environment}.commands.failure_output: shown\``;
-    return { hint: `${advice} To see its end ${where}, set ${setting} in lockkeeper.yaml on the default branch.` };
+    return {
+      advice: [{ ...read, note: `To see its end ${where}, set ${setting} in lockkeeper.yaml on the default branch.` }],
+    };
   }
   const rows = outputEnd(output, (text) => ports.redactor.maskOutput(text));
   const shownOutput = await storeShownOutput(
@@ -29,7 +32,7 @@ export async function offerOutput({ ports, run, line }: StackContext & LeasedLin
     `${run.id}/${line.spec.id}/${ports.ids.fresh()}`,
     rows,
   );
-  return { hint: `The end of the output is shown ${where}. ${advice}`, shownOutput };
+  return { advice: [`The end of the output is shown ${where}.`, read], shownOutput };
 }
 
 const isAlwaysHidden = (run: Run): boolean =>

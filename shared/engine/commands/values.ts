@@ -1,5 +1,6 @@
 /** The values that go into a command and come out of it. */
 
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
@@ -10,7 +11,7 @@ import { leaves } from '../../plan/resolve.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import type { InspectContext } from '../inspect/context.ts';
-import { recreateCommand, reseedAdvice } from '../inspect/recreate-advice.ts';
+import { recreateStep, reseedStep } from '../inspect/recreate-advice.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
@@ -75,9 +76,9 @@ export function resultWithOutputs(
   const problemOf = (name: string): Problem => ({
     code: 'OUTPUT_UNAVAILABLE',
     message: `The output \`${line.spec.id}.${name}\` is not stored: ${whyMissing(attempt, name)}.`,
-    hint: op.command?.of(line.spec.params).once
-      ? `Return the value from a separate line, or ${reseedAdvice(line.spec.id, run)}`
-      : `Run \`${recreateCommand([line.spec.id], run)}\` to run the command again.`,
+    ...(op.command?.of(line.spec.params).once
+      ? advised('Return the value from a separate line.', { ...reseedStep(line.spec.id, run), when: 'Alternatively' })
+      : advised({ ...recreateStep([line.spec.id], run), to: 'run the command again' })),
   });
   const notes = { ...result.notes, ...withheldOutputs(stored.withheld) };
   return {

@@ -1,5 +1,6 @@
-import { type Code, codes } from '../../errors/codes.ts';
-import { isTemporary, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import type { Code } from '../../errors/codes.ts';
+import { adviceOf, isTemporary, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
@@ -75,7 +76,7 @@ export function waitFailure({ problem }: LockkeeperError): Problem | undefined {
     ...problem,
     code: 'EXTERNAL_FAILED',
     message: `Cannot wait for the deployment. ${problem.message}`,
-    hint: problem.hint ?? codes[problem.code].hint,
+    ...advised(...adviceOf(problem)),
   };
 }
 

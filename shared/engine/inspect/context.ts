@@ -1,3 +1,4 @@
+import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
@@ -26,7 +27,7 @@ export interface EvaluatedResource {
   readonly verdict: Verdict;
   /** The answer to the line's rebuild requests. */
   readonly rebuild?:
-    | { readonly is: 'kept'; readonly why: string }
+    | KeptDatabase
     | { readonly is: 'needless' }
     | { readonly is: 'due'; readonly why: string; readonly parentUnread?: string };
   /** The other scopes that use a resource which the line is about to change. */
@@ -70,3 +71,10 @@ export interface ApplyContext extends InspectContext {
 
 /** What an op reads where none of its resources exist. */
 export const emptyReading = (op: Op): Reading<unknown> => ({ resources: [], outputs: {}, live: op.nothingLive });
+
+/** Why a database is not rebuilt. `why` follows "because". */
+export interface KeptDatabase {
+  readonly is: 'kept';
+  readonly why: string;
+  readonly next?: readonly Step[];
+}

@@ -1,5 +1,7 @@
+import { driftWays } from '../../advice/problem.ts';
+import { advised, type StepScope } from '../../errors/advice.ts';
 import type { CodedProblem, Problem } from '../../errors/error.ts';
-import { driftHint, type SuggestedCommands } from '../../model/run/run-steps.ts';
+import { driftAdvice } from '../../model/run/run-steps.ts';
 import { listed } from '../../text/quoted.ts';
 
 /** A resource that was changed outside Lockkeeper. */
@@ -19,7 +21,7 @@ export interface OutsideEdit {
   readonly keyLost?: true;
   /** An update has failed since, and the provider may have stored a part of it. */
   readonly updateFailed?: true;
-  /** `lockkeeper drift absorb` can copy at least one live value into the plan file. */
+  /** The `drift absorb` command can copy at least one live value into the plan file. */
   readonly absorbs: boolean;
 }
 
@@ -29,26 +31,30 @@ type DriftProblem = CodedProblem<'DRIFT_CHANGED'> & { readonly details: OutsideE
 /** For a verdict's problem, which comes straight from {@link buildDriftProblem} and has not been stored. */
 export const isDriftProblem = (problem: Problem): problem is DriftProblem => problem.code === 'DRIFT_CHANGED';
 
-/** Builds the DRIFT_CHANGED problem for a line, listing the changed resources and the commands that resolve it. */
-export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: readonly OutsideEdit[]): DriftProblem {
+/** Builds the DRIFT_CHANGED problem for a line, listing the changed resources and the steps that resolve it. */
+export function buildDriftProblem(line: string, scope: StepScope, edits: readonly OutsideEdit[]): DriftProblem {
   const [first, ...others] = edits as [OutsideEdit, ...OutsideEdit[]];
   const message =
     others.length === 0
       ? `${editText(first)}; line ${line} would overwrite it.${first.wantsOther ? ` ${diffCaveat}` : ''}`
       : `${edits.length} resources were changed outside Lockkeeper, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${diffCaveat}` : ''}`;
-  const { reconcile, absorb, accept } = ways;
   const absorbs = edits.some((edit) => edit.absorbs);
   const details = {
     line,
     ...first,
-    ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) },
+    ways: driftWays(absorbs, { ...scope, line }),
     ...(others.length === 0 ? {} : { edits }),
   };
   const caveat = edits.some(({ keyLost }) => keyLost) ? ` ${lostKeyCaveat}` : '';
   const partial = edits.some(({ updateFailed }) => updateFailed)
     ? ' Lockkeeper’s last update did not finish, so the change may instead be a part of that update.'
     : '';
-  return { code: 'DRIFT_CHANGED', message: `${message}${caveat}${partial}`, hint: driftHint(ways, absorbs), details };
+  return {
+    code: 'DRIFT_CHANGED',
+    message: `${message}${caveat}${partial}`,
+    ...advised(...driftAdvice(line, scope, absorbs)),
+    details,
+  };
 }
 
 const editText = (

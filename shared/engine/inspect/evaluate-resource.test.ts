@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { suggestCommands } from '../../model/run/run-steps.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import { type Evidence, evaluateResource, matchesIntent, type Ownership } from './evaluate-resource.ts';
@@ -64,11 +63,7 @@ function verdictOf({ wants, live: found, entry: known, owner, reconcile = false,
     reconcile,
     mayAdopt,
     restorable: true,
-    ways: suggestCommands('a', {
-      environment: 'preview',
-      branch: 'feat',
-      plan: { name: 'main', path: 'release.plan.yaml' },
-    }),
+    stepScope: { environment: 'preview', branch: 'feat' },
   };
   const verdict = evaluateResource(evidence);
   const drift =

@@ -1,10 +1,11 @@
+import { advised, type StepScope } from '../../errors/advice.ts';
 import type { Details } from '../../errors/detail-fields.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
-import { adoptionHint, type SuggestedCommands } from '../../model/run/run-steps.ts';
+import { adoptionAdvice } from '../../model/run/run-steps.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { startOfSecond } from '../../time/timestamps.ts';
@@ -39,8 +40,8 @@ export interface Evidence {
   readonly mayAdopt: boolean;
   /** Whether the live value could be restored after being overwritten. */
   readonly restorable: boolean;
-  /** Commands to suggest in a refusal. */
-  readonly ways: SuggestedCommands;
+  /** For the steps of a refusal. */
+  readonly stepScope: StepScope;
 }
 
 /**
@@ -87,7 +88,7 @@ const evaluateInterruptedCreate = (change: ResourceChange): Verdict => ({
 });
 
 function evaluateUnmanaged(evidence: Evidence): Verdict {
-  const { change, op, line, mayAdopt, restorable, ways, entry } = evidence;
+  const { change, op, line, mayAdopt, restorable, stepScope, entry } = evidence;
   if (change.kind === 'unchanged') return { do: 'adopt' };
   if (op.promotes !== undefined) return { do: 'update', pointer: true };
   // mutation-point: adopt.needs-permission
@@ -97,7 +98,10 @@ function evaluateUnmanaged(evidence: Evidence): Verdict {
   const message = `${change.label} already exists and ${status}, but line ${line} would change it.${warning}`;
   const paths = change.fields.map(({ path }) => path);
   const details = { key: change.key, line, paths, restorable } satisfies Details<'ADOPT_REQUIRED'>;
-  return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: adoptionHint(ways), details } };
+  return {
+    do: 'refuse',
+    problem: { code: 'ADOPT_REQUIRED', message, ...advised(...adoptionAdvice(line, stepScope)), details },
+  };
 }
 
 export const unrestorableWarning = (adapter: string): string =>
@@ -181,7 +185,7 @@ function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = fal
 }
 
 function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Problem {
-  const { change, line, ways, wantsOther } = evidence;
+  const { change, line, stepScope, wantsOther } = evidence;
   const run = entry.updatedBy ?? entry.run;
   const paths = change.fields.map((field) => field.path);
   const clean = entry.cleanAt === undefined ? {} : { cleanAt: entry.cleanAt };
@@ -200,5 +204,5 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
       !wantsOther &&
       change.fields.some(({ before, after }) => before.state === 'literal' && after.state === 'literal'),
   };
-  return buildDriftProblem(line, ways, [edit]);
+  return buildDriftProblem(line, stepScope, [edit]);
 }

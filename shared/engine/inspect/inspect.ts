@@ -9,11 +9,10 @@ import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
-import { hasPlaceholder } from '../../model/run/complete-commands.ts';
 import { type Run, reconciles } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
-import { suggestCommands } from '../../model/run/run-steps.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
@@ -87,9 +86,9 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
     takesFromOther(job, resources) ??
     secretInKey(ports, changes);
   const refusal = own ?? (overrides.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
-  // An op does not know its line's id, which a suggested command may need.
+  // An op does not know its line's id, which its steps may need.
   const ofOp = (reading.warnings ?? []).map((warning) =>
-    hasPlaceholder(warning.hint ?? '') ? withDetails(warning, { line: job.line.spec.id }) : warning,
+    warning.next ? withDetails(warning, { line: job.line.spec.id }) : warning,
   );
   const warnings = [...ofOp, ...createOnlyWarnings(job, resources), ...(state.warning ? [state.warning] : [])];
   return {
@@ -105,7 +104,7 @@ function refusalOf({ run, line }: InspectContext, resources: readonly EvaluatedR
   const problems = resources.flatMap(({ verdict }) => (verdict.do === 'refuse' ? [verdict.problem] : []));
   const edits = problems.filter(isDriftProblem).map(({ details }) => details);
   return problems[0]?.code === 'DRIFT_CHANGED' && edits.length > 1
-    ? buildDriftProblem(line.spec.id, suggestCommands(line.spec.id, run), edits)
+    ? buildDriftProblem(line.spec.id, stepScope(run), edits)
     : problems[0];
 }
 
@@ -217,7 +216,7 @@ async function gatherEvidence(
     ...(planHasChanged(job, change, known.entry) ? { wantsOther: true as const } : {}),
     mayAdopt: requiresApproval(run),
     restorable: !change.unrestorable && op.capture?.(change.key, reading, job.params) !== undefined,
-    ways: suggestCommands(line.spec.id, run),
+    stepScope: stepScope(run),
   };
   return { change, identity, live, ownership: known, evidence };
 }

@@ -11,12 +11,14 @@ import {
 } from '../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun, plannedIn } from '../../../test/support/harness/rounds.ts';
 import { decryptableRunItems } from '../../../test/support/invariants/run-secrets.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { always } from '../../ports/condition.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { offering } from '../tests/steps.fixture.ts';
 
 let harness: Harness;
 beforeEach(() => {
@@ -116,7 +118,7 @@ describe('a once-only output', () => {
         problem: {
           code: 'OUTPUT_UNAVAILABLE',
           message: expect.stringContaining(why),
-          hint: expect.stringContaining('recreate p'),
+          next: offering({ verb: 'recreate', line: 'p' }),
         },
       });
       const run = await commanded('three', lines, { reconcile: true });
@@ -215,10 +217,9 @@ describe('a stored once-only output', () => {
     const ofProduction = { id: 'p', things: { live: '1' } };
     await approvedRun(harness, 'three', [ofProduction]);
     const run = await harness.release(9, 'four', [ofProduction, { id: 'e', things: { w: { from: 'p.once' } } }]);
-    expect((await lineOf(run, 'e'))?.problem).toMatchObject({
-      code: 'OUTPUT_UNAVAILABLE',
-      hint: expect.not.stringContaining('lockkeeper'),
-    });
+    const problem = (await lineOf(run, 'e'))?.problem;
+    expect(problem?.code).toBe('OUTPUT_UNAVAILABLE');
+    expect(hintOf(problem as Problem)).not.toContain('lockkeeper');
   });
 
   it.each([
@@ -248,7 +249,7 @@ describe('once-only outputs that an older version did not store', () => {
   const other = { id: 'q', things: { w: '1' } };
   const both = { id: 'd', things: { y: { from: 'p.once' }, z: { from: 'q.once' } } };
   const advice = async (run: Run) =>
-    (await harness.report(run.id)).lines.find(({ problem }) => problem?.hint)?.problem?.hint;
+    (await harness.report(run.id)).lines.flatMap(({ problem }) => (problem?.next ? hintOf(problem) : []))[0];
   const reported = (name: string) => `told-once-of-${harness.provider.find(name)?.id}`;
 
   it('stay in place when a variable is added beside them, or when only one is recreated', async () => {
@@ -280,7 +281,7 @@ describe('once-only outputs that an older version did not store', () => {
     const added = [...lines, { id: 'e', things: { v: { from: 'p.once' } } }];
     expect(await advice(await release('two', added))).toContain('--recreate p --recreate q');
     const writes = harness.provider.writes.length;
-    expect((await commanded('three', added, { recreate: ['p'] })).progress.problem?.hint).toContain(
+    expect(hintOf((await commanded('three', added, { recreate: ['p'] })).progress.problem as Problem)).toContain(
       '--recreate p --recreate q',
     );
     expect(harness.provider.writes.length).toBe(writes);
@@ -470,7 +471,7 @@ it('a damaged one-time output stops only a line that needs it, with the command 
   const lines = [producer, dependent, { id: 'e', things: { v: { from: 'p.once' } } }];
   expect((await lineOf(await release('three', lines), 'e'))?.problem).toMatchObject({
     code: 'OUTPUT_UNAVAILABLE',
-    hint: expect.stringContaining('recreate p'),
+    next: offering({ verb: 'recreate', line: 'p' }),
   });
   expect((await commanded('three', lines, { recreate: ['p'] })).outcome).toBe('complete');
   expect(value('v')).toBe(value('y'));

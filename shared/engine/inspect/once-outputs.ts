@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
@@ -184,7 +185,7 @@ export async function onceOutputUnavailable(
       ),
     ),
   ];
-  const { hint, producers } = await recreateAdvice(job, producersOf(inputs));
+  const { advice, producers } = await recreateAdvice(job, producersOf(inputs));
   const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(explained), 'and')} was created: ${why}.`;
-  return { code: 'OUTPUT_UNAVAILABLE', message, hint, details: { line, reference: ref, producers } };
+  return { code: 'OUTPUT_UNAVAILABLE', message, ...advised(...advice), details: { line, reference: ref, producers } };
 }

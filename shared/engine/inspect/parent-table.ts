@@ -1,17 +1,19 @@
 /** Reads the parent's migration table before a rebuild, because its git branch is only a guess at what it has run. */
 
+import type { Step } from '../../errors/advice.ts';
 import { historyRows, type RebuildRequest } from '../../model/ledger/migration-record.ts';
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { TableRows } from '../../ports/migration-history.ts';
-import type { InspectContext } from './context.ts';
-import { recreateCommand } from './recreate-advice.ts';
+import type { InspectContext, KeptDatabase } from './context.ts';
+import { rebuildStep } from './recreate-advice.ts';
 import { whyUseless } from './useless-copy.ts';
 
 /** With `unread`, the git branch decides. `unasked` is for a simulation, or a rebuild that a person requested. */
 export type ParentAnswer =
   | { readonly is: 'clear' | 'unasked' }
-  | { readonly is: 'unread' | 'kept'; readonly why: string };
+  | { readonly is: 'unread'; readonly why: string }
+  | KeptDatabase;
 
 /** Reads the preview's own tables, at most once. */
 export type ReadPreview = () => Promise<readonly TableRows[]>;
@@ -31,18 +33,23 @@ export async function askParent(
   if (!ports.readHistory || ports.simulated || isRequested || queries.length === 0) return { is: 'unasked' };
   const url = await op.databases?.parentUrl?.(params, outputs, call);
   if (url === undefined || !isOtherServer(job, url, outputs)) return { is: 'unread', why: 'its address is unknown' };
-  const recreate = recreateCommand([line.spec.id], run);
   if (queries.some(({ isTooLarge }) => isTooLarge))
     return {
       is: 'kept',
-      why: `too many files changed to look them up in its parent’s migration table. ${rebuildAnyway(job)}`,
+      why: 'too many files changed to look them up in its parent’s migration table',
+      next: [rebuildAnyway(job)],
     };
   try {
     const parent = await ports.readHistory(url, ports.timing.httpTimeout / 2);
     // `askPreview` reports a failure.
     const preview = await readPreview().catch(() => undefined);
-    const [why] = queries.flatMap((query) => whyUseless({ parent, preview: preview ?? [] }, query, recreate) ?? []);
-    if (why !== undefined) return { is: 'kept', why };
+    const [useless] = queries.flatMap((query) => whyUseless({ parent, preview: preview ?? [] }, query) ?? []);
+    if (useless)
+      return {
+        is: 'kept',
+        why: useless.why,
+        next: useless.unless ? [{ ...rebuildAnyway(job), when: useless.unless }] : [],
+      };
     const isKnown = !preview || line.spec.rebuilds?.every((one) => knowsTool([...parent, ...preview], one));
     return isKnown ? { is: 'clear' } : { is: 'unread', why: 'no table of this migration tool was found' };
   } catch (error) {
@@ -57,8 +64,10 @@ function knowsTool(tables: readonly TableRows[], { parent, preview }: RebuildReq
   return keys.some((key) => rows.has(key)) || tables.some(({ tool }) => preview?.tools?.includes(tool) ?? true);
 }
 
-const rebuildAnyway = ({ line, run }: InspectContext): string =>
-  `To rebuild anyway and delete the data, run \`${recreateCommand([line.spec.id], run)}\``;
+const rebuildAnyway = ({ line, run }: InspectContext): Step => ({
+  ...rebuildStep([line.spec.id], run),
+  to: `rebuild ${line.spec.id} anyway`,
+});
 
 /** Keeps the database if a later attempt may succeed. */
 export function afterFailedRead(job: InspectContext, whose: string, error: unknown): ParentAnswer {
@@ -66,7 +75,11 @@ export function afterFailedRead(job: InspectContext, whose: string, error: unkno
   if (!temporary.test(code)) return { is: 'unread', why: `the attempt failed (${code})` };
   return {
     is: 'kept',
-    why: `${whose} migration table could not be read (${code}). Retry the run. ${rebuildAnyway(job)}`,
+    why: `${whose} migration table could not be read (${code})`,
+    next: [
+      { verb: 'retry', run: job.run.id, to: `read the migration table of ${job.line.spec.id} again` },
+      rebuildAnyway(job),
+    ],
   };
 }
 

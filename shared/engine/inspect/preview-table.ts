@@ -24,7 +24,7 @@ export async function askPreview(job: InspectContext, read: ReadPreview): Promis
     return queries.every((one) => one && lacksChangedFiles(tables, one)) ? { is: 'needless' } : undefined;
   } catch (error) {
     const answer = afterFailedRead(job, 'its', error);
-    return answer.is === 'kept' ? { is: 'kept', why: answer.why } : undefined;
+    return answer.is === 'kept' ? answer : undefined;
   }
 }
 

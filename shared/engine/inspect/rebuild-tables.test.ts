@@ -139,11 +139,11 @@ test.each<[string, Change, string, string, string]>([
 });
 
 test.each([
-  ['goose', '2', /the number of m\/2_b.sql.*renumber.*recreate db/],
-  ['node-pg-migrate', '2_b', /an entry for m\/2_b.sql$/],
-])('the reason claims only what the table of %s shows', async (tool, key, why) => {
+  ['goose', '2', /the number of m\/2_b.sql.*renumber/, [{ verb: 'recreate', line: 'db' }]],
+  ['node-pg-migrate', '2_b', /an entry for m\/2_b.sql$/, []],
+])('the reason claims only what the table of %s shows', async (tool, key, why, next) => {
   const answer = await ask(edit('2_b.sql'), () => tables(`${tool} ${key}`));
-  expect(answer).toEqual({ is: 'kept', why: expect.stringMatching(why) });
+  expect(answer).toMatchObject({ is: 'kept', why: expect.stringMatching(why), next });
 });
 
 const timed: Change = [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')];
@@ -168,7 +168,10 @@ test.each<[string, Change, string, string, string]>([
 
 test('a name that two tables list may be another app’s', async () => {
   const read = (url: string) => tables(url.includes('preview') ? 'knex 1_a, knex.own 1_a' : 'knex 1_a');
-  expect(await ask(edit('1_a.js'), read)).toEqual({ is: 'kept', why: expect.stringContaining('another app’s') });
+  expect(await ask(edit('1_a.js'), read)).toMatchObject({
+    is: 'kept',
+    next: [{ verb: 'recreate', when: expect.stringContaining('another app’s') }],
+  });
 });
 
 test('a parent counts as unread if neither database has a known table', async () => {

@@ -4,6 +4,7 @@ import type { Entry } from '../../model/ledger/entry.ts';
 import { resourceMarks } from '../../model/ledger/resource-marks.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { holderLabels, readUsers } from '../../store/lease/uses.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
@@ -43,7 +44,7 @@ export async function withRebuild(
   if (why !== undefined) return { ...resource, rebuild: { is: 'kept', why: `${live.label} ${why}` } };
   const readPreview = previewReader(job, outputs);
   const parent = await askParent(job, outputs, readPreview);
-  if (parent.is === 'kept') return { ...resource, rebuild: { is: 'kept', why: parent.why } };
+  if (parent.is === 'kept') return { ...resource, rebuild: parent };
   // A parent that answered shows that the provider's addresses are real.
   const rebuild = parent.is === 'clear' && (await askPreview(job, readPreview));
   if (rebuild) return { ...resource, rebuild };
@@ -77,6 +78,12 @@ async function isHandedOver(job: InspectContext, entry: Entry): Promise<boolean>
   const isSameScope =
     creator.scope === run.scope || (creator.pullRequest === undefined && creator.branch === run.branch);
   return !isSameScope || creator.environment !== run.environment || creator.repository.id !== run.repository.id;
+}
+
+/** What to do about a database that stays. */
+export function rebuildSteps(resources: readonly EvaluatedResource[]): Pick<LineResult, 'next'> {
+  const next = resources.flatMap(({ rebuild }) => (rebuild?.is === 'kept' && rebuild.next) || []);
+  return next.length > 0 ? { next } : {};
 }
 
 /** Says why the line's database is rebuilt, or why it stays. */

@@ -1,30 +1,34 @@
+import type { Advice, Step } from '../../errors/advice.ts';
 import { isText, type Params } from '../../model/config/plan.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { scopeFlagsOf } from '../../model/run/run-steps.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { listed } from '../../text/quoted.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import type { InspectContext } from './context.ts';
 import { holdsOnceOutputs } from './stored-once.ts';
 
 type Job = Pick<InspectContext, 'ports' | 'run'>;
 
-/** One command for all lines, since each recreate revokes a credential that its consumers must be able to replace. */
-export function recreateCommand(lines: readonly string[], run: Run): string {
-  const names = lines.map(shellQuote);
-  const words =
-    names.length === 1
-      ? `resource recreate ${names[0]}`
-      : `apply ${names.map((name) => `--recreate ${name}`).join(' ')}`;
-  return `lockkeeper ${words}${scopeFlagsOf(run)}`;
+/** One step for all lines, since each recreate revokes a credential that its consumers must be able to replace. */
+export function recreateStep(lines: readonly string[], run: Run): Step {
+  const scope = stepScope(run);
+  return lines.length === 1
+    ? { verb: 'recreate', line: lines[0], scope }
+    : { verb: 'apply', scope, flags: { recreate: lines } };
 }
 
-/** Ends a sentence. */
-export const reseedAdvice = (line: string, run: Run): string =>
-  `run \`${recreateCommand([line], run)}\`. That runs the whole seed again on the existing data, which can duplicate rows.`;
+export const reseedStep = (line: string, run: Run): Step => ({
+  ...recreateStep([line], run),
+  note: 'That runs the whole seed again on the existing data, which can duplicate rows.',
+});
+
+export const rebuildStep = (lines: readonly string[], run: Run): Step => ({
+  ...recreateStep(lines, run),
+  note: 'That deletes the database’s data.',
+});
 
 /** Adds the producers whose unavailable one-time outputs share a string with those of `producers`: that string can only be written whole. */
 export function producersToRecreate(
@@ -56,11 +60,11 @@ function templatesIn(value: Params[string]): Params[string][] {
   return isText(value) ? [value] : Object.values(value).flatMap((child) => templatesIn(child as Params[string]));
 }
 
-/** The hint and details of OUTPUT_UNAVAILABLE. Suggests no command for a producer that this scope may not recreate. */
+/** The advice and details of OUTPUT_UNAVAILABLE. Offers no step for a producer that this scope may not recreate. */
 export async function recreateAdvice(
   job: Job & Pick<InspectContext, 'scope'>,
   needed: readonly string[],
-): Promise<{ hint: string; producers: string[] }> {
+): Promise<{ advice: Advice; producers: string[] }> {
   const { ports, run, scope } = job;
   const ledger = await readLedger(ports.table, scope);
   const lines = (await readLinesOfRound(ports.table, run)).map(({ spec }) => spec);
@@ -72,9 +76,11 @@ export async function recreateAdvice(
   if (foreign.length > 0)
     return {
       producers,
-      hint: `This scope did not create ${listed(foreign, 'and')} and cannot recreate it. Instead, ${useSecret}`,
+      advice: [`This scope did not create ${listed(foreign, 'and')} and cannot recreate it. Instead, ${useSecret}`],
     };
-  const gets =
-    producers.length === 1 ? 'a new value, which revokes the old one' : 'new values, which revokes the old ones';
-  return { producers, hint: `Run \`${recreateCommand(producers, run)}\` to get ${gets}. Or ${useSecret}` };
+  const [gets, revokes] = producers.length === 1 ? ['a new value', 'the old one'] : ['new values', 'the old ones'];
+  return {
+    producers,
+    advice: [{ ...recreateStep(producers, run), to: `get ${gets}`, note: `That revokes ${revokes}. Or ${useSecret}` }],
+  };
 }

@@ -1,8 +1,10 @@
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { holderLabel } from '../../store/lease/uses.ts';
@@ -11,7 +13,7 @@ import type { ApplyContext, EvaluatedResource, InspectContext } from './context.
 import { hasLostOnceOutputs } from './stored-once.ts';
 
 /**
- * `lockkeeper resource recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as
+ * The `recreate` command replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as
  * usual. A retry can resume after any step. The replacement is complete once the entry has a new id.
  */
 export const isReplaced = ({ verdict }: EvaluatedResource): boolean => verdict.do === 'replace';
@@ -79,10 +81,15 @@ const keptByPlan = ({ line }: InspectContext, change: ResourceChange): Problem =
   hint: 'Remove `destroy: keep` from the line, then repeat this command.',
 });
 
-const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({
-  code: 'USAGE' as const,
+const notOurs = ({ line, op, run }: InspectContext, change: ResourceChange): Problem => ({
+  code: 'USAGE',
   message: `Cannot recreate line ${line.spec.id}: ${change.label} was not created by Lockkeeper in this scope.`,
-  hint: `To replace the resource, delete it at ${op.adapter} yourself, then run \`lockkeeper apply\`.`,
+  ...advised({
+    verb: 'apply',
+    scope: stepScope(run),
+    to: 'replace the resource',
+    first: `delete it at ${op.adapter} yourself`,
+  }),
 });
 
 /** A restored state may lack a resource that this scope did create. An apply recognizes it by its mark. */
@@ -93,7 +100,12 @@ function notRecorded(job: InspectContext, change: ResourceChange): Problem {
   return {
     code: 'USAGE',
     message: `Cannot recreate line ${job.line.spec.id}: the state has no record of ${change.label} in this scope.`,
-    hint: 'If the state was restored from a backup, run `lockkeeper apply`, then repeat this command. Otherwise Lockkeeper did not create it here, and will not delete it.',
+    ...advised({
+      verb: 'apply',
+      scope: stepScope(job.run),
+      when: 'If the state was restored from a backup',
+      note: 'Then repeat this command. Otherwise Lockkeeper did not create it here, and will not delete it.',
+    }),
   };
 }
 

@@ -1,9 +1,9 @@
 /** Adjusts the verdicts on resources that several scopes hold (P10). Writes nothing. */
 
-import type { Problem } from '../../errors/error.ts';
+import { type Problem, withAdvice } from '../../errors/error.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
-import { moveCommand } from '../../model/run/run-steps.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
+import { moveStep } from '../../model/run/run-steps.ts';
 import { type Claim, isUser } from '../../store/lease/claim.ts';
 import { readPreviewHolders } from '../../store/lease/preview-holders.ts';
 import {
@@ -89,11 +89,14 @@ function withMoveHint({ run, line }: InspectContext, resource: EvaluatedResource
   const { verdict } = resource;
   const { plan } = scopeAddress(claim.scope);
   if (verdict.do !== 'refuse' || scopeKey({ ...runAddress(run), plan }) !== claim.scope) return resource;
-  const move = moveCommand({ plan, line: claim.line }, { plan: run.plan.name, line: line.spec.id }, run);
-  return refused(resource, {
-    ...verdict.problem,
-    hint: `If the line moved, remove it from plan ${plan}, or run \`${move}\`.`,
-  });
+  const move = moveStep({ plan, line: claim.line }, { plan: run.plan.name, line: line.spec.id }, run);
+  return refused(
+    resource,
+    withAdvice(verdict.problem, `If the line moved, remove it from plan ${plan}.`, {
+      ...move,
+      to: 'transfer its resources now',
+    }),
+  );
 }
 
 /** Tells the reader of a plan or receipt whose resources the line takes, uses or changes. */

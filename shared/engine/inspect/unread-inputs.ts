@@ -1,4 +1,6 @@
 /** Inputs that a provider accepts but never returns are compared with the fingerprints of what was last sent. */
+
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { type Entry, entryOf, isIntent } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
@@ -8,6 +10,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { listed } from '../../text/quoted.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import type { OwnershipState } from './ownership.ts';
+import { recreateStep } from './recreate-advice.ts';
 
 type Keyed = Pick<InspectContext['ports'], 'keys'>;
 
@@ -72,7 +75,7 @@ export function sentInputs(
 
 /** Warns about inputs that changed after the only request that can send them. */
 export function createOnlyWarnings(
-  { ports, op, line }: InspectContext,
+  { ports, op, line, run }: InspectContext,
   resources: readonly EvaluatedResource[],
 ): Problem[] {
   return resources.flatMap(({ change: { unread, label }, live, verdict, ownership: { entry } }): Problem[] => {
@@ -87,11 +90,15 @@ export function createOnlyWarnings(
     const names = [...changed, ...dropped].map(nameOf);
     if (names.length === 0) return [];
     const message = `Line ${id} has changed ${listed(names, 'and')}, which only a create can set. ${label} keeps what it had.`;
-    const replace =
+    const advice =
       entry.createdBy === 'lockkeeper' && !op.retains?.(live)
-        ? `run \`lockkeeper resource recreate ${id}\`, which deletes it first`
-        : 'use a new name';
+        ? advised('Revert the change.', {
+            ...recreateStep([id], run),
+            to: 'apply it instead',
+            note: 'That deletes the resource first.',
+          })
+        : advised('Revert the change, or use a new name.');
     const details = { line: id, paths: [...changed, ...dropped] };
-    return [{ code: 'PARAM_IGNORED', message, hint: `Revert the change, or ${replace}.`, details }];
+    return [{ code: 'PARAM_IGNORED', message, ...advice, details }];
   });
 }

@@ -15,34 +15,47 @@ interface OwnTable extends TableRows {
   readonly gained: readonly string[];
 }
 
-/** The reason quotes no row. @param recreate the command that rebuilds anyway. */
-export function whyUseless(tables: Tables, query: ParentQuery, recreate: string): string | undefined {
+interface Useless {
+  /** Quotes no row. */
+  readonly why: string;
+  /** The condition under which a rebuild is right anyway. */
+  readonly unless?: string;
+}
+
+export function whyUseless(tables: Tables, query: ParentQuery): Useless | undefined {
   const { files, revisions, ahead = [], strict, times = [], versions = [] } = query;
   const rows = historyRows(tables.parent);
   const ran = files.find(({ keys }) => keys.some((key) => rows.has(key)));
   if (ran?.keys.flatMap((key) => rows.get(key) ?? []).every(({ tool }) => numberedTools.includes(tool)))
-    return (
-      `a migration table of its parent already has the number of ${ran.path}. If a merged migration took that number, renumber yours.` +
-      ` If the table is another app’s, run \`${recreate}\`, which deletes the data. Otherwise the parent has run this file`
-    );
+    return {
+      why: `a migration table of its parent already has the number of ${ran.path}. If a merged migration took that number, renumber yours. Otherwise the parent has run this file, unless the table is another app’s`,
+      unless: 'If the parent’s table is another app’s',
+    };
   const own = ownTables(tables, query);
   if (ran && own.length > 1)
-    return `one of its parent’s migration tables has the name of ${ran.path}. If that table is another app’s, run \`${recreate}\`, which deletes the data`;
-  if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
+    return {
+      why: `one of its parent’s migration tables has the name of ${ran.path}`,
+      unless: 'If the parent’s table is another app’s',
+    };
+  if (ran) return { why: `its parent’s migration table already has an entry for ${ran.path}` };
   const lacksFile = own.some((one) => strict?.tools.includes(one.tool) && hasUnknown(one, strict.known));
   if (lacksFile || ahead.some((key) => rows.has(key)) || allAhead(own, 'goose', versions))
-    return (
-      'its parent has run a migration that this commit lacks or that is newer than yours, so the tool could fail on a new copy.' +
-      ` Merge or rebase, and number your migrations last. If your tool accepts that history, run \`${recreate}\`, which deletes the data`
-    );
+    return {
+      why: 'its parent has run a migration that this commit lacks or that is newer than yours, so the tool could fail on a new copy. Merge or rebase, and number your migrations last',
+      unless: 'If your tool accepts the parent’s history',
+    };
   const candidates = own.length > 0 ? own : tables.parent;
   if (allAhead(candidates, 'drizzle', times))
-    return 'its parent’s migration table has a later time than one of your migrations, so Drizzle would skip that on a new copy. Generate it again';
+    return {
+      why: 'its parent’s migration table has a later time than one of your migrations, so Drizzle would skip that on a new copy. Generate it again',
+    };
   const hasOnlyUnknown =
     candidates.some(({ tool, keys }) => tool === 'alembic' && keys.size > 0) && !revisions.some((key) => rows.has(key));
   const isAhead = hasOnlyUnknown || own.some((one) => one.tool === 'alembic' && hasUnknown(one, revisions));
   return revisions.length > 0 && isAhead
-    ? 'its parent is at an Alembic revision that this commit lacks. Merge or rebase to get it, then apply again'
+    ? {
+        why: 'its parent is at an Alembic revision that this commit lacks. Merge or rebase to get it, then apply again',
+      }
     : undefined;
 }
 

@@ -13,7 +13,7 @@ import { whyNotDestroyed } from '../commands/remaining-user.ts';
 import { previewRemoval, type Removal } from '../remove/removal.ts';
 import { planRestore } from '../restore/evaluate.ts';
 import { spareLiveResources } from '../restore/promoted.ts';
-import { danglingValues } from '../restore/report.ts';
+import { danglingValues, restoreSteps } from '../restore/report.ts';
 import { restoredByUndo } from '../restore/selection.ts';
 import { planStackRemoval } from '../stacks/plan-undo.ts';
 import { isStackEntry } from '../stacks/undo.ts';
@@ -31,7 +31,11 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!ledger) return { result: { ...emptyResult, status: 'unchanged', effects: [] } };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, readOnlyGuard);
-  const { removes: shouldRemove, kept } = await spareLiveResources(ports, run, ledger, removalFilter(run));
+  const {
+    removes: shouldRemove,
+    kept,
+    next: spareSteps = [],
+  } = await spareLiveResources(ports, run, ledger, removalFilter(run));
   const context = { ports, run, scope, ledger, callOf };
   const stack = await planStackRemoval({ ...context, line, secrets }, shouldRemove);
   if (stack && !('effects' in stack)) return stack;
@@ -48,8 +52,10 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
   const rest = undo?.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
+  const next = undo?.restore ? spareSteps : restoreSteps(run, dangling);
   const result = {
     ...resultOf(stack ? precededBy(rest, stack) : rest, stack?.notes),
+    ...(next.length > 0 && { next }),
     ...(stack?.stack && { stack: stack.stack }),
   };
   return { result: result.stack ? result : limitSize(line, result) };

@@ -1,4 +1,4 @@
-/** The line jobs of `lockkeeper rollback`. Planning decides whether a line goes back, and the apply keeps to that (P19). */
+/** The line jobs of the `rollback` command. Planning decides whether a line goes back, and the apply keeps to that (P19). */
 
 import { hasCode, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';

@@ -1,3 +1,4 @@
+import type { Step } from '../../errors/advice.ts';
 import { isUnreadable } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/approval/effect.ts';
@@ -60,7 +61,7 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
 
   const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   const { removes, restores, releases } = await selectEntries(ports, run);
-  const { removes: taken, kept: spared } = await spareLiveResources(ports, run, found, removes);
+  const { removes: taken, kept: spared, next } = await spareLiveResources(ports, run, found, removes);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, guard);
   const approved = rollingBack ? undefined : line.spec.approved;
@@ -76,15 +77,14 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(ports, scope, run.id, line.spec.id);
   const kept = [...undone.kept, ...spared];
   const notRestored = [...undone.notRestored, ...spared];
-  return {
-    result: rollingBack
-      ? rolledBack({
-          ...undone,
-          notRestored,
-          kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))],
-        })
-      : { ...destroyed({ ...undone, kept }, line.spec.id), ...removalWarnings(undone.warnings) },
-  };
+  const result = rollingBack
+    ? rolledBack({
+        ...undone,
+        notRestored,
+        kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))],
+      })
+    : { ...destroyed({ ...undone, kept }, line.spec.id, run), ...removalWarnings(undone.warnings) };
+  return { result: { ...result, ...definedFields({ next }) } };
 };
 
 /** A resource that the run both created and updated is removed, not restored. */
@@ -143,6 +143,9 @@ async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, l
   if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
 }
 
+/** A retry would apply the plan again. An undo repeats the removal that failed. */
+const asUndo = (step: Step): Step => (step.verb === 'retry' ? { ...step, verb: 'undo', flags: {} } : step);
+
 function rolledBack(reverted: Undone): LineResult {
   const { release, problem = release?.problem, kept } = reverted;
   const notes = {
@@ -156,16 +159,16 @@ function rolledBack(reverted: Undone): LineResult {
     status: 'rollback_failed',
     notes,
     kept,
-    problem: { ...problem, code },
+    problem: { ...problem, code, ...definedFields({ next: reverted.problem?.next?.map(asUndo) }) },
     ...definedFields({ stack: release?.stack }),
   };
 }
 
-function destroyed(reverted: Undone, line: string): LineResult {
+function destroyed(reverted: Undone, line: string, run: Run): LineResult {
   const { problem, kept, waitsFor } = reverted;
   const notes = notesOf('destroyed', reverted);
   if (waitsFor) {
-    const step = { manual: waitsFor, problem: pendingStep(line, waitsFor) };
+    const step = { manual: waitsFor, problem: pendingStep(line, run, waitsFor) };
     return { ...emptyResult, status: 'waiting', waitingFor: 'confirmation', notes, kept, ...step };
   }
   if (!problem) return { ...emptyResult, status: 'destroyed', notes, kept };

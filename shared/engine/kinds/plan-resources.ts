@@ -15,7 +15,7 @@ import { ignoredNote, listIgnoredAddresses } from '../inspect/ignored-drift.ts';
 import { inspect, shownChanges } from '../inspect/inspect.ts';
 import { rollbackNotes } from '../inspect/keep-previous.ts';
 import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
-import { rebuildNote } from '../inspect/rebuild.ts';
+import { rebuildNote, rebuildSteps } from '../inspect/rebuild.ts';
 import { rotationNote } from '../inspect/rotation.ts';
 import { sharingNotes } from '../inspect/shared-use.ts';
 import { storedOnceOutputs } from '../inspect/stored-once.ts';
@@ -82,6 +82,7 @@ async function toJobResult(job: PlanJob, found: Inspection, isReadValid: boolean
       ...sharingNotes(job, inspection.resources),
       ...unselectedNote(job, inspection.resources),
     }),
+    ...rebuildSteps(inspection.resources),
     ...wait,
   };
   return { result: isReadValid ? result : discardScanResult(result), secret: stored.secret };

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { hintOf } from '../../advice/problem.ts';
+import type { Problem } from '../../errors/error.ts';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
@@ -207,9 +209,11 @@ test('an edit of a merged migration has a way on if the parent is behind', () =>
   const [ran, current] = [list({ '1_a.sql': 'a' }), list({ '1_a.sql': 'b' })];
   const parent = { branch: 'main', atTip: ran, atFork: ran };
   const hintFor = (own: Partial<Situation>) =>
-    judgeHistory({ run, line: 'migrate', current, parent, ...own } as Situation).onSameDatabase?.problem.hint;
+    hintOf(
+      judgeHistory({ run, line: 'migrate', current, parent, ...own } as Situation).onSameDatabase?.problem as Problem,
+    );
   expect(hintFor({ ran, ownDatabase: 'db' })).toMatch(/--recreate db --recreate migrate.*deletes/);
-  expect(hintFor({ ran: [] })).toContain('a new copy needs only that command');
+  expect(hintFor({ ran: [] })).toContain('a new copy already fits these files');
   expect(hintFor({ ran })).not.toContain('If the parent');
 });
 

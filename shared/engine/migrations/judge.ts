@@ -1,5 +1,6 @@
 /** Decides what follows when a commit rewrites the history of its migrations. Pure. */
 
+import type { Step } from '../../errors/advice.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import {
@@ -9,9 +10,9 @@ import {
   migrationsChanged,
 } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
-import { suggestCommands } from '../../model/run/run-steps.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { listed } from '../../text/quoted.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { rebuildStep, recreateStep } from '../inspect/recreate-advice.ts';
 import { doubtAlternatives } from './alternatives.ts';
 import {
   type Conflict,
@@ -63,11 +64,11 @@ export function judgeHistory(given: Situation): Judgement {
   const judged = { ...versions, ...judgeConflicts(situation) };
   const rebuild =
     ownDatabase && !isProtected
-      ? ` Or, if a new copy of the parent database would be right, rebuild with \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
-      : '';
+      ? { ...rebuildStep([ownDatabase], run), when: 'If a new copy of the parent database would be right' }
+      : undefined;
   const doubts = doubtFinding(situation, ran, rebuild);
   const onSameDatabase = joinFindings(judged.onSameDatabase, doubts);
-  const onNewDatabase = joinFindings(judged.onNewDatabase, doubtFinding(situation, parent?.atFork ?? [], ''));
+  const onNewDatabase = joinFindings(judged.onNewDatabase, doubtFinding(situation, parent?.atFork ?? []));
   const ifUnapplied =
     judged.rebuild &&
     [unappliedFinding(situation, judged.rebuild), versions.onSameDatabase, doubts].reduce(joinFindings);
@@ -76,20 +77,18 @@ export function judgeHistory(given: Situation): Judgement {
 
 function unappliedFinding({ line, run, ownDatabase }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
   const message = `Line ${line} changes migrations that an earlier run had: ${describeConflicts(conflicts)}. The database stays, because its migration table does not list them.`;
-  const rebuild = ownDatabase
-    ? ` To start afresh, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
-    : '';
   return migrationsChanged(
     'warn',
     message,
-    `Check the database: a rollback or an interrupted run can leave a part of them, and seeds do not run again.${rebuild}`,
+    'Check the database: a rollback or an interrupted run can leave a part of them, and seeds do not run again.',
+    ownDatabase && { ...rebuildStep([ownDatabase], run), to: 'start afresh' },
   );
 }
 
 function doubtFinding(
   { line, current }: Situation,
   earlier: readonly RecordedMigration[],
-  rebuild: string,
+  rebuild?: Step,
 ): HistoryFinding | undefined {
   const doubts = findDoubts(current, earlier);
   // A line without any migration has a warning of its own.
@@ -104,7 +103,7 @@ function doubtFinding(
   const hint = doubts.every(({ ran }) => ran.doubt === 'unfinished')
     ? 'Check what the failed run left. Anything that it committed stays, and runs twice if the file still has it.'
     : 'If the database needs this change, put it in a new migration.';
-  return migrationsChanged('warn', message, hint + rebuild);
+  return migrationsChanged('warn', message, hint, rebuild);
 }
 
 /** Only a warning, because some tools know a migration by its whole name. */
@@ -153,16 +152,22 @@ function needsCorrecting(
   mistake: string,
 ): HistoryFinding {
   const message = `Line ${line} changes its history: ${describeConflicts(conflicts)}. The database is not rebuilt, because ${mistake}.`;
-  const anyway = ownDatabase
-    ? ` If they are right, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
-    : '';
-  return migrationsChanged('refuse', message, `Correct the files first, or a new database may be wrong too.${anyway}`);
+  return migrationsChanged(
+    'refuse',
+    message,
+    'Correct the files first, or a new database may be wrong too.',
+    ownDatabase && { ...rebuildStep([ownDatabase], run), when: 'If they are right' },
+  );
 }
 
-function needsAllLines({ line, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
+function needsAllLines({ line, run, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
   const message = `Line ${line} needs a rebuilt database: ${describeConflicts(conflicts)}. That affects ${listed(stranded, 'and')}, which --only leaves out.`;
-  const hint = 'Apply without --only. The rebuild deletes the database’s data.';
-  return migrationsChanged('refuse', message, hint);
+  return migrationsChanged('refuse', message, {
+    verb: 'apply',
+    scope: stepScope(run),
+    to: 'apply every line',
+    note: 'The rebuild deletes the database’s data.',
+  });
 }
 
 function needsReconciling(
@@ -172,10 +177,23 @@ function needsReconciling(
   if (accepted.length === 0) return undefined;
   const message = `Line ${line} needs a rebuilt database: ${describeConflicts(conflicts)}. Accepted drift would leave ${listed(accepted, 'and')} pointing to the deleted one.`;
   // A comment reconciles one line at a time, and the others would stop that run here again.
-  const first = accepted.length > 1 && ownDatabase ? [recreateCommand([ownDatabase], run)] : [];
-  const commands = [...first, ...accepted.map((id) => suggestCommands(id, run).reconcile)];
-  const hint = `Run \`${commands.join('`, then `')}\`, which overwrites the drift and deletes the database’s data. To keep both, restore the files and put the change in a new migration.`;
-  return migrationsChanged('refuse', message, hint);
+  const first = accepted.length > 1 && ownDatabase ? [recreateStep([ownDatabase], run)] : [];
+  const steps = [
+    ...first,
+    ...accepted.map(
+      (id): Step => ({ verb: 'reconcile', line: id, scope: stepScope(run), to: `overwrite the drift of ${id}` }),
+    ),
+  ];
+  return migrationsChanged(
+    'refuse',
+    message,
+    'To keep the drift and the data, restore the files and put the change in a new migration.',
+    ...steps.map((step, at) =>
+      at === 0
+        ? { ...step, when: 'Otherwise', note: 'That deletes the database’s data.' }
+        : { ...step, when: 'After that' },
+    ),
+  );
 }
 
 /** `recreate <line>` accepts the files as they are. */
@@ -236,11 +254,10 @@ function judgeAgainstParent(situation: Situation, parent: ParentHistory, sinceLa
 }
 
 /** A merged migration has not reached the parent while its release is held, awaits approval or has failed. */
-function ifParentIsBehind({ line, run, ownDatabase, ran }: Situation): string {
-  const condition = ' If the parent has not run them yet,';
-  if (ownDatabase)
-    return `${condition} run \`${recreateCommand([ownDatabase, line], run)}\`, which deletes the preview’s data.`;
-  return ran.length === 0 ? `${condition} a new copy needs only that command.` : '';
+function ifParentIsBehind({ line, run, ownDatabase, ran }: Situation): Step | string | false {
+  const when = 'If the parent has not run them yet';
+  if (ownDatabase) return { ...recreateStep([ownDatabase, line], run), when, note: 'That deletes the preview’s data.' };
+  return ran.length === 0 && `${when}, a new copy already fits these files.`;
 }
 
 function parentState(conflicts: readonly Conflict[], ran: readonly RecordedMigration[]): string {
@@ -289,20 +306,26 @@ function findingOf(
   action: HistoryFinding['do'],
   message: string,
   conflicts: readonly Conflict[],
-  alternative = '',
+  alternative?: Step | string | false,
 ): HistoryFinding {
   const remedy = remedyFor(conflicts);
   if (action === 'warn' || isRequested(situation)) {
     const hint = `The migration tool may skip the change and leave the schema as it is.${repeatRisk(conflicts)} ${adviceIfRun(situation, remedy, conflicts)}`;
     return migrationsChanged('warn', message, hint);
   }
-  const accept = recreateCommand([situation.line], situation.run);
-  const { recreatable, run } = situation;
-  const afresh = recreatable
-    ? ` To delete the database with its data and start afresh, run \`${recreateCommand([recreatable], run)}\`. That helps only if its parent has not run these migrations.`
-    : '';
-  const hint = `${remedy}${afresh} Or, once you have made the database fit these files, run \`${accept}\`.${alternative}`;
-  return migrationsChanged('refuse', message, hint);
+  const { line, recreatable, run } = situation;
+  return migrationsChanged(
+    'refuse',
+    message,
+    remedy,
+    recreatable && {
+      ...recreateStep([recreatable], run),
+      to: 'delete the database with its data and start afresh',
+      note: 'That helps only if its parent has not run these migrations.',
+    },
+    { ...recreateStep([line], run), when: 'Once you have made the database fit these files', to: 'accept them' },
+    alternative,
+  );
 }
 
 function repeatRisk(conflicts: readonly Conflict[]): string {

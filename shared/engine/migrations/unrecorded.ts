@@ -1,10 +1,12 @@
 /** What follows when a command succeeds, and its tool's table lacks some of the migrations. */
+
 import { posix } from 'node:path';
+import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { recreateStep } from '../inspect/recreate-advice.ts';
 import { pairMigrations, pathOf } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
 import { isDefinite, packMigrations, type RecordedMigration, slotsOf, unpackMigrations } from './record.ts';
@@ -16,21 +18,27 @@ const toolHints: Readonly<Record<string, string>> = {
   '.sql': ' If the tool is Drizzle, it needs a `when` after every `created_at` in its table.',
 };
 
+const ifUnchanged = (line: string, run: Run): Step => ({
+  ...recreateStep([line], run),
+  when: 'If the line then stays unchanged',
+});
+
 export function unrecordedWarning(run: Run, line: string, paths: readonly string[]): Problem {
   const message = `Line ${line} did not apply ${newestPaths(paths, maxShown)}, according to the migration tool’s table.`;
   const hint = toolHints[posix.extname(paths.at(-1) ?? '')] ?? '';
   return migrationsChanged(
     'warn',
     message,
-    `Check that the tool’s settings include it, and that \`run\` does not hide a failure, as \`| tee\` does.${hint} If the line then stays unchanged, run \`${recreateCommand([line], run)}\`.`,
+    `Check that the tool’s settings include it, and that \`run\` does not hide a failure, as \`| tee\` does.${hint}`,
+    ifUnchanged(line, run),
   ).problem;
 }
 
 export function laggingWarnings(run: Run, line: string, record: MigrationRecord | undefined): Problem[] {
   if (record?.lagging === undefined) return [];
   const message = `Line ${line} did not apply ${record.lagging} in every schema that has the migration tool’s table.`;
-  const hint = `Check that \`run\` covers each schema and hides no failure, as a loop without \`set -e\` does. If the line then stays unchanged, run \`${recreateCommand([line], run)}\`. If a schema is no longer in use, rename its table.`;
-  return [migrationsChanged('warn', message, hint).problem];
+  const hint = `Check that \`run\` covers each schema and hides no failure, as a loop without \`set -e\` does. If a schema is no longer in use, rename its table.`;
+  return [migrationsChanged('warn', message, hint, ifUnchanged(line, run)).problem];
 }
 
 /** Those files still count as run, because the other schemas would skip an edit. */

@@ -156,5 +156,5 @@ async function afterError(ports: WorkerPorts, line: RunLine, { problem }: Lockke
   const since = line.pollingSince ?? ports.clock.now();
   if (isOutage(problem.code) && ports.clock.now() - since < maxRetryMs)
     return { later: retryDelaySeconds, pollingSince: since };
-  return { result: redeployFailed(line.spec, problem.message) };
+  return { result: redeployFailed(line.spec, problem) };
 }

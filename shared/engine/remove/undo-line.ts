@@ -1,5 +1,13 @@
-import { codes } from '../../errors/codes.ts';
-import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { type Advice, advised } from '../../errors/advice.ts';
+import {
+  adviceOf,
+  codedError,
+  hasOwnAdvice,
+  isRetryableError,
+  LockkeeperError,
+  type Problem,
+  withAdvice,
+} from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
@@ -66,6 +74,7 @@ export async function undoLine(
       ...undone,
       problem: {
         ...error.problem,
+        ...advised(...adviceOf(error.problem)),
         code,
         message: `Could not check whether an interrupted create succeeded: ${error.message}`,
       },
@@ -94,13 +103,18 @@ async function undoEntries(
 }
 
 /** A removal reads the ledger, so an edit of the plan file alone does not change it. */
-const refusedRemovalHint =
-  'Resolve the cause at the provider, then run again. If the request is wrong, correct the line and apply it first. To leave the resource, run `lockkeeper resource forget <line>`.';
+const refusedRemovalAdvice: Advice = [
+  'If the request is wrong, correct the line and apply it first.',
+  { verb: 'retry', when: 'Otherwise', first: 'resolve the cause at the provider' },
+  { verb: 'forget', to: 'leave the resource' },
+];
 
 function withFailure(undone: UndoResult, entry: Entry, error: LockkeeperError): UndoResult {
   const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
-  const advice = error.problem.hint === codes.PROVIDER_INVALID.hint && { hint: refusedRemovalHint };
-  return { ...undone, problem: { ...error.problem, ...advice, message: `${entry.label} ${what}: ${error.message}` } };
+  // The line's result gets another code, so the problem must carry the advice of this one.
+  const isRefused = error.code === 'PROVIDER_INVALID' && !hasOwnAdvice(error.problem);
+  const problem = withAdvice(error.problem, ...(isRefused ? refusedRemovalAdvice : adviceOf(error.problem)));
+  return { ...undone, problem: { ...problem, message: `${entry.label} ${what}: ${error.message}` } };
 }
 
 /** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
@@ -150,8 +164,11 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   const { entry, users } = hold;
   // No approver has seen the previews that a rollback, or the removal of a deleted repository, would break.
   if (users.length > 0 && isRollingBack(run)) {
-    const hint = `To delete it anyway, run \`lockkeeper run undo ${run.id.slice(0, 12)}\`.`;
-    throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
+    throw codedError('RESOURCE_IN_USE', `it is used by ${holderLabels(users, run)}.`, {
+      verb: 'undo',
+      run: run.id,
+      to: 'delete it anyway',
+    });
   }
   const outsiders = traitsOf(run).retires
     ? users.filter(({ scope }) => scopeAddress(scope).repository !== run.repository.id)

@@ -1,3 +1,4 @@
+import { commandOf } from '../../advice/command.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
@@ -5,10 +6,9 @@ import { type ActionEntry, lacksUndo, undoRequestsOf } from '../../model/ledger/
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { confirmCommand } from '../../model/run/run-steps.ts';
 import { undoIdempotencyKey } from '../apply/action.ts';
 import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
-import { confirmsText, fingerprintOfStep, readConfirmation } from '../apply/manual-step.ts';
+import { confirmStep, confirmsText, fingerprintOfStep, readConfirmation } from '../apply/manual-step.ts';
 import { withOtherShown } from '../apply/one-time-entry.ts';
 import { undoRequestEffect } from './removal-effects.ts';
 
@@ -95,5 +95,5 @@ export function undoTodo(
   instructions: string,
 ): NonNullable<LineResult['manual']> {
   const shown = fingerprintOfStep(ports, 'undo', title, instructions);
-  return { title, action: 'undo', instructions, observable: false, confirm: confirmCommand(line, run), shown };
+  return { title, action: 'undo', instructions, observable: false, confirm: commandOf(confirmStep(line, run)), shown };
 }

@@ -1,5 +1,6 @@
 /** A promoted deployment keeps the values it was built with, and the rebuild after a restore is only staged. */
 
+import type { Step } from '../../errors/advice.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -11,8 +12,9 @@ import type { EntryFilter } from './selection.ts';
 export interface Spared {
   /** Selects the entries that may still be deleted. */
   readonly removes: EntryFilter;
-  /** Labels, each with the reason and the next step. */
+  /** Labels, each with the reason. */
   readonly kept: readonly string[];
+  readonly next?: readonly Step[];
 }
 
 /** Why `undo --restore` and a rollback leave a promotion. */
@@ -34,13 +36,15 @@ export async function spareLiveResources(
     .filter(({ adapter, op }) => ports.registry.find(adapter, op)?.promotes !== undefined);
   if (promotions.length === 0 || !buildInputs(ports, ledger).has(line.line)) return { removes, kept: [] };
   const isLive: EntryFilter = (entry) => promotions.some((promotion) => isPromotedSince(promotion, entry));
-  const kept = line.entries
-    .filter((entry) => removes(entry) && isLive(entry))
-    .map(
-      ({ label, run: id }) =>
-        `${label} (the promoted deployment may use it; promote the rebuild, then run \`lockkeeper run undo ${id.slice(0, 12)}\` to remove it)`,
-    );
-  return { removes: (entry) => removes(entry) && !isLive(entry), kept };
+  const live = line.entries.filter((entry) => removes(entry) && isLive(entry));
+  const next = live.map(
+    ({ label, run: id }): Step => ({ verb: 'undo', run: id, to: `remove ${label}`, first: 'promote the rebuild' }),
+  );
+  return {
+    removes: (entry) => removes(entry) && !isLive(entry),
+    kept: live.map(({ label }) => `${label} (the promoted deployment may use it)`),
+    ...(next.length > 0 && { next }),
+  };
 }
 
 /** The creating run's own promotion counts only if it finished. */

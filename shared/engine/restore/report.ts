@@ -1,3 +1,4 @@
+import type { Step } from '../../errors/advice.ts';
 import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -6,11 +7,11 @@ import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { receiptCodec } from '../../store/receipts/codec.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 
 /** A restored line's result, with the failure or the notes of the redeploy that followed. */
 export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {
@@ -61,7 +62,7 @@ export async function supersededUpdates(
 export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): string[] {
   const { run: undo, restore } = purposeIf({ request }, 'undo') ?? {};
   if (undo === undefined) return [];
-  return ledger.flatMap(({ line, entries }) =>
+  return ledger.flatMap(({ entries }) =>
     entries.flatMap((entry) => {
       // `--restore` lists every update that stays.
       if (entry.stack && !restore && entry.updatedBy === undo && !pruneFilter({ request })(entry))
@@ -69,14 +70,50 @@ export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): str
       if (!restore && entry.replaces?.run === undo)
         return `${entry.label} (it was recreated, and the earlier one cannot be brought back)`;
       const done = doneBy(undo, entry);
-      if (done === undefined) return [];
-      if (!hasDestroyCommand(entry) && (entry.action ?? entry.manual)?.undo === undefined)
-        return `${entry.label} (${done})`;
-      const first = entry.orphan ? '' : 'remove its line from the plan and apply, then ';
-      return `${entry.label} (${done}; to undo it, ${first}run \`lockkeeper resource prune ${shellQuote(line)}\`)`;
+      return done === undefined ? [] : `${entry.label} (${done})`;
     }),
   );
 }
+
+/** What to do about {@link leftByUndo} and {@link danglingValues}. */
+export const stepsAfterUndo = (run: Run, ledger: readonly LedgerLine[], removed: readonly string[]): Step[] => [
+  ...pruneSteps(run, ledger),
+  ...restoreSteps(run, danglingValues(run, ledger, removed)),
+];
+
+/** A prune runs the `destroy` or `undo` of a one-time action. */
+function pruneSteps(run: Run, ledger: readonly LedgerLine[]): Step[] {
+  const undo = purposeIf(run, 'undo')?.run;
+  if (undo === undefined) return [];
+  const canBeUndone = (entry: Entry): boolean =>
+    doneBy(undo, entry) !== undefined &&
+    (hasDestroyCommand(entry) || (entry.action ?? entry.manual)?.undo !== undefined);
+  return ledger.flatMap(({ line, entries }) =>
+    entries.filter(canBeUndone).map(
+      ({ label, orphan }): Step => ({
+        verb: 'prune',
+        line,
+        scope: stepScope(run),
+        to: `undo ${label}`,
+        ...(!orphan && { first: `remove line ${line} from the plan and apply` }),
+      }),
+    ),
+  );
+}
+
+/** @param dangling the result of {@link danglingValues}. */
+export const restoreSteps = (run: Run, dangling: readonly string[]): Step[] =>
+  dangling.length === 0
+    ? []
+    : [
+        {
+          verb: 'undo',
+          run: purposeIf(run, 'undo')?.run,
+          flags: { restore: true },
+          to: 'restore the values that point at a removed line',
+          note: 'That also removes what that run created.',
+        },
+      ];
 
 function doneBy(run: string, { command, action, manual, run: recordedBy }: Entry): string | undefined {
   if (action) return action.run === run ? 'it was sent' : undefined;
@@ -93,8 +130,6 @@ export function danglingValues({ request }: Run, ledger: readonly LedgerLine[], 
     .flatMap(({ entries }) => entries)
     .flatMap(({ label, previous }) => {
       const source = previous?.run === undo ? previous.sources.find((line) => removed.includes(line)) : undefined;
-      return source === undefined
-        ? []
-        : `${label} (still points at removed line ${source}; \`lockkeeper run undo ${undo.slice(0, 12)} --restore\` restores it and removes what that run created)`;
+      return source === undefined ? [] : `${label} (still points at removed line ${source})`;
     });
 }

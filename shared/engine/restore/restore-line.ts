@@ -1,4 +1,5 @@
-import { badResponse, isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { advised, type Step } from '../../errors/advice.ts';
+import { badResponse, isRetryableError, LockkeeperError, type Problem, withAdvice } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine, PreviousValue } from '../../model/ledger/entry.ts';
 import { withRecordedValue } from '../../model/ledger/previous-value.ts';
@@ -58,8 +59,13 @@ async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreR
   const source = await lineHolding(job, verdict.uses ?? [], job.removes);
   if (source === undefined) return { ledger, notRestored };
   const message = `${entry.label} cannot be restored: ${verdict.reason}. It may point at what line ${source} created, so that is kept.`;
-  const hint = `Apply a corrected plan. Or set the value yourself, then remove the rest with \`lockkeeper run undo ${entry.updatedBy?.slice(0, 12)}\`.`;
-  return { ledger, notRestored, problem: { code: 'ROLLBACK_FAILED', message, hint } };
+  const advice = advised('Apply a corrected plan.', {
+    verb: 'undo',
+    run: entry.updatedBy,
+    to: 'remove the rest instead',
+    first: 'set the value yourself',
+  });
+  return { ledger, notRestored, problem: { code: 'ROLLBACK_FAILED', message, ...advice } };
 }
 
 /**
@@ -139,12 +145,18 @@ function record(
 async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
   if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
   const message = `${entry.label} could not be restored: ${error.message}`;
-  const hint = `Fix the cause, then run \`lockkeeper run undo ${entry.updatedBy?.slice(0, 12)} --restore\` to restore the values and remove what the run created.`;
+  const undo: Step = {
+    verb: 'undo',
+    run: entry.updatedBy,
+    flags: { restore: true },
+    to: 'restore the values and remove what the run created',
+    first: 'fix the cause',
+  };
   // The intent may have been saved.
   const current = (await readLedgerLine(ports.table, scope, ledger.line)) ?? ledger;
   return {
     ledger: current,
     notRestored: [`${entry.label} (${error.code})`],
-    problem: { ...error.problem, message, hint },
+    problem: withAdvice({ ...error.problem, message }, undo),
   };
 }

@@ -1,7 +1,8 @@
 import type { StackResult } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
-import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
+import { unsavedStateStep } from '../../store/tool-jobs/unsaved-state.ts';
 import { planNotes } from './cluster-notes.ts';
 import { listAddresses, partialApplyNotes } from './problem.ts';
 import type { StackApplyContext } from './record.ts';
@@ -25,21 +26,30 @@ export function appliedNotes(
     ...planNotes({ ...outcome.plan, ...outcome, changes }),
     ...(entry?.stack?.takesOver && { adopted: entry.label }),
     ...(outcome.differs.length > 0 && { differs: listAddresses(outcome.differs) }),
-    ...(ledger.left && earlierJobNotes(ledger.left, line.spec.id)),
+    ...(ledger.left && earlierJobNotes(ledger.left)),
   };
 }
 
+/** What to do about the state that an earlier job could not save. */
+export const earlierJobSteps = ({ ledger: { left }, line: { spec } }: StackApplyContext): Pick<LineResult, 'next'> =>
+  left?.unsavedState
+    ? { next: [{ ...unsavedStateStep(left.run, spec.id), to: `retrieve the unsaved state of line ${spec.id}` }] }
+    : {};
+
 /** Notes about a tool job that outlived its run. */
-function earlierJobNotes(
-  { run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>,
-  line: string,
-): Record<string, string> {
+function earlierJobNotes({
+  run,
+  did,
+  done,
+  notDone,
+  unsavedState,
+}: NonNullable<LedgerLine['left']>): Record<string, string> {
   const what =
     did === 'applied' ? 'applied this stack' : did === 'failed' ? 'failed' : `ended without a result (${did})`;
   const more = partialApplyNotes({ ...(done ? { done } : {}), ...(notDone ? { notDone } : {}) });
   const toolResult = Object.entries(more).map(([name, text]) => `; ${name}: ${text}`);
   return {
     'earlier job': `the tool job of run ${run.slice(0, 12)} ${what}${toolResult.join('')}`,
-    ...(unsavedState ? { 'unsaved state': unsavedStateAdvice(run, line) } : {}),
+    ...(unsavedState ? { 'unsaved state': 'Lockkeeper kept an encrypted copy' } : {}),
   };
 }

@@ -1,12 +1,14 @@
 /** Blocks a line in a cluster until a user adopts what exists, or reconciles an edit. */
 
+import { commandOf } from '../../advice/command.ts';
+import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { blockingCause, importedAddresses, outsideEdits, type Permissions } from '../../iac/kubernetes/blocking.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import { isDashboardRun, reconciles } from '../../model/run/run.ts';
-import { suggestCommands } from '../../model/run/run-steps.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { inStack } from './effects.ts';
@@ -70,12 +72,17 @@ export function adoptRequired(
     addresses[0] === undefined
       ? [stackLabel(stack), identity.key]
       : [listAddresses(addresses), inStack(identity.key, addresses[0])];
-  const { adopt } = suggestCommands(id, run);
   const exists = addresses.length > 1 ? 'exist and are' : 'exists and is';
   return {
     code: 'ADOPT_REQUIRED',
     message: `${what} already ${exists} not managed by Lockkeeper. Nothing was changed.`,
-    hint: `To manage what exists: \`${adopt}\`, or set \`adopt: true\` on the line. Or use another name or namespace.`,
+    ...advised({
+      verb: 'adopt',
+      line: id,
+      scope: stepScope(run),
+      to: 'manage what exists',
+      note: 'Or set `adopt: true` on the line, or use another name or namespace.',
+    }),
     details: { key, line: id },
   };
 }
@@ -90,11 +97,14 @@ function driftChanged(job: Context, resolved: ResolvedStack, plan: StackPlan): P
     const shown = [...paths.slice(0, mostPaths), ...(paths.length > mostPaths ? ['…'] : [])];
     return paths.length === 0 ? address : `${address} (${shown.join(', ')})`;
   });
-  const { reconcile } = suggestCommands(id, job.run);
+  const reconcile: Step = { verb: 'reconcile', line: id, scope: stepScope(job.run), to: 'overwrite them' };
   return {
     code: 'DRIFT_CHANGED',
     message: `Line ${id} would overwrite changes made outside Lockkeeper: ${listAddresses(named)}.`,
-    hint: `To overwrite them: \`${reconcile}\`. To keep them, set the same values in the repository. If a controller sets them, list them in the line’s \`controller_fields\`.`,
-    details: { line: id, key: inStack(key, edits[0]?.address ?? ''), ways: { reconcile } },
+    ...advised(
+      'To keep them, set the same values in the repository. If a controller sets them, list them in the line’s `controller_fields`.',
+      reconcile,
+    ),
+    details: { line: id, key: inStack(key, edits[0]?.address ?? ''), ways: { reconcile: commandOf(reconcile) } },
   };
 }

@@ -1,3 +1,4 @@
+import type { Step } from '../../errors/advice.ts';
 import type { Diagnostic } from '../../model/iac/tool-work.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 
@@ -44,13 +45,9 @@ function sentenceOf({ kind, title, file, line, address, path }: Diagnostic): str
   return `${parts.filter(Boolean).join(' ')}.`;
 }
 
-/** The command that shows a line's tool output. */
-export const toolOutputCommand = (run: string, line: string): string =>
-  `\`lockkeeper run output ${run.slice(0, 12)} ${line}\``;
-
-export const toolOutputAdvice = (run: string, line: string): string =>
-  `Read the tool’s output: ${toolOutputCommand(run, line)}.`;
-
-/** For a page that shows the output itself. The command may have gained flags. */
-export const withoutToolOutputAdvice = (hint: string): string =>
-  hint.replace(/Read the tool’s output: `lockkeeper (?:run output|tool-output) [^`]*`\.\s*/, '').trim();
+export const toolOutputStep = (run: string, line: string): Step => ({
+  verb: 'output',
+  run,
+  line,
+  to: 'read the tool’s output',
+});

@@ -16,7 +16,7 @@ import { isTargeted } from '../../model/run/selection.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import { relistState } from './accept-state.ts';
-import { appliedNotes } from './applied-notes.ts';
+import { appliedNotes, earlierJobSteps } from './applied-notes.ts';
 import { buildApplyCommand } from './approval.ts';
 import { refusalFor } from './cluster-refusal.ts';
 import { approvedChanges, savedPlanOf, stackChanges } from './effects.ts';
@@ -35,7 +35,7 @@ import { keptDriftResult } from './other-lines-drift.ts';
 import { missingOutputs, storeStackOutputs } from './outputs.ts';
 import { withPartsOfLedger } from './parts.ts';
 import { failureProblem, listAddresses, lostProblem, wroteNothing } from './problem.ts';
-import { progressNotes } from './progress.ts';
+import { progressFields } from './progress.ts';
 import { recordJobEnd, recordNoWrites, type StackApplyContext } from './record.ts';
 import { interruptedEntry, withPreviousRevision } from './restore.ts';
 import { blockedChanges, stackDrift, stackNames, stackResult } from './result.ts';
@@ -141,6 +141,7 @@ async function recordSuccess(
     drift,
     ...(missing ? { problem: missing } : {}),
     ...(Object.keys(notes).length > 0 ? { notes } : {}),
+    ...earlierJobSteps(job),
     names: stackNames(resolved, writes, true),
     stack: { key, ...toolResult.stack, ...(outcome.plan ? { version: outcome.plan.version } : {}) },
   };
@@ -240,14 +241,13 @@ async function recordFailure(
     [...(failure.done ?? []), ...(failure.notDone ?? [])].length === 0 &&
     failure.unsavedState === undefined;
   if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };
-  const notes = progressNotes(failure, planned, line);
   ports.log.warn('stack apply failed', { run: run.id, line: line.spec.id, cause: failure.cause });
   return {
     result: {
       ...emptyResult,
       status: 'failed',
       problem: failureProblem(failure, runner, line),
-      ...(Object.keys(notes).length > 0 ? { notes } : {}),
+      ...progressFields(failure, planned, line),
       ...identityFields(job, true),
       ...toolResult,
     },

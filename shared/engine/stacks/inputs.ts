@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { ClusterLine } from '../../model/iac/cluster-work.ts';
@@ -53,15 +53,13 @@ export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z
   // For a lost key, `decrypt` throws an error that names it.
   const open = canDecrypt(keys.sealing, sealed) ? tryDecrypt : decrypt;
   const text = open(keys.sealing, sealed, stackInputsContext(entry));
-  if (text === undefined) {
-    const hint =
-      'Run `lockkeeper apply`, which stores them again. Or remove the stack by hand, and run `lockkeeper resource forget <line>`.';
-    throw new LockkeeperError({
-      code: 'SEAL_UNREADABLE',
-      message: `The stored variables of ${entry.label} are damaged.`,
-      hint,
-    });
-  }
+  if (text === undefined)
+    throw codedError(
+      'SEAL_UNREADABLE',
+      `The stored variables of ${entry.label} are damaged.`,
+      { verb: 'apply', to: 'store them again' },
+      { verb: 'forget', when: 'Alternatively', first: 'remove the stack by hand' },
+    );
   const { data } = variables.safeParse(JSON.parse(text));
   if (data) return data;
   throw new LockkeeperError({

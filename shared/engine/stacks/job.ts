@@ -1,4 +1,5 @@
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { hasOwnAdvice, LockkeeperError, type Problem, withAdvice } from '../../errors/error.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import type { AdvanceJobPorts, ToolRequest } from '../../iac/jobs/tool-job.ts';
 import type { Permissions } from '../../iac/kubernetes/blocking.ts';
@@ -27,7 +28,7 @@ import { buildGroup } from './build-group.ts';
 import { deriveCacheKey } from './cache-key.ts';
 import { clusterWork, keepingVolumes } from './cluster.ts';
 import { stackFingerprintKey } from './effects.ts';
-import { ownershipHint } from './ownership-hint.ts';
+import { ownershipAdvice } from './ownership-hint.ts';
 import { accessOfRole } from './role-access.ts';
 import { setupWork } from './setup.ts';
 
@@ -124,7 +125,8 @@ export function stackOwnedByOther(
   own: Owner,
 ): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
-  return { ...problem, hint: problem.hint ?? (stack.cluster ? ownNameHint : ownershipHint(owner, own)) };
+  if (hasOwnAdvice(problem)) return problem;
+  return withAdvice(problem, ...(stack.cluster ? [ownNameHint] : ownershipAdvice(owner, own)));
 }
 
 const ownNameHint = 'Give this line its own namespace or name. For one per pull request, use `${ctx.slug}`.';
@@ -158,7 +160,7 @@ export function sourceProblem({ settings, request }: StackContext['run'], commit
   return {
     code: 'SOURCE_UNUSABLE',
     message,
-    hint: `If a clone still has the commit, run \`${push}\` there, and try again.`,
+    ...advised({ verb: 'retry', when: 'If a clone still has the commit', first: `run \`${push}\` there` }),
   };
 }
 

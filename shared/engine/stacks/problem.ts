@@ -1,14 +1,16 @@
+import { advised } from '../../errors/advice.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import type { LostReason } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolFailureCause } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
+import { unsavedStateStep } from '../../store/tool-jobs/unsaved-state.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { capitalize } from '../../text/quoted.ts';
-import { diagnosticSentences, toolOutputAdvice } from './diagnostics.ts';
+import { diagnosticSentences, toolOutputStep } from './diagnostics.ts';
 import { lockText } from './lock-wait.ts';
 
 const codes: Readonly<Record<ToolFailureCause, Code>> = {
@@ -44,7 +46,7 @@ const codes: Readonly<Record<ToolFailureCause, Code>> = {
   stopped: 'TOOL_FAILED',
 };
 
-/** Describes a stack failure with each error's kind and position, and the command to run next. Never quotes the tool's free text. */
+/** Describes a stack failure with each error's kind and position, and what to do next. Never quotes the tool's free text. */
 export function failureProblem(
   failure: ToolFailure & { readonly toolOutput?: string },
   runner: RunnerReport,
@@ -62,19 +64,17 @@ export function failureProblem(
     unsavedState === undefined
       ? []
       : ['The state could not be saved to the backend; Lockkeeper kept an encrypted copy.'];
-  const hints = [
-    ...(unsavedState === undefined ? [] : [unsavedStateAdvice(run, spec.id)]),
-    ...(cause === 'output-too-large' ? ['Split the stack, or release the change in smaller steps.'] : []),
-    ...(cause === 'owned-by-other' ? ['Give the object one owner, then run again.'] : []),
-    ...(diagnostics.some(({ kind, severity }) => kind === 'already-exists' && severity === 'error')
-      ? [importAdvice]
-      : []),
-    ...(toolOutput && (code === 'TOOL_FAILED' || code === 'WAIT_TIMEOUT') ? [toolOutputAdvice(run, spec.id)] : []),
-  ];
+  const advice = advised(
+    cause === 'output-too-large' && 'Split the stack, or release the change in smaller steps.',
+    diagnostics.some(({ kind, severity }) => kind === 'already-exists' && severity === 'error') && importAdvice,
+    unsavedState !== undefined && unsavedStateStep(run, spec.id),
+    cause === 'owned-by-other' && { verb: 'apply', first: 'give the object one owner' },
+    Boolean(toolOutput) && (code === 'TOOL_FAILED' || code === 'WAIT_TIMEOUT') && toolOutputStep(run, spec.id),
+  );
   return {
     code,
     message: [summary, ...unsaved, ...diagnosticSentences(diagnostics)].join(' '),
-    ...(hints.length > 0 ? { hint: hints.join(' ') } : {}),
+    ...advice,
     details: { cause },
   };
 }
@@ -98,6 +98,7 @@ export function lostProblem({ lost, ...runner }: { readonly lost: LostReason } &
     return {
       code: 'TOOL_FAILED',
       message: `The tool could not be started, so nothing was changed.${summary}`,
+      ...definedFields({ next: runner.next }),
       details,
     };
   if (lost === 'timed-out')

@@ -1,7 +1,7 @@
 /** Reports what an interrupted apply of a wide stack did and did not do. Notes have room for only a few addresses. */
 import type { StackChange, ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { toolOutputCommand } from './diagnostics.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import { toolOutputStep } from './diagnostics.ts';
 import { mostAddresses, partialApplyNotes } from './problem.ts';
 
 const isLong = ({ done = [], notDone = [] }: ToolFailure): boolean =>
@@ -16,17 +16,21 @@ export function outputWithProgress(outcome: ToolOutcome): string {
 }
 
 /** Long lists start with their deletions and replacements, and say where the rest is. */
-export function progressNotes(
+export function progressFields(
   failure: ToolFailure,
   planned: readonly StackChange[],
   { run, spec }: Pick<RunLine, 'run' | 'spec'>,
-): Readonly<Record<string, string>> {
-  if (!isLong(failure)) return partialApplyNotes(failure);
+): Pick<LineResult, 'notes' | 'next'> {
+  const notes = partialApplyNotes(failure);
+  if (!isLong(failure)) return Object.keys(notes).length > 0 ? { notes } : {};
   const deleted = new Set(planned.filter(({ actions }) => actions.includes('delete')).map(({ address }) => address));
   const ordered = (addresses: readonly string[] = []): string[] =>
     addresses.toSorted((one, other) => Number(deleted.has(other)) - Number(deleted.has(one)));
   return {
-    ...partialApplyNotes({ done: ordered(failure.done), notDone: ordered(failure.notDone) }),
-    'complete lists': toolOutputCommand(run, spec.id),
+    notes: {
+      ...partialApplyNotes({ done: ordered(failure.done), notDone: ordered(failure.notDone) }),
+      'complete lists': 'at the end of the tool’s output',
+    },
+    next: [{ ...toolOutputStep(run, spec.id), to: `read the complete lists of line ${spec.id}` }],
   };
 }

@@ -1,5 +1,5 @@
 /** `rollback: restore` for a release in a cluster: a job returns it to the revision that it had before the run. */
-import type { Problem } from '../../errors/error.ts';
+import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan, StateVersion } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -97,7 +97,7 @@ export async function restoreRelease(
 /** Replaces the usual advice after a failed rollback: `undo` does not restore a release. */
 function withWayBack(problem: Problem): Problem {
   const wayBack = 'The run’s changes may still be live. To go back, revert the commit and apply.';
-  return { ...problem, hint: problem.hint ? `${problem.hint} ${wayBack}` : wayBack };
+  return withAdvice(problem, ...ownAdviceOf(problem), wayBack);
 }
 
 function knownRevision({ observed }: StackEntry): StateVersion | undefined {

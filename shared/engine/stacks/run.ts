@@ -164,7 +164,7 @@ async function advanceWithRetries(
   const retried = { since, at: now, times: (before?.times ?? 0) + 1, ...crashed, ...(behind && { behind }) };
   if (!record || request.ends || refusal?.permanent || !shouldRetry(ran, retried, now, request)) {
     const report = refusal
-      ? { summary: refusal.message }
+      ? { summary: refusal.message, next: refusal.next }
       : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
     await endLockWait(job, line);
     return { ...ran, ...report, roleLimited: request.roleLimited, ...(before ? { waited: before } : {}) };

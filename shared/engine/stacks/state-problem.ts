@@ -1,50 +1,55 @@
 /** Refusals that concern a stack's state, each with a way forward. */
+import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { scopeFlagsOf } from '../../model/run/run-steps.ts';
+import { repeatStep, stepScope } from '../../model/run/run-steps.ts';
 import { type StateHolder, withoutPlan } from '../../store/lease/state-index.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { ownerText } from '../inspect/ownership-conflict.ts';
 import type { StateChange } from './compare-states.ts';
 
-/** @param entry the one to forget. For an orphan, the command spares the stack that its line has now. */
-export const forgetCommand = (line: string, run: Run, entry?: Pick<Entry, 'orphan'>): string =>
-  `\`lockkeeper resource forget ${entry?.orphan ? '--orphans ' : ''}${shellQuote(line)}${scopeFlagsOf(run)}\``;
+/** @param entry the one to forget. For an orphan, the step spares the stack that its line has now. */
+export const forgetStep = (line: string, run: Run, entry?: Pick<Entry, 'orphan'>): Step => ({
+  verb: 'forget',
+  line,
+  scope: stepScope(run),
+  flags: { orphans: entry?.orphan },
+});
 
 export type RefusedChange = Exclude<StateChange, 'same' | 'unrelated'>;
 
-const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy: string]>> = {
+const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy: string, when?: string]>> = {
   emptied: [
     'is empty, but it had resources when Lockkeeper last applied it',
-    'If they still exist, restore the state and run again.',
+    'restore the state',
+    'If they still exist',
   ],
   missing: [
     'is empty, and is not the one that Lockkeeper last applied',
-    'Correct the backend or workspace, or copy the state there, and run again.',
+    'correct the backend or workspace, or copy the state there',
   ],
   outdated: [
     'is an older copy of the one that Lockkeeper last applied',
-    'Copy the current state there, or correct the backend, and run again.',
+    'copy the current state there, or correct the backend',
   ],
-  elsewhere: [
-    'is in another cluster than the one that Lockkeeper last applied it to',
-    'Correct the kubeconfig, and run again.',
-  ],
+  elsewhere: ['is in another cluster than the one that Lockkeeper last applied it to', 'correct the kubeconfig'],
   different: [
     'has other resources than the one that Lockkeeper last applied',
-    'Correct the backend or workspace, or restore the state, and run again.',
+    'correct the backend or workspace, or restore the state',
   ],
 };
 
 /** @param line the line that holds the entry. */
 export function stateChanged(run: Run, line: string, label: string, change: RefusedChange, entry?: Entry): Problem {
-  const [finding, remedy] = findings[change];
+  const [finding, first, when] = findings[change];
   return {
     code: 'STATE_CHANGED',
     message: `The state of ${label} ${finding}. Nothing was changed.`,
-    hint: `${remedy} To stop managing the earlier resources instead, run ${forgetCommand(line, run, entry)}.`,
+    ...advised(
+      { ...repeatStep(run), when, first },
+      { ...forgetStep(line, run, entry), to: 'stop managing the earlier resources instead' },
+    ),
     details: { change },
   };
 }
@@ -53,7 +58,14 @@ export function stateChanged(run: Run, line: string, label: string, change: Refu
 export const stateLost = (run: Run, line: string, entry: Entry, change: 'emptied' | 'missing'): Problem => ({
   code: 'STATE_CHANGED',
   message: `The state of ${entry.label} ${change === 'missing' ? 'is gone' : 'was replaced by an empty copy'}, so its resources may remain. Nothing was destroyed.`,
-  hint: `Restore the state and run again. If you cannot, or if you destroyed the stack yourself, delete any resources that remain, then run ${forgetCommand(line, run, entry)}.`,
+  ...advised(
+    { verb: 'retry', run: run.id, first: 'restore the state' },
+    {
+      ...forgetStep(line, run, entry),
+      when: 'If you cannot, or if you destroyed the stack yourself',
+      first: 'delete any resources that remain',
+    },
+  ),
   details: { change },
 });
 
@@ -76,6 +88,9 @@ export function stateShared(run: Run, label: string, { scope, line, entry }: Sta
 export const deletesExisting = (label: string, addresses: string): Problem => ({
   code: 'STATE_CHANGED',
   message: `The first apply of ${label} would delete resources that were in its state before: ${addresses}. Nothing was changed.`,
-  hint: 'If the state belongs to another root, correct the backend. Otherwise declare these resources, or remove them with the tool, and run again.',
+  ...advised(
+    'If the state belongs to another root, correct the backend. Otherwise declare these resources, or remove them with the tool.',
+    { verb: 'apply', when: 'After that' },
+  ),
   details: { change: 'existing' },
 });

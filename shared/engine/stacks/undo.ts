@@ -1,6 +1,6 @@
 /** Removes a line's stacks: destroys each one, or drops it from the ledger and says why. */
 
-import type { Problem } from '../../errors/error.ts';
+import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
@@ -40,11 +40,11 @@ import {
   wasThereBefore,
 } from './keep-state.ts';
 import { failureProblem, lostProblem, wroteNothing } from './problem.ts';
-import { progressNotes } from './progress.ts';
+import { progressFields } from './progress.ts';
 import { relyingScopes } from './relying-scopes.ts';
 import { keepJobOutput, stackResult, storeToolOutput } from './result.ts';
 import { judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
-import { forgetCommand } from './state-problem.ts';
+import { forgetStep } from './state-problem.ts';
 import { afterLaterJob, awaitsPush, unsavedText } from './unsaved.ts';
 
 export interface StackUndoContext extends LedgerContext {
@@ -321,14 +321,13 @@ async function recordFailedDestroy(
       : finalizedEntry(ports, entry, { ...(failure.state && { state: failure.state }), observed }),
   );
   const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);
-  const notes = progressNotes(failure, [], line);
   const problem = destroyProblem(job, entry, failure, ran);
   return {
     result: {
       ...emptyResult,
       status: 'destroy_failed',
       problem,
-      ...(Object.keys(notes).length > 0 ? { notes } : {}),
+      ...progressFields(failure, [], line),
       ...toolResult,
     },
   };
@@ -341,8 +340,11 @@ export function whyNotRemovable(
 ): Problem | undefined {
   const problem = checkStackRunnable(job, resolved);
   if (problem?.code !== 'SOURCE_UNUSABLE' || traitsOf(job.run).retires) return problem;
-  const giveUp = `To finish without the files, delete the stack’s resources yourself, then run ${forgetCommand(job.line.spec.id, job.run, entry)}.`;
-  return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
+  return withAdvice(problem, ...ownAdviceOf(problem), {
+    ...forgetStep(job.line.spec.id, job.run, entry),
+    to: 'finish without the files',
+    first: 'delete the stack’s resources yourself',
+  });
 }
 
 /** The files of a destroy are those of the last release, so editing them is not enough. */
@@ -353,16 +355,19 @@ export function destroyProblem(
   runner: RunnerReport,
 ): Problem {
   const problem = failureProblem(failure, runner, line);
+  const forget = forgetStep(line.spec.id, run, entry);
   // Pulumi fails like this once its stack is removed.
-  if (!failure.observed && (failure.cause === 'init-failed' || failure.cause === 'plan-failed')) {
-    const giveUp = `If the state is gone for good, delete the resources that remain yourself, then run ${forgetCommand(line.spec.id, run, entry)}.`;
-    return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
-  }
+  if (!failure.observed && (failure.cause === 'init-failed' || failure.cause === 'plan-failed'))
+    return withAdvice(problem, ...ownAdviceOf(problem), {
+      ...forget,
+      when: 'If the state is gone for good',
+      first: 'delete the resources that remain yourself',
+    });
   if (failure.cause !== 'source-unusable') return problem;
-  return {
-    ...problem,
-    hint: `A destroy uses the last released commit. To leave the stack in place instead, run ${forgetCommand(line.spec.id, run, entry)}.`,
-  };
+  return withAdvice(problem, 'A destroy uses the last released commit.', {
+    ...forget,
+    to: 'leave the stack in place instead',
+  });
 }
 
 async function removeEntry(

@@ -1,4 +1,5 @@
 /** Tracks the applies that may have created resources which their stack's state does not hold. */
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isEmptyState, type StateFacts } from '../../model/iac/state-facts.ts';
@@ -6,8 +7,8 @@ import type { StackChange } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { StackEntry, UnsavedApply } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { unsavedStateCommand } from '../../store/tool-jobs/unsaved-state.ts';
-import { forgetCommand } from './state-problem.ts';
+import { unsavedStateStep } from '../../store/tool-jobs/unsaved-state.ts';
+import { forgetStep } from './state-problem.ts';
 
 const maxRemembered = 5;
 
@@ -87,7 +88,11 @@ export function notPushed(run: Run, line: string, entry: Entry, found: StateFact
   return {
     code: 'STATE_CHANGED',
     message: `The state of ${label} lacks what run ${apply.run.slice(0, 12)} created, because that run could not save it. Nothing was destroyed.`,
-    hint: `Retrieve the state with ${unsavedStateCommand(apply.run, apply.line ?? line)}, push it to the backend, and run again. To delete the resources yourself instead, run ${forgetCommand(line, run, entry)}.`,
+    ...advised(
+      { ...unsavedStateStep(apply.run, apply.line ?? line), note: undefined },
+      { verb: 'retry', run: run.id, first: 'push it to the backend' },
+      { ...forgetStep(line, run, entry), to: 'delete the resources yourself instead' },
+    ),
     details: { change: 'outdated' },
   };
 }

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { createHarness, type Harness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import { hintOf } from '../../advice/problem.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';
@@ -82,7 +84,7 @@ describe('an existing unmanaged resource', () => {
       status: 'blocked',
       problem: { code: 'ADOPT_REQUIRED', details: { line: 'a', key: 'thing:x', restorable: true } },
     });
-    expect(line?.problem?.hint).toContain('`lockkeeper resource adopt a --pr 7`');
+    expect(hintOf(line?.problem as Problem)).toContain('`lockkeeper resource adopt a --pr 7`');
     expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
 

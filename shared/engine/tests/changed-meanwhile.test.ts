@@ -1,4 +1,5 @@
 /** What happens when the state or the provider changes in the middle of a line. */
+
 import { expect, test } from 'vitest';
 import { answer, runAwaitingApproval, wake, writeDecision } from '../../../test/support/harness/approvals.ts';
 import { deliverUntil, pass } from '../../../test/support/harness/deliver-until.ts';
@@ -6,7 +7,8 @@ import { createHarness, type Harness, scopeOf } from '../../../test/support/harn
 import { things } from '../../../test/support/ports/example-op.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
 import { createRegistry } from '../../adapters/registry.ts';
-import { codedError, LockkeeperError } from '../../errors/error.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
 import { always } from '../../ports/condition.ts';
@@ -118,5 +120,5 @@ test.each([
   }
   const line = await lineOf(harness, (await harness.release(7, 'two', x('1'))).id);
   expect(line).toMatchObject({ status: 'failed', problem: { code } });
-  expect((line?.problem?.hint ?? '').includes('resource recreate')).toBe(advises);
+  expect(hintOf(line?.problem as Problem).includes('resource recreate')).toBe(advises);
 });

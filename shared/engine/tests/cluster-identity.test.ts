@@ -1,10 +1,16 @@
 /** A release is its cluster, namespace and name: who owns it, and what happens when the line changes. */
+
 import { describe, expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { putClusterPolicy, releaseLine } from '../../../test/support/harness/clusters.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { fakeKubeconfig } from '../../../test/support/ports/fake-clusters.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { anyReader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
+import type { Problem } from '../../errors/error.ts';
 import { appOf, openScope, preview, production, prune } from './cluster.fixture.ts';
+import { offering } from './steps.fixture.ts';
 
 const app = releaseLine({ a: '1' });
 const destroy = { intent: 'destroy' } as const;
@@ -17,7 +23,9 @@ test('a prune that can read the plan keeps the entry of an earlier address, and 
   clusters.all.set('alias', clusters.at('one'));
   harness.secrets.set('KUBECONFIG', fakeKubeconfig('alias'));
   await apply([app]);
-  expect(appOf(await command(prune))?.problem?.hint).toMatch(/forget --orphans app.*also forgets `helm earlier\/shop/);
+  expect(hintOf(appOf(await command(prune))?.problem as Problem)).toMatch(
+    /forget app --orphans.*also forgets `helm earlier\/shop/,
+  );
   await command({ ...prune, options: { ...prune.options, forget: true, orphans: true, only: 'app' } });
   expect(await apply([app])).toMatchObject({ status: 'complete', drift: [] });
   expect([entries().length, shop().revisions.length]).toEqual([1, 1]);
@@ -27,7 +35,7 @@ test.each([
   [
     'the same cluster',
     'alias',
-    /^helm web\/shop has an entry under an earlier address.*`lockkeeper resource forget --orphans app/,
+    /^helm web\/shop has an entry under an earlier address.*`lockkeeper resource forget app --orphans/,
   ],
   ['another cluster', 'two', /`lockkeeper resource prune app.*so the prune may keep it/],
 ])('a plan, an apply and the list of orphans say what to do after a new address for %s', async (_, host, advice) => {
@@ -40,7 +48,9 @@ test.each([
     await apply([app]),
     await command({ intent: 'prune' }),
   ])
-    expect(drift).toMatchObject([{ kind: 'orphan', message: expect.stringMatching(advice) }]);
+    expect(drift.map(({ kind, message, next = [] }) => [kind, say(anyReader, message, ...next)])).toEqual([
+      ['orphan', expect.stringMatching(advice)],
+    ]);
 });
 
 test('a destroy that needs a second approval names what the first has deleted', async () => {
@@ -143,7 +153,7 @@ describe.each([
     shop().live['a'] = 'edited';
     expect(appOf(await apply([app]))).toMatchObject({
       status: 'blocked',
-      problem: { code: 'ADOPT_REQUIRED', hint: expect.stringContaining('lockkeeper resource adopt app') },
+      problem: { code: 'ADOPT_REQUIRED', next: offering({ verb: 'adopt', line: 'app' }) },
     });
     expect([shop().revisions.length, entries()]).toEqual([1, []]);
     expect(await apply([{ ...app, ...params }], options)).toMatchObject({ status: 'complete' });

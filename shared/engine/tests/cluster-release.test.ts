@@ -7,7 +7,10 @@ import { commitOf } from '../../../test/support/harness/harness.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { neverReady } from '../../../test/support/ports/fake-clusters.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
+import { hintOf } from '../../advice/problem.ts';
+import type { Problem } from '../../errors/error.ts';
 import { appOf, openScope, preview, production } from './cluster.fixture.ts';
+import { offering } from './steps.fixture.ts';
 
 const app = releaseLine({ a: '1' });
 const restore = { rollback: 'restore' } as const;
@@ -36,7 +39,7 @@ describe.each([
       problem: {
         code: 'DRIFT_CHANGED',
         message: expect.stringContaining('ConfigMap/web/a (data.value)'),
-        hint: expect.stringContaining('lockkeeper drift reconcile app'),
+        next: offering({ verb: 'reconcile', line: 'app' }),
       },
     });
     expect(shop().live).toEqual({ a: 'edited' });
@@ -179,7 +182,7 @@ test('a release whose job was killed after it had installed is ours', async () =
 test("another release's object has a next step of its own, because equal values do not share it", async () => {
   const { harness, apply } = openScope();
   harness.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('owned-by-other') });
-  expect(appOf(await apply([app]))?.problem?.hint).toContain('one owner');
+  expect(hintOf(appOf(await apply([app]))?.problem as Problem)).toContain('one owner');
 });
 
 test('a plan marks what the server did not check, and lists the hooks', async () => {

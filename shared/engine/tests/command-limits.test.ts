@@ -1,4 +1,5 @@
 /** Commands that cannot start, and migration tables that differ from the ledger. */
+
 import { expect, test } from 'vitest';
 import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { commandLine, createCommandHarness, withDatabase } from '../../../test/support/harness/commands.ts';
@@ -7,6 +8,7 @@ import { commitOf, type Harness } from '../../../test/support/harness/harness.ts
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { always } from '../../ports/condition.ts';
+import { offering } from './steps.fixture.ts';
 
 const seed = commandLine('seed', { env: { URL: { secret: 'env://URL' }, NAME: 'a' }, destroy: './drop' });
 
@@ -52,7 +54,7 @@ test('a command that needs a lost one-time output names the line to recreate', a
   const { lines } = await harness.report((await harness.release(7, 'two', plan('./second'))).id);
   expect(lines.at(-1)).toMatchObject({
     status: 'blocked',
-    problem: { code: 'OUTPUT_UNAVAILABLE', hint: expect.stringMatching(/resource recreate key[ `]/) },
+    problem: { code: 'OUTPUT_UNAVAILABLE', next: offering({ verb: 'recreate', line: 'key' }) },
   });
   expect(commands.ran()).toHaveLength(1);
 });

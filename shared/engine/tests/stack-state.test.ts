@@ -12,6 +12,7 @@ import {
   stacksPolicy,
 } from '../../../test/support/harness/stacks.ts';
 import { type FakeState, toolFailed } from '../../../test/support/ports/fake-stacks.ts';
+import { hintOf } from '../../advice/problem.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
@@ -21,6 +22,7 @@ import { absent, present } from '../../ports/condition.ts';
 import { encrypt } from '../../secrets/encryption.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import { stackInputsContext } from '../stacks/inputs.ts';
+import { offering } from './steps.fixture.ts';
 
 type Command = Parameters<StackHarness['harness']['command']>[0];
 const production = { environment: 'production', scope: 'main' };
@@ -139,7 +141,7 @@ describe.each([
         const before = live(key);
         expect(await problem(await apply(lineOf('2')))).toMatchObject({
           code: 'STATE_CHANGED',
-          hint: expect.stringContaining('lockkeeper resource forget net'),
+          next: offering({ verb: 'forget', line: 'net' }),
           details: { change },
         });
         expect(live(key)).toEqual(before);
@@ -166,7 +168,7 @@ describe.each([
     const moved = [{ ...net, workspace: 'new' }];
     expect(await problem(await apply(moved))).toMatchObject({
       code: 'STATE_CHANGED',
-      hint: expect.stringContaining('lockkeeper resource forget net'),
+      next: offering({ verb: 'forget', line: 'net' }),
     });
     expect(live('infra/net#new')).toEqual([]);
     self.states.set('infra/net#new', copyOf(self.state(), { lineage: 'migrated', ids: self.state().lineage }));
@@ -284,7 +286,7 @@ describe.each([
       expect(await problem(failed)).toMatchObject({
         code: 'STATE_CHANGED',
         message: expect.stringContaining(finding),
-        hint: expect.stringContaining(`lockkeeper resource forget ${intent === 'prune' ? '--orphans ' : ''}net`),
+        next: offering({ verb: 'forget', line: 'net', flags: intent === 'prune' ? { orphans: true } : {} }),
       });
       expect(failed.outcome).toBe('failed');
       expect([(await harness.report(failed.id)).lines[0]?.notes?.['destroyed'], entries().length]).toEqual([
@@ -363,7 +365,7 @@ describe.each([
       const { apply, destroy, problem, failed, push, said, live } = await afterLoss('refused');
       expect(await problem(await destroy())).toMatchObject({
         code: 'STATE_CHANGED',
-        hint: expect.stringContaining(`lockkeeper state unsaved ${failed.id.slice(0, 12)} net`),
+        next: offering({ verb: 'unsaved', run: failed.id, line: 'net' }),
       });
       push();
       if (isApplied) expect((await apply(grown)).outcome).toBe('complete');
@@ -413,7 +415,7 @@ describe.each([
     const { self, apply, destroy, problem, entries } = open(where);
     await apply([net]);
     self.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('plan-failed') });
-    expect((await problem(await destroy()))?.hint).toContain('lockkeeper resource forget net');
+    expect(hintOf((await problem(await destroy())) as Problem)).toContain('lockkeeper resource forget net');
     expect(entries()).toHaveLength(1);
   });
 
@@ -421,7 +423,9 @@ describe.each([
     const { self, apply, destroy, problem, entries } = open(where);
     await apply([net]);
     self.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('source-unusable') });
-    expect((await problem(await destroy()))?.hint).toMatch(/last released commit.*lockkeeper resource forget net/);
+    expect(hintOf((await problem(await destroy())) as Problem)).toMatch(
+      /last released commit.*lockkeeper resource forget net/,
+    );
     expect(entries()).toHaveLength(1);
   });
 

@@ -10,8 +10,11 @@ import type { RunInput } from '../../../test/support/harness/stored-request.ts';
 import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
+import { hintOf } from '../../advice/problem.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
 import { ledgerKey } from '../../table/keys.ts';
+import { offering } from './steps.fixture.ts';
 
 function open({ harness } = createCommandHarness()) {
   /** Each `destroy` so far, with the resources that existed while it ran. */
@@ -122,7 +125,7 @@ describe('on a shared database', () => {
     const { harness, push, close } = open();
     for (const pull of [1, 2]) await push(pull, [db()]);
     await harness.memory.table.write(ledgerKey(scopeOf(2), 'db'), { set: { entries: 7 } }, { is: 'always' });
-    expect((await close(1)).lines[0]?.problem?.hint).toContain('`lockkeeper state recover --pr 2');
+    expect(hintOf((await close(1)).lines[0]?.problem as Problem)).toContain('`lockkeeper state recover --pr 2');
   });
 
   test('it runs once, when the last user leaves', async () => {
@@ -367,7 +370,7 @@ describe('two previews', () => {
     const problem = {
       code: 'RECEIPT_CORRUPT',
       message: expect.stringMatching(item),
-      hint: expect.stringContaining('recover --pr 2'),
+      next: offering({ verb: 'recover', scope: expect.objectContaining({ pullRequest: 2 }) }),
     };
     expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
   });
@@ -413,7 +416,7 @@ describe('the target of a pruned command', () => {
       await push(1, plan, scripts);
     const { kept, warnings } = await prune(1);
     expect([kept, removals.length]).toEqual([[], 1]);
-    expect(warnings).toMatchObject([{ message: expect.stringContaining('`lockkeeper resource recreate web') }]);
+    expect(warnings).toMatchObject([{ next: offering({ verb: 'recreate', line: 'web' }) }]);
   });
 
   test.each([

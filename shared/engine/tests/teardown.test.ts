@@ -1,4 +1,5 @@
 /** Which values and files a `destroy` command gets. */
+
 import { expect, test } from 'vitest';
 import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
@@ -12,6 +13,7 @@ import { keysNeededBy } from '../../store/keys/key-use.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { undoRun } from '../../store/runs/undo.ts';
 import { ledgerKey } from '../../table/keys.ts';
+import { offering } from './steps.fixture.ts';
 
 type Attempt = readonly [end: FakeCommands['next'][number], writes?: FakeCommands['writes'][number], line?: object];
 
@@ -166,7 +168,8 @@ test.each([false, true])('an undo lists a command and the way to remove it (rest
   await harness.quiet();
   expect(await harness.report(undo)).toMatchObject({
     status: 'complete',
-    notUndone: [expect.stringMatching(/it was run; .*`lockkeeper resource prune app/)],
+    notUndone: [expect.stringContaining('it was run')],
+    next: offering({ verb: 'prune', line: 'app' }),
   });
   expect(commands.ran()).toHaveLength(2);
 });

@@ -12,7 +12,7 @@ export interface StoredOutputs {
   readonly withheld: readonly string[];
 }
 
-/** Whether another line or `lockkeeper exec` may use the line's outputs. */
+/** Whether another line or the `exec` command may use the line's outputs. */
 export const hasConsumers = (line: LineSpec): boolean => line.dependants.length > 0 || line.exported === true;
 
 /** Prepares outputs for storage. Sensitive outputs become null, and their values are returned separately if something may use them. */

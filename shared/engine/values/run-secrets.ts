@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { record, text, texts } from '../../json/shape.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -50,7 +51,7 @@ async function useKeysOfRun(keys: Keys, ofRun: Readonly<Record<KeyUse, readonly 
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',
       message: `The ${replaced} key was replaced during this run.`,
-      hint: 'Restore the key, then run again.',
+      ...advised({ verb: 'retry', first: 'restore the key' }),
     });
 }
 

@@ -2,6 +2,7 @@
  * Keeps a plan away from the PostgreSQL database that holds the state. A migration, a reset or a removal there could
  * lose the only record of what Lockkeeper manages. Scans write nothing, so they are not checked.
  */
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { type DatabaseAddress, type DatabaseLocation, databasesIn } from '../../model/op/database.ts';
@@ -93,6 +94,9 @@ export async function assertHoldsNoState(job: OpJob, { id, label }: LiveResource
   throw new LockkeeperError({
     code: 'STATE_MANAGED',
     message: `${label} holds Lockkeeper’s state, so it was not deleted.`,
-    hint: 'Move the state with `lockkeeper state copy --from postgres --to postgres:new`, or keep the resource with `lockkeeper resource forget`.',
+    ...advised(
+      { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move the state' },
+      { verb: 'forget', to: 'keep the resource instead' },
+    ),
   });
 }

@@ -42,7 +42,7 @@ export interface StackTool extends Program {
   readonly canExclude?: true;
   /** What `--target` and `--replace` accept. Absent if the tool has neither. */
   readonly address?: { readonly pattern: RegExp; readonly example: string };
-  /** `reads` are those of `lockkeeper drift`, the default first. A scan uses `scanRead`. */
+  /** `reads` are those of the `drift` command, the default first. A scan uses `scanRead`. */
   readonly drift: {
     readonly engine: Engine;
     readonly reads: readonly Read[];

@@ -1,4 +1,6 @@
+import type { Step } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolJobDetails } from '../../ports/tool-runner.ts';
 import type { ToolJobPorts, ToolJobResult } from './stop-job.ts';
@@ -13,12 +15,15 @@ const shutdownMargin = 3 * 60_000;
 /** The runner refused to start a job. `permanent`: waiting would not help. */
 export interface StartRefusal {
   readonly message: string;
+  readonly next?: readonly Step[] | undefined;
   readonly permanent: boolean;
 }
 
 /** What the runner adds to a job's failure. */
 export interface RunnerReport {
   readonly summary?: string;
+  /** What to do about a refusal to start the job. */
+  readonly next?: readonly Step[] | undefined;
   /** The runner's time-out, ms, when it left the tool less time than the policy allows. */
   readonly cappedAtMs?: number;
   /** The lifetime of the role's credentials set the time limit. */
@@ -29,7 +34,11 @@ export interface RunnerReport {
 export function startRefusal(error: unknown): StartRefusal {
   if (!(error instanceof LockkeeperError) || (error.code !== 'PROVIDER_AGAIN' && error.code !== 'TOOL_FAILED'))
     throw error;
-  return { message: error.problem.message, permanent: error.code === 'TOOL_FAILED' };
+  return {
+    message: error.problem.message,
+    ...definedFields({ next: error.problem.next }),
+    permanent: error.code === 'TOOL_FAILED',
+  };
 }
 
 const capOf = ({ timeout }: ToolJobDetails, timeLimitMs: number): ToolJobDetails['timeout'] =>

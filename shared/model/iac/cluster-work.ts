@@ -55,7 +55,7 @@ export interface ClusterWork extends ClusterLine {
   readonly rollsBack?: true;
   /** The removal undoes a run, so it keeps what that run only took over. */
   readonly undoes?: true;
-  /** `lockkeeper resource adopt` started the run, which has not adopted anything yet. */
+  /** An `adopt` command started the run, which has not adopted anything yet. */
   readonly mustAdopt?: true;
   /** The line has written to the cluster before. Its last revision, as far as the ledger knows it. */
   readonly recorded?: { readonly lineage?: string; readonly serial?: number };

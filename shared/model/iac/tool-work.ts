@@ -259,7 +259,7 @@ export type ToolFailureCause =
   | 'policy-denied' // a cluster, namespace or kind is outside the policy's limits; nothing was written
   | 'owned-by-other' // an object belongs to another release or line; nothing was written
   | 'adopt-required' // the plan imports objects, and the line may not adopt; nothing was written
-  | 'nothing-to-adopt' // `lockkeeper resource adopt` started the run, and everything is ours already; nothing was written
+  | 'nothing-to-adopt' // an `adopt` command started the run, and everything is ours already; nothing was written
   | 'drift-changed' // a field that the line sets was edited, and the run does not reconcile; nothing was written
   | 'not-ready' // applied, but an object did not become ready or go away in the line's `timeout`
   | 'init-failed'

@@ -1,3 +1,4 @@
+import { type AdviceParts, advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { History, MigrationTool, TableRows } from '../../ports/migration-history.ts';
@@ -92,9 +93,13 @@ export interface HistoryFinding {
   readonly problem: Problem;
 }
 
-export const migrationsChanged = (action: HistoryFinding['do'], message: string, hint: string): HistoryFinding => ({
+export const migrationsChanged = (
+  action: HistoryFinding['do'],
+  message: string,
+  ...advice: AdviceParts
+): HistoryFinding => ({
   do: action,
-  problem: { code: 'MIGRATIONS_CHANGED', message, hint },
+  problem: { code: 'MIGRATIONS_CHANGED', message, ...advised(...advice) },
 });
 
 /** Keeps the action and the advice of `first`. */

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { cancelledHint } from './cancelled-hint.ts';
+import { anyReader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
+import { cancelledAdvice } from './cancelled-hint.ts';
 
 const run = { id: '5d41402abc4b2a76b9719d911017c592', kind: 'apply' } as const;
 
@@ -9,35 +11,38 @@ it.each([
     run,
     ['skipped', 'create'],
     [],
-    'No changes were made. Run `lockkeeper run retry 5d41402abc4b` to start again.',
+    'No changes were made. To start again, run `lockkeeper run retry 5d41402abc4b`.',
   ],
   [
     'had applied a line',
     run,
     ['applied', 'skipped'],
     [],
-    'Applied changes were kept. Run `lockkeeper run undo 5d41402abc4b` to remove what the run created.',
+    'Applied changes were kept. To remove what the run created, run `lockkeeper run undo 5d41402abc4b`.',
   ],
   [
     'had applied one in an earlier round',
     run,
     [],
     ['db'],
-    'Applied changes were kept. Run `lockkeeper run undo 5d41402abc4b` to remove what the run created.',
+    'Applied changes were kept. To remove what the run created, run `lockkeeper run undo 5d41402abc4b`.',
   ],
   [
     'had removed some',
     { ...run, kind: 'destroy' },
     ['destroyed'],
     [],
-    'Deleted resources were not restored. Run `lockkeeper run retry 5d41402abc4b` to delete the rest.',
+    'Deleted resources were not restored. To delete the rest, run `lockkeeper run retry 5d41402abc4b`.',
   ],
 ] as const)('the hint for a cancelled run that %s', (_what, stopped, statuses, stays, hint) => {
   expect(
-    cancelledHint(
-      stopped,
-      statuses.map((status) => ({ status })),
-      stays,
+    say(
+      anyReader,
+      ...cancelledAdvice(
+        stopped,
+        statuses.map((status) => ({ status })),
+        stays,
+      ),
     ),
   ).toBe(hint);
 });

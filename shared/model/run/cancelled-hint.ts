@@ -1,3 +1,4 @@
+import type { Advice } from '../../errors/advice.ts';
 import type { LineStatus } from './report.ts';
 import type { Run } from './run.ts';
 import { isRemoval } from './run-kind.ts';
@@ -14,16 +15,15 @@ const touched: ReadonlySet<LineStatus> = new Set([
   'waiting',
 ]);
 
-/** Describes what a cancelled run left behind and which command to run next. @param stays changes applied in earlier rounds. */
-export function cancelledHint(
+/** Describes what a cancelled run left behind and what to do next. @param stays changes applied in earlier rounds. */
+export function cancelledAdvice(
   { id, kind }: Pick<Run, 'id' | 'kind'>,
   results: readonly Pick<LineResult, 'status'>[],
   stays: readonly string[] = [],
-): string {
-  const run = id.slice(0, 12);
+): Advice {
   if (stays.length === 0 && !results.some(({ status }) => touched.has(status)))
-    return `No changes were made. Run \`lockkeeper run retry ${run}\` to start again.`;
+    return ['No changes were made.', { verb: 'retry', run: id, to: 'start again' }];
   return isRemoval(kind)
-    ? `Deleted resources were not restored. Run \`lockkeeper run retry ${run}\` to delete the rest.`
-    : `Applied changes were kept. Run \`lockkeeper run undo ${run}\` to remove what the run created.`;
+    ? ['Deleted resources were not restored.', { verb: 'retry', run: id, to: 'delete the rest' }]
+    : ['Applied changes were kept.', { verb: 'undo', run: id, to: 'remove what the run created' }];
 }

@@ -50,15 +50,15 @@ export type Purpose =
   | ({ readonly name: 'branch-plan'; readonly branch: string } & Partial<Selected>)
   /** Like `branch-plan`, from the user's working tree and with the user's credentials. */
   | ({ readonly name: 'local-branch-plan'; readonly branch: string } & Partial<Selected>)
-  /** Reads outputs for `lockkeeper exec`. `principal` is the caller on an installation. */
+  /** Reads outputs for the `exec` command. `principal` is the caller on an installation. */
   | { readonly name: 'exec'; readonly request: ExecRequest & { readonly principal?: string } }
   | { readonly name: 'scan'; readonly scan: ScanOptions }
   | { readonly name: 'destroy' }
   /** Destroys a scope if its pull request is closed or its branch is gone, and never applies. */
   | { readonly name: 'clean-up' }
-  /** `lockkeeper env clean-up` repeats a destroy that failed, unless the scope was applied since. */
+  /** The `env clean-up` command repeats a destroy that failed, unless the scope was applied since. */
   | { readonly name: 'repeat-destroy' }
-  /** `lockkeeper aws retire` destroys or forgets a scope of a repository that is gone. */
+  /** The `aws retire` command destroys or forgets a scope of a repository that is gone. */
   | { readonly name: 'retire' }
   | { readonly name: 'retire-forget' }
   /** A prune that the user has not confirmed. */

@@ -1,4 +1,4 @@
-import { type Step } from '../../errors/advice.ts';
+import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Approvals } from '../approval/approvals.ts';
 import type { Person } from '../approval/decision.ts';
@@ -169,7 +169,7 @@ export interface PlanStale {
   readonly changedValues?: readonly ChangedValues[];
 }
 
-/** The result or preview of `lockkeeper state recover`. */
+/** The result or preview of the `state recover` command. */
 export interface Recovery {
   /** Preview only; nothing was written. */
   readonly dry: boolean;
@@ -298,7 +298,7 @@ export interface RunReport {
   readonly selection?: ReportedSelection;
   /** The upstream evidence that let the commit in, and the soak that follows here. */
   readonly promotion?: RunPromotion;
-  /** Set for `lockkeeper rollback`. `commit` is the one that it returns to. */
+  /** Set for the `rollback` command. `commit` is the one that it returns to. */
   readonly rollback?: ReportedRollback;
   /** The run repairs these lines from their live commits, and releases nothing. */
   readonly repairs?: readonly string[];

@@ -1,4 +1,4 @@
-/** `lockkeeper rollback` releases an earlier commit again, and deletes nothing unless a user names the line (P19). */
+/** The `rollback` command releases an earlier commit again, and deletes nothing unless a user names the line (P19). */
 
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Scalar } from '../config/plan.ts';

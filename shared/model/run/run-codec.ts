@@ -1,6 +1,7 @@
 /** The run item, `RUN#<id>` / `META`. It is flat, so that a write can set or test a single field. */
 
 import { z } from 'zod';
+import type { Advice } from '../../errors/advice.ts';
 import { hasCode } from '../../errors/error.ts';
 import { codec, type Stored } from '../../json/codec.ts';
 import type { Item } from '../../ports/table.ts';
@@ -182,12 +183,18 @@ export const runAttribute = (field: RunField | 'outcome' | 'since'): string => b
 
 /** @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for an invalid item. */
 export function parseRun(item: Item): Run {
-  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, latestRunFormat, isValid, damagedRunHint);
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, latestRunFormat, isValid, damagedRunAdvice);
   return decodeRun(item);
 }
 
-export const damagedRunHint =
-  'A damaged run cannot continue, and blocks no other run. If it had not finished, start a new one with `lockkeeper apply` or the command that started it.';
+export const damagedRunAdvice: Advice = [
+  'A damaged run cannot continue, and blocks no other run.',
+  {
+    verb: 'apply',
+    when: 'If it was an unfinished release',
+    note: 'For other work, repeat the command that started it.',
+  },
+];
 
 /** False for a run with a newer format, whose data is valid. */
 export function isDamagedRun(item: Item): boolean {

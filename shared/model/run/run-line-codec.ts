@@ -1,3 +1,4 @@
+import type { Advice } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import type { Item, Key } from '../../ports/table.ts';
@@ -32,13 +33,15 @@ export const chartFormatOf = ({ stack, params }: LineSpec): { format?: number } 
   stack && usesChartSyntax(params) ? { format: chartLineFormat } : {};
 
 export function parseRunLine(item: Item): RunLine {
-  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, chartLineFormat, isRunLine, cannotContinueHint);
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, chartLineFormat, isRunLine, cannotContinueAdvice);
   return runLineCodec.decode(item);
 }
 
-const cannotContinueHint =
-  'This run cannot continue, and blocks no other run once it has ended. Start a new one with `lockkeeper apply` or the command that started it.';
+const cannotContinueAdvice: Advice = [
+  'This run cannot continue, and blocks no other run once it has ended.',
+  { verb: 'apply', when: 'If it was a release', note: 'For other work, repeat the command that started it.' },
+];
 
 /** For an item that belongs to one run. */
 export const damagedRunItem = ({ pk, sk }: Key): LockkeeperError =>
-  new LockkeeperError(damagedProblem(`Item ${pk} ${sk}`, cannotContinueHint));
+  new LockkeeperError(damagedProblem(`Item ${pk} ${sk}`, cannotContinueAdvice));

@@ -92,6 +92,7 @@ const result = record(
     drift: maps,
     waitingFor: text,
     notes: isPlainMap,
+    next: maps,
     manual: isPlainMap,
     account: textMap,
     externalFailed: problem,

@@ -1,3 +1,4 @@
+import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { ToolMachine } from '../../ports/tool-runner.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
@@ -62,7 +63,7 @@ export interface LineSpec {
   readonly lists?: true;
   /** Lines that wait for this one in the present phase. */
   readonly dependants: readonly string[];
-  /** `lockkeeper exec` asked for one of its outputs. */
+  /** The `exec` command asked for one of its outputs. */
   readonly exported?: true;
   /** Another line refers to one of this line's one-time outputs. */
   readonly givesOnce?: true;
@@ -212,6 +213,8 @@ export interface LineResult {
   readonly waitingFor?: string;
   readonly waitingOn?: string;
   readonly notes?: Readonly<Record<string, string>>;
+  /** What to do about `notes` and `kept`. These are shown apart from the line, so each names what it is about. */
+  readonly next?: readonly Step[];
   /** A manual step. Confirmations are bound to the `shown` fingerprint. */
   readonly manual?: ManualTodo & { readonly shown: Fingerprint };
   /** Provider ids resolved by the job because the prepare step could not. */
@@ -288,6 +291,7 @@ export interface Requeue {
   readonly busy?: string;
   /** For the result, if the deadline has passed. */
   readonly notes?: Readonly<Record<string, string>>;
+  readonly next?: readonly Step[];
 }
 
 /** The item `RUN#<id>` / `LINE#<line>`. `result` is there exactly when the line is final for its round and phase. */

@@ -1,6 +1,7 @@
 /** Steps that several kinds of problem advise. */
 
 import type { Advice, Step, StepScope } from '../../errors/advice.ts';
+import { hasPurpose } from './purpose.ts';
 import type { RollbackRequest } from './rollback.ts';
 import type { Run } from './run.ts';
 
@@ -16,6 +17,13 @@ export const stepScope = ({ environment, pullRequest, branch, plan }: RunLocatio
 /** Another plan, by name or path, in the run's environment and scope. */
 export const scopeOfPlan = (run: Omit<RunLocation, 'plan'>, plan: string): StepScope =>
   stepScope({ ...run, plan: { name: plan, path: plan } });
+
+/** Repeats a run after a fix that may be an edit, which a retry of the same commit would not see. */
+export function repeatStep(run: Run): Step {
+  if (hasPurpose(run, 'plan')) return { verb: 'plan', scope: stepScope(run) };
+  const isWholeApply = run.kind === 'apply' && (hasPurpose(run, 'release') || hasPurpose(run, 'apply'));
+  return isWholeApply ? { verb: 'apply', scope: stepScope(run) } : { verb: 'retry', run: run.id };
+}
 
 /** The three ways to resolve drift. @param absorbs whether any of the live values can be copied into the plan file. */
 export const driftAdvice = (line: string, scope: StepScope, absorbs: boolean): Advice => [

@@ -1,24 +1,27 @@
+import type { Advice } from '../../errors/advice.ts';
 import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { followsBranch, isDashboardRun, kindOf, type Run } from './run.ts';
 import { isRemoval } from './run-kind.ts';
 import { isPartialRun, isVerification } from './selection.ts';
 
-/** Says what ended with a superseded run and does not pass to the later one. Undefined if the later run does it all. */
-export function supersededHint(run: Run, problem: Problem): string | undefined {
+/** Says what ended with a superseded run and does not pass to the later one. Empty if the later run does it all. */
+export function supersededAdvice(run: Run, problem: Problem): Advice {
   if (run.approval.hotfixes?.length) {
     const { by } = detailsOf(problem, 'SUPERSEDED');
-    const how =
-      by !== undefined
-        ? `run \`lockkeeper run hotfix ${by.slice(0, 12)} --reason "why"\``
-        : 'find it with `lockkeeper run list`, and declare another';
-    return `The hotfix ended with this run, so the later run waits like any other. If it cannot wait, an approver can ${how}.`;
+    const when = 'If it cannot wait';
+    return [
+      'The hotfix ended with this run, so the later run waits like any other.',
+      by === undefined
+        ? { verb: 'list-runs', when, to: 'find it', note: 'It then needs a hotfix of its own.' }
+        : { verb: 'hotfix', run: by, when, through: run.settings.channels },
+    ];
   }
-  if (isDashboardRun(run)) return 'This request is not resumed. If it is still needed, select its checkbox again.';
+  if (isDashboardRun(run)) return ['This request is not resumed.', { verb: 'retry', when: 'If it is still needed' }];
   const { recreate, reconcile, adopt, accept } = run.request.options;
   const isLineCommand = Boolean(recreate?.length || reconcile || adopt || accept);
   const isOwnWork = isRemoval(kindOf(run))
     ? !followsBranch(run)
     : isLineCommand || (isPartialRun(run) && !isVerification(run));
-  return isOwnWork ? 'This run is not resumed. If its changes are still needed, repeat its command.' : undefined;
+  return isOwnWork ? ['This run is not resumed. If its changes are still needed, repeat its command.'] : [];
 }

@@ -1,5 +1,6 @@
+import type { Advice, AdviceParts } from '../../errors/advice.ts';
 import { detailsOf } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LineReport } from '../../model/run/report.ts';
@@ -19,7 +20,7 @@ interface SkippedEdit {
   readonly label: string;
   readonly path?: string;
   readonly why: string;
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 export interface AbsorbSelection {
@@ -38,7 +39,7 @@ export function selectAbsorbable(
   drift: readonly DriftItem[],
 ): AbsorbSelection {
   const drifted = drift.filter((item) => item.line === line && (item.kind === 'changed' || item.kind === 'missing'));
-  const gone = drifted.filter(({ kind }) => kind === 'missing').map((item): SkippedEdit => skipDeleted(item));
+  const gone = drifted.filter(({ kind }) => kind === 'missing').map(skipDeleted);
   const edited = drifted
     .filter(({ kind }) => kind === 'changed')
     .flatMap(({ resource }) => found.changes.filter(({ key }) => key === resource.key));
@@ -49,22 +50,19 @@ export function selectAbsorbable(
     });
   const both = changedInPlan(found);
   const classified = edited.flatMap((change) =>
-    change.fields.map((field) => classifyField(found, change, field, both.has(change.key))),
+    change.fields.map((field) => classifyField(line, found, change, field, both.has(change.key))),
   );
   const absorbed = classified.filter((one) => 'from' in one);
-  const left = [...gone, ...classified.filter((one) => 'why' in one)].map((one) => ({
-    ...one,
-    hint: one.hint.replaceAll('<line>', line),
-  }));
+  const left = [...gone, ...classified.filter((one) => 'why' in one)];
   const [first, ...others] = left;
   if (absorbed.length > 0 || !first) return { absorbed, left };
-  throw cannotAbsorb(line, [first, ...others].map(({ why }) => why).join('; '), first.hint);
+  throw cannotAbsorb(line, [first, ...others].map(({ why }) => why).join('; '), ...first.advice);
 }
 
 const skipDeleted = (item: DriftItem): SkippedEdit => ({
   label: nameOf(item),
   why: `${nameOf(item)} was deleted`,
-  hint: 'Remove the resource from the plan file, or run `lockkeeper apply` to create it again.',
+  advice: ['To accept that, remove the resource from the plan file.', { verb: 'apply', to: 'create it again' }],
 });
 
 /** Keys of the resources whose planned state differs from what was last applied. */
@@ -76,6 +74,7 @@ function changedInPlan({ problem }: Pick<LineReport, 'problem'>): ReadonlySet<st
 type Change = LineReport['changes'][number];
 
 function classifyField(
+  line: string,
   found: Pick<LineReport, 'adapter' | 'op'>,
   { label }: Change,
   field: Change['fields'][number],
@@ -83,15 +82,24 @@ function classifyField(
 ): AbsorbedValue | SkippedEdit {
   const { path, before, after } = field;
   const where = `${path} of ${label}`;
-  const left = (why: string, hint: string): SkippedEdit => ({ label, path, why, hint });
-  if (after.state === 'absent') return left(`the plan file does not set ${where}`, editByHandHint(where));
+  const left = (why: string, hint: string): SkippedEdit => ({
+    label,
+    path,
+    why,
+    advice: [hint, { verb: 'reconcile', line, to: 'overwrite the live value instead' }],
+  });
+  if (after.state === 'absent')
+    return left(`the plan file does not set ${where}`, `Add ${where} to the plan file by hand.`);
   if (after.state !== 'literal')
-    return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, changeSourceHint);
+    return left(
+      `${where} comes from ${sourceOf(after)}, not from a literal in the plan file`,
+      'Change the value at its source.',
+    );
   if (before.state !== 'literal') return left(`the live value of ${where} is hidden`, showValueHint(found, path));
   if (planAlsoChanged)
     return left(
       `the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`,
-      conflictHint(where),
+      `Revert the change to ${where} in the plan file, and absorb again.`,
     );
   return { label, path, from: after.value, to: before.value };
 }
@@ -101,20 +109,9 @@ const nameOf = ({ resource }: DriftItem): string => resource.label ?? resource.k
 const sourceOf = (side: { readonly state: string; readonly ref?: string }): string =>
   side.ref ?? `a ${side.state} value`;
 
-const changeSourceHint =
-  'Change the value at its source, or run `lockkeeper drift reconcile <line>` to restore the planned value.';
-const conflictHint = (where: string): string =>
-  `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper drift reconcile <line>\` to overwrite the live value.`;
-const editByHandHint = (where: string): string =>
-  `Add ${where} to the plan file by hand, or run \`lockkeeper drift reconcile <line>\` to restore the planned state.`;
-
 /** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
 const showValueHint = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
-  `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml, and merge that first: the policy is read from the default branch. Otherwise run \`lockkeeper drift reconcile <line>\` to restore the planned value.`;
+  `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml, and merge that first: the policy is read from the default branch.`;
 
-export const cannotAbsorb = (line: string, why: string, hint: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'CANNOT_ABSORB',
-    message: `Cannot absorb changes into line ${line}: ${why}.`,
-    hint: hint.replaceAll('<line>', line),
-  });
+export const cannotAbsorb = (line: string, why: string, ...advice: AdviceParts): LockkeeperError =>
+  codedError('CANNOT_ABSORB', `Cannot absorb changes into line ${line}: ${why}.`, ...advice);

@@ -1,4 +1,5 @@
 import { AssumeRoleCommand, type STSClient } from '@aws-sdk/client-sts';
+import { type AdviceParts, advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Roles } from '../../ports/roles.ts';
 import { awsRequestError, classifyAwsFailure, exceptionName, isThrottled } from './aws-errors.ts';
@@ -9,9 +10,9 @@ const HOUR = 3600;
 
 /**
  * Assumes roles through STS. The credentials are secret and go only to the requesting job.
- * @param hint the next step if a role refuses the caller. The default is for the line worker.
+ * @param advice the next step if a role refuses the caller. The default is for the line worker.
  */
-export function assumedRoles(client: STSClient, hint?: string): Required<Roles> {
+export function assumedRoles(client: STSClient, ...advice: AdviceParts): Required<Roles> {
   const roles: Required<Roles> = {
     async federate(role, session, audiences) {
       const credentials = await roles.assume(role, session);
@@ -39,7 +40,7 @@ export function assumedRoles(client: STSClient, hint?: string): Required<Roles> 
           {
             code: 'ROLE_REFUSED',
             message: `The role ${role} cannot be assumed: ${exceptionName(error)}.`,
-            ...(hint && { hint }),
+            ...advised(...advice),
           },
           { cause: error },
         );

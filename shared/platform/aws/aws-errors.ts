@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError, permanentError } from '../../errors/error.ts';
 
 /**
@@ -36,11 +37,13 @@ export function awsRequestError(what: string, error: unknown): LockkeeperError {
   const summary = status === undefined ? name : `${name}, HTTP ${status}`;
   const problem = { code: 'STORE_UNREACHABLE', message: `${what} failed (${summary}): ${message}` } as const;
   if (!permanent.test(exceptionName(error))) return new LockkeeperError(problem, { cause: error });
-  const boundary = /permissions boundary/i.test(message)
-    ? ' A boundary that was written for 0.2.0 must allow more: see “Permissions boundaries” in docs/reference/installation.md.'
-    : '';
-  const hint = `AWS refused the request. Restore the permission or resource that it names, then run \`lockkeeper run retry\`.${boundary}`;
-  return permanentError({ ...problem, hint }, { cause: error });
+  const advice = advised(
+    'AWS refused the request.',
+    /permissions boundary/i.test(message) &&
+      'A boundary that was written for 0.2.0 must allow more: see “Permissions boundaries” in docs/reference/installation.md.',
+    { verb: 'retry', first: 'restore the permission or resource that AWS names' },
+  );
+  return permanentError({ ...problem, ...advice }, { cause: error });
 }
 
 function errorFields(error: unknown): { name: string; code: string; message: string; status: number | undefined } {

@@ -7,6 +7,7 @@ import {
   StopBuildCommand,
 } from '@aws-sdk/client-codebuild';
 import { retry } from '../../async/retry.ts';
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { tokenVariable } from '../../iac/jobs/job-environment.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -148,9 +149,12 @@ function refusalOf(project: string, cause: unknown, size: MachineSize = 'small')
   if (!(cause instanceof Error) || !(overQuota || permanentRefusals.has(exception))) return undefined;
   // A quota of zero and a quota in use raise the same exception. Only the text tells them apart.
   const code = overQuota && !/more than 0\b/.test(cause.message) ? 'PROVIDER_AGAIN' : 'TOOL_FAILED';
-  const next = `Run \`lockkeeper doctor\` to check the ${overQuota ? `CodeBuild quota for ${buildQuotas[size].name}` : 'installation'}.`;
-  const message = `CodeBuild refused to start a build of ${project} (${exception}): ${sentence(cause.message)} ${next}`;
-  return new LockkeeperError({ code, message, details: { provider: 'codebuild' } }, { cause });
+  const advice = advised({
+    verb: 'doctor',
+    to: `check the ${overQuota ? `CodeBuild quota for ${buildQuotas[size].name}` : 'installation'}`,
+  });
+  const message = `CodeBuild refused to start a build of ${project} (${exception}): ${sentence(cause.message)}`;
+  return new LockkeeperError({ code, message, ...advice, details: { provider: 'codebuild' } }, { cause });
 }
 
 const sentence = (text: string): string => text.trim().replace(/\.?$/, '.');

@@ -1,5 +1,7 @@
 /** Outbound identity federation: https://docs.aws.amazon.com/STS/latest/APIReference/API_GetWebIdentityToken.html */
+
 import { GetWebIdentityTokenCommand, STSClient } from '@aws-sdk/client-sts';
+import { type Advice, advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import type { RoleVariables } from '../../ports/roles.ts';
@@ -37,7 +39,7 @@ export async function requestIdentityTokens(
       const name = exceptionName(error);
       const message = `AWS issued no identity token to the role ${role}: ${name}.`;
       throw new LockkeeperError(
-        { code: 'ROLE_REFUSED', message, hint: remedy(name, role, audience) },
+        { code: 'ROLE_REFUSED', message, ...advised(...remedy(name, role, audience)) },
         { cause: error },
       );
     }
@@ -45,12 +47,23 @@ export async function requestIdentityTokens(
   return Object.fromEntries(await Promise.all(audiences.map(request)));
 }
 
-function remedy(exception: string, role: string, audience: string): string {
+function remedy(exception: string, role: string, audience: string): Advice {
   if (exception === 'OutboundWebIdentityFederationDisabledException')
-    return `Run \`aws iam enable-outbound-web-identity-federation\` in account ${role.split(':')[4]}, then run again.`;
+    return [
+      {
+        verb: 'retry',
+        first: `run \`aws iam enable-outbound-web-identity-federation\` in account ${role.split(':')[4]}`,
+      },
+    ];
   if (exception === 'SessionDurationEscalationException')
-    return 'The role’s session had too little time left. Run again to start a new one.';
+    return ['The role’s session had too little time left.', { verb: 'retry', to: 'start a new one' }];
   if (exception.startsWith('AccessDenied'))
-    return `Allow the role \`sts:GetWebIdentityToken\` for the audience ${audience}, RS256 and ${tokenSeconds} seconds, also in any service control policy.`;
-  return 'Only regional STS endpoints issue tokens. Check AWS_REGION and AWS_ENDPOINT_URL_STS, then run again.';
+    return [
+      `Allow the role \`sts:GetWebIdentityToken\` for the audience ${audience}, RS256 and ${tokenSeconds} seconds, also in any service control policy.`,
+      { verb: 'retry', when: 'After that' },
+    ];
+  return [
+    'Only regional STS endpoints issue tokens.',
+    { verb: 'retry', first: 'check AWS_REGION and AWS_ENDPOINT_URL_STS' },
+  ];
 }

@@ -1,4 +1,4 @@
-/** The GitHub App's required permissions and events. `lockkeeper aws setup` requests them and `lockkeeper doctor` checks them. */
+/** The GitHub App's required permissions and events. The `aws setup` command requests them and `doctor` checks them. */
 
 export type Access = 'read' | 'write';
 

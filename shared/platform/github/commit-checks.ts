@@ -59,8 +59,7 @@ export interface CheckReader {
 }
 
 export const appReader: CheckReader = {
-  accessHint:
-    'Give the GitHub App read access to Commit statuses, and have the account’s owner accept it. Then retry the run.',
+  accessHint: 'Give the GitHub App read access to Commit statuses, and have the account’s owner accept it.',
 };
 
 /** @throws LockkeeperError CHECKS_UNKNOWN without access or for an unknown commit; otherwise as `githubSend`. */
@@ -89,6 +88,7 @@ export async function commitChecks(
       'CHECKS_UNKNOWN',
       `GitHub refused to list the checks and statuses of commit ${short}, which \`wait_for\` needs.`,
       accessHint,
+      { verb: 'retry', when: 'After that' },
     );
   }
 }

@@ -1,3 +1,4 @@
+import type { Advice, Step } from '../../errors/advice.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Side } from '../../table/side.ts';
@@ -17,7 +18,7 @@ export interface PostgresDatabase extends Statements {
   /** False if the database had no state when it was opened for reading. Its tables cannot be used then. */
   readonly hasSchema: boolean;
   /** Why the server would refuse a write, and the remedy. */
-  readonly writeFault?: readonly [reason: string, remedy: string] | undefined;
+  readonly writeFault?: readonly [reason: string, ...remedy: Advice] | undefined;
   /** The side of the role that is logged in. Undefined if the sides have roles and this is neither. */
   readonly side: Side | undefined;
 }
@@ -53,7 +54,7 @@ export async function openPostgres(url: string, options: OpenOptions): Promise<P
          current_setting('server_encoding') AS encoding`,
     );
     const fault = server && serverFault(server, access);
-    if (fault) throw codedError('STATE_DATABASE', `The state database at ${name} ${fault[0]}.`, fault[1]);
+    if (fault) throw codedError('STATE_DATABASE', `The state database at ${name} ${fault[0]}.`, ...fault.slice(1));
     const clock = await databaseClock(statements, local);
     const version = await readSchemaVersion(statements, schemaSteps);
     const hasSchema = version > 0 || access === 'write';
@@ -74,13 +75,20 @@ async function readSide({ query }: Statements): Promise<Side | undefined> {
 }
 
 /** What is wrong with the server, and the remedy. */
-function serverFault(server: Server, access: OpenOptions['access']): [string, string] | undefined {
+function serverFault(server: Server, access: OpenOptions['access']): [string, ...Advice] | undefined {
   // Not even for reading: a plan made from a replica that lags would be wrong.
   if (server.replica) return ['is a read-only replica', 'Use the URL of the primary server.'];
   if (server.readonly && access === 'write')
     return [
       'is read-only',
-      'Turn off default_transaction_read_only. Some providers set it when the storage is full. If a role has set it for itself, run `lockkeeper state init --new-password preview`, or the same for `production`.',
+      'Turn off default_transaction_read_only. Some providers set it when the storage is full.',
+      ...['preview', 'production'].map(
+        (side): Step => ({
+          verb: 'state-init',
+          flags: { 'new-password': side },
+          when: `If the ${side} role has set it for itself`,
+        }),
+      ),
     ];
   if (server.encoding !== 'UTF8' && server.encoding !== 'SQL_ASCII')
     return [`has the encoding ${server.encoding}`, 'Use a database that was created with ENCODING UTF8.'];

@@ -1,5 +1,7 @@
 /** Classes the driver's errors by what happens next. The codes are in appendix A of PostgreSQL's manual. */
+
 import pg from 'pg';
+import { type Advice, advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { addressText, ipv6OnlyHint, type PostgresAddress } from './address.ts';
 
@@ -38,8 +40,17 @@ const isTlsFailure = (error: unknown): boolean =>
 const reasonOf = (error: unknown): string =>
   ((error as Error).message || String((error as NodeJS.ErrnoException).code)).replace(/\.$/, '');
 
-const grantsHint =
-  'Check that the URL names the right role. If it has lost its grants, as after a restore, run `lockkeeper state init` with the owner’s URL.';
+const grantsAdvice: Advice = [
+  'Check that the URL names the right role.',
+  { verb: 'state-init', when: 'If it has lost its grants, as after a restore', how: 'with the owner’s URL' },
+];
+
+function adviceFor(error: unknown): Advice | undefined {
+  if (sqlState(error) === '42501' && /denied for (schema|table|view)|row-level security/.test(reasonOf(error)))
+    return grantsAdvice;
+  const hint = hintFor(error);
+  return hint === undefined ? undefined : [hint];
+}
 
 function hintFor(error: unknown): string | undefined {
   if (isTlsFailure(error))
@@ -50,7 +61,6 @@ function hintFor(error: unknown): string | undefined {
   const state = sqlState(error);
   if (/SSL.* required|no encryption|insecure/i.test(reasonOf(error))) return 'Add sslmode=verify-full to the URL.';
   if (state === '25006') return 'Use the URL of the primary server, and a role that may write.';
-  if (state === '42501' && /denied for (schema|table|view)|row-level security/.test(reasonOf(error))) return grantsHint;
   if (state === '53300') return 'Raise the connection limit, or close other sessions, then run the command again.';
   if (state === '53100') return 'Give the database more storage, then run the command again.';
   return undefined;
@@ -64,18 +74,17 @@ export function databaseError(address: PostgresAddress, error: unknown, failure:
   // The driver's error is left out, because its text is not masked.
   const cause = Object.assign(new pg.DatabaseError(reason, 0, 'error'), { code: sqlState(error) });
   if (failure !== 'refused') {
-    const hint =
-      hintFor(error) ??
+    const advice = adviceFor(error) ?? [
       ipv6OnlyHint(address) ??
-      'Check that the server is running and that this machine can reach it, then run the command again.';
+        'Check that the server is running and that this machine can reach it, then run the command again.',
+    ];
     return new LockkeeperError(
-      { code: 'STORE_UNREACHABLE', message: `Cannot reach ${where}: ${reason}.`, hint },
+      { code: 'STORE_UNREACHABLE', message: `Cannot reach ${where}: ${reason}.`, ...advised(...advice) },
       { cause },
     );
   }
-  const hint = hintFor(error);
   return new LockkeeperError(
-    { code: 'STATE_DATABASE', message: `Cannot use ${where}: ${reason}.`, ...(hint && { hint }) },
+    { code: 'STATE_DATABASE', message: `Cannot use ${where}: ${reason}.`, ...advised(...(adviceFor(error) ?? [])) },
     { cause },
   );
 }

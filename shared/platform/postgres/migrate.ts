@@ -48,7 +48,7 @@ export async function migrate(statements: Statements, steps: readonly string[]):
     throw codedError(
       'STATE_DATABASE',
       `${error.message} This role may not create or upgrade the schema \`lockkeeper\`.`,
-      'Run `lockkeeper state init` with the URL of the database’s owner.',
+      { verb: 'state-init', how: 'with the URL of the database’s owner' },
     );
   });
   await readSchemaVersion(statements, steps);

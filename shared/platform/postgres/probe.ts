@@ -23,7 +23,8 @@ function changeRows(side: PostgresDatabase['side']): string {
 
 /** @throws LockkeeperError STATE_DATABASE, STORE_UNREACHABLE */
 export async function probeWrites({ name, writeFault, hasSchema, side, query }: PostgresDatabase): Promise<void> {
-  if (writeFault) throw codedError('STATE_DATABASE', `The state database at ${name} ${writeFault[0]}.`, writeFault[1]);
+  if (writeFault)
+    throw codedError('STATE_DATABASE', `The state database at ${name} ${writeFault[0]}.`, ...writeFault.slice(1));
   // A caught exception undoes the block. With BEGIN and ROLLBACK, a failure would leave the session in its transaction.
   await query(`DO $probe$ BEGIN
     ${hasSchema ? changeRows(side) : createTable}

@@ -88,7 +88,7 @@ export function typeMistake(glob: string, { shapes, hasNoStack }: Candidates): M
 }
 
 function stackTypeMistake(glob: string): Mistake | undefined {
-  const byTool = 'Write the type as `lockkeeper plan` shows it, such as `aws_iam_role`, `aws:iam/role:Role` or `Role`.';
+  const byTool = 'Write the type as a plan shows it, such as `aws_iam_role`, `aws:iam/role:Role` or `Role`.';
   if (glob.includes('::')) return { why: 'no type has `::`', fix: byTool };
   if (/^(?:aws|azure|gcp):[a-z0-9]+:/i.test(glob))
     return {
@@ -133,7 +133,7 @@ export function addressMistake(glob: string, candidates: Candidates): Mistake | 
   const alike = forms.filter((form) => form.split(':')[0] === glob.split(':')[0]?.toLowerCase());
   return {
     why: `the addresses that it could mean have the form ${listed(alike.length > 0 ? alike : forms, 'or', 12)}`,
-    fix: 'Write the address as `lockkeeper plan` shows it beside its verdict.',
+    fix: 'Write the address as a plan shows it beside its verdict.',
   };
 }
 
@@ -142,7 +142,7 @@ export const hasOpPrefix = (glob: string): boolean => /^(?!urn:)[\w-]+:/.test(gl
 
 /** A bare word may also be a stack's folder. */
 function otherName(glob: string, { shapes, lines, hasNoStack }: Candidates): Mistake | undefined {
-  const shown = 'Write the address as `lockkeeper plan` shows it beside its verdict.';
+  const shown = 'Write the address as a plan shows it beside its verdict.';
   if (opsIn(shapes).includes(glob)) return { why: 'it is an op, not an address', fix: write(`op: ${glob}`) };
   if (/^[A-Z]\w* [^/]*$/.test(glob)) return { why: 'it is a resource’s label, not its address', fix: shown };
   if (!hasNoStack || !/^[\w-]+$/.test(glob)) return undefined;
@@ -207,12 +207,12 @@ export function pathMistake(written: string, { shapes, lines }: Candidates): Mis
   if (isClosed && !fits)
     return {
       why: `the attributes of ${listed(opsIn(shapes), 'and', 4)} are ${listed(forms, 'and', 12)}${didYouMean(glob, forms)}`,
-      fix: 'Write the attribute as `lockkeeper plan` shows it.',
+      fix: 'Write the attribute as a plan shows it.',
     };
   if (/^\.?values\./i.test(written) && opsIn(shapes).join() === 'helm.release')
     return {
       why: 'a path names an attribute of a rendered object, not a chart’s value',
-      fix: 'Write the attribute as `lockkeeper plan` shows it, such as `spec.replicas`.',
+      fix: 'Write the attribute as a plan shows it, such as `spec.replicas`.',
     };
   const attribute = written.replace(beforeAttribute, '');
   if (attribute !== written)

@@ -37,7 +37,7 @@ export const ignored = z
   })
   .meta({ id: 'ignored' });
 
-/** `<type>#<path>`, in the same syntax as `lockkeeper drift ingest --show`. */
+/** `<type>#<path>`, in the same syntax as `--show` of the `drift ingest` command. */
 const attribute = patternString(
   /^(?:\*|[^\s#\p{Cc}]+#(?:[^\s.[\]"#]+|\[(?:\d{1,9}|"(?:[^"\\]|\\.)*")\])(?:\.[^\s.[\]"#]+|\[(?:\*|\d{1,9}|"(?:[^"\\]|\\.)*")\])*)$/u,
   'expected `<type>#<path>`, as in `aws_instance#tags.Name`, or `*` for all non-sensitive values',

@@ -199,7 +199,7 @@ export const environment = z
     drift: drift
       .optional()
       .describe(
-        'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
+        'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, use the `drift` command.',
       ),
     plan_on_pull_request: z
       .boolean()

@@ -28,7 +28,7 @@ const match = z
     type: globs('aws_iam_*').describe(
       'The Terraform or Pulumi type of a stack’s resource, the kind of a Kubernetes object, or else the line’s op.',
     ),
-    address: globs('module.db.*').describe('The resource, as `lockkeeper plan` shows it beside its verdict.'),
+    address: globs('module.db.*').describe('The resource, as a plan shows it beside its verdict.'),
     path: globs('tags.*').describe(
       'An attribute that changes, or one that contains it. An `allow` rule must cover every changed attribute.',
     ),

@@ -2,6 +2,7 @@ import { ManifestError } from '../../../../shared/iac/kubernetes/manifest-yaml.t
 import { addressOf, type KubeObject, serializeObjects } from '../../../../shared/iac/kubernetes/object.ts';
 import { parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
 import type { Hook } from '../../../../shared/model/iac/cluster-work.ts';
+import { capitalize } from '../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { jsonAsYaml } from './inputs.ts';
 import type { ReleaseRecord } from './revisions.ts';
@@ -70,7 +71,7 @@ export function objectsIn({ source, text }: Document): KubeObject[] {
     return parseObjects(`${text}\n`, `the rendering of ${source}`);
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error;
-    throw new ToolFailed({ cause: 'plan-failed', message: error.message.replace(/^t/, 'T') });
+    throw new ToolFailed({ cause: 'plan-failed', message: capitalize(error.message) });
   }
 }
 

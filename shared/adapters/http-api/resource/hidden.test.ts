@@ -31,6 +31,9 @@ test.each([
   const call = { http: { send }, provider: { git: { base_url: 'https://git.example/api/v1' } } } as unknown as OpCall;
   await expect(requireVisibleOwner(`/repos/shop/web/${object}`, call)).rejects.toMatchObject({
     message: expect.stringContaining('turned off'),
-    problem: { code: 'PROVIDER_AUTH', hint: expect.stringMatching(/resource forget.*0\.2\.0 counted this as deleted/) },
+    problem: {
+      code: 'PROVIDER_AUTH',
+      next: [{ verb: 'forget' }, { verb: 'retry', note: expect.stringContaining('0.2.0 counted this as deleted') }],
+    },
   });
 });

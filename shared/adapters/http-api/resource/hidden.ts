@@ -1,4 +1,4 @@
-import { hasCode, LockkeeperError } from '../../../errors/error.ts';
+import { hasCode, LockkeeperError, withHint } from '../../../errors/error.ts';
 import { goneOrHidden, orAbsent } from '../../../http/absent.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { apiOf, baseOf } from '../api-block.ts';
@@ -46,7 +46,13 @@ export async function requireVisibleOwner(path: string, call: OpCall): Promise<v
 }
 
 const mayBeHidden = (parent: string, fate: string | undefined): LockkeeperError =>
-  new LockkeeperError({
-    ...goneOrHidden(parent, fate).problem,
-    hint: 'If it was deleted, run `lockkeeper resource forget <line>`. Otherwise restore the access, and run again. 0.2.0 counted this as deleted, even if the object remained.',
-  });
+  withHint(
+    goneOrHidden(parent, fate),
+    { verb: 'forget', when: 'If it was deleted' },
+    {
+      verb: 'retry',
+      when: 'Otherwise',
+      first: 'restore the access',
+      note: '0.2.0 counted this as deleted, even if the object remained.',
+    },
+  );

@@ -1,3 +1,4 @@
+import { advised } from '../../../errors/advice.ts';
 import { LockkeeperError, type Problem } from '../../../errors/error.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { deepMerge, withoutFields } from '../pointer.ts';
@@ -58,7 +59,14 @@ export async function deleteByPatch(
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
     message: `The API accepted the PATCH that should delete ${label}, but the object is unchanged.`,
-    hint: 'If the API deletes with a delay, run again. Otherwise correct `delete.body` and apply, or leave the object with `lockkeeper resource forget <line>`.',
+    ...advised(
+      {
+        verb: 'retry',
+        when: 'If the API deletes with a delay',
+        note: 'Otherwise correct `delete.body`, and apply that first.',
+      },
+      { verb: 'forget', to: 'leave the object' },
+    ),
   });
 }
 

@@ -1,6 +1,7 @@
 /** A list may be filtered, or have more pages than its headers say. An object that it lacks is gone only if its own address agrees. */
 
 import { z } from 'zod';
+import { advised } from '../../../errors/advice.ts';
 import { isRetryableError, LockkeeperError, type Problem } from '../../../errors/error.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
 import type { OpCall } from '../../../model/op/call.ts';
@@ -78,6 +79,9 @@ const unlistedError = (path: string): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_RESPONSE',
     message: `The line’s object still exists, but ${path} does not list it.`,
-    hint: 'If a filter in `find.path` excludes it, remove the filter. If the list has more pages, add `next`, `page_param` or `offset_param` to `find`. If the object was archived, restore it, or run `lockkeeper resource forget <line>` to create a new one.',
+    ...advised(
+      'If a filter in `find.path` excludes it, remove the filter. If the list has more pages, add `next`, `page_param` or `offset_param` to `find`. If the object was archived, restore it.',
+      { verb: 'forget', to: 'have the next apply create a new one instead' },
+    ),
     details: { path },
   });

@@ -22,7 +22,10 @@ export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarl
       'If the line’s earlier object is in the way, give the line a new `id`, apply, prune the old line, and apply again. Otherwise correct the rejected value.',
     );
   if (create.method === 'PATCH' && statusOf(thrown) === 500)
-    return withHint(thrown, 'Run again. If several lines write to this path at once, order them with `depends_on`.');
+    return withHint(thrown, 'If several lines write to this path at once, order them with `depends_on`.', {
+      verb: 'retry',
+      when: 'Otherwise',
+    });
   return thrown;
 }
 

@@ -1,5 +1,6 @@
 /** Completes the body of an update with the live fields that the API could otherwise erase. Sends nothing. */
-import { LockkeeperError, type Problem } from '../../../errors/error.ts';
+import { advised } from '../../../errors/advice.ts';
+import { adviceOf, LockkeeperError, type Problem } from '../../../errors/error.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
 import { listed } from '../../../text/quoted.ts';
 import { sameJson } from '../../params/value-tree.ts';
@@ -159,7 +160,8 @@ export function maskWarnings(update: Update): Problem[] {
     return [{ code: 'FIELD_NOT_KEPT', message, hint }];
   } catch (thrown) {
     // A drift scan reads the line too, and must not fail because of a write that it will not send.
-    if (thrown instanceof LockkeeperError) return [{ ...thrown.problem, code: 'FIELD_NOT_KEPT' }];
+    if (thrown instanceof LockkeeperError)
+      return [{ ...thrown.problem, ...advised(...adviceOf(thrown.problem)), code: 'FIELD_NOT_KEPT' }];
     throw thrown;
   }
 }

@@ -36,13 +36,15 @@ export function requireRestorable(update: ClientUpdate): void {
     throw codedError(
       'PARAM_INVALID',
       'Lockkeeper will not update this Keycloak client: Keycloak would delete its secret, which cannot be restored.',
-      'Keep the client confidential, as `keycloak.client` does. If nothing uses the secret, turn off Client authentication in Keycloak, then run again.',
+      'Keep the client confidential, as `keycloak.client` does.',
+      { verb: 'apply', when: 'If nothing uses the secret', first: 'turn off Client authentication in Keycloak' },
     );
   if (turns(update, 'serviceAccountsEnabled', false))
     throw codedError(
       'PARAM_INVALID',
       'Lockkeeper will not update this Keycloak client: Keycloak would delete its service account, whose roles cannot be restored.',
-      'Keep the service account in the line. If nothing uses it, turn it off in the client’s settings in Keycloak, then run again.',
+      'Keep the service account in the line.',
+      { verb: 'apply', when: 'If nothing uses it', first: 'turn it off in the client’s settings in Keycloak' },
     );
   if (changesProtocol(update))
     throw codedError(

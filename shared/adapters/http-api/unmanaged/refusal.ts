@@ -1,5 +1,5 @@
 /** Works out from an API's refusal which of the fields that were sent back it does not accept. */
-import { LockkeeperError } from '../../../errors/error.ts';
+import { LockkeeperError, withAdvice } from '../../../errors/error.ts';
 import { ProviderError } from '../../../http/provider-error.ts';
 import { createRedactor } from '../../../redact/redactor.ts';
 import { withoutFields } from '../pointer.ts';
@@ -115,7 +115,7 @@ export function reportable(thrown: unknown, carried: readonly Member[], section:
       ? 'Check the credential’s permissions.'
       : 'Correct the rejected value, in the line or at the provider.';
   const hint = `${cause} The update also sends unmanaged fields back. If the API refuses those, list the read-only ones in \`${section}.omit\`, or set it to \`all\` if the API keeps what an update leaves out, and apply.`;
-  return new LockkeeperError({ ...thrown.problem, message, hint });
+  return new LockkeeperError(withAdvice({ ...thrown.problem, message }, hint));
 }
 
 /** The client has flattened and truncated the text, so the value may be there in part. */

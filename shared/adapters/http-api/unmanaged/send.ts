@@ -1,4 +1,5 @@
 /** Sends an update together with the fields that the line does not manage. */
+import { advised } from '../../../errors/advice.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { isWithin, valueAt } from '../pointer.ts';
@@ -37,7 +38,10 @@ const versionConflict = ({ endpoint: { path } }: Update): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
     message: `Vault refused the write to ${path}, because it did not name the secret’s current version.`,
-    hint: 'Another client may have written the secret meanwhile, so run again. If this repeats, set `item_path: /data`, and give the update no `cas` of its own.',
+    ...advised('Another client may have written the secret meanwhile.', {
+      verb: 'retry',
+      note: 'If this repeats, set `item_path: /data`, and give the update no `cas` of its own.',
+    }),
     details: { path },
   });
 

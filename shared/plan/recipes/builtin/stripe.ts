@@ -54,7 +54,7 @@ export const stripe: Recipe = {
     },
     product: {
       kind: 'resource',
-      summary: 'Creates a product. Destroy archives it, so using its ID again needs `lockkeeper resource adopt`.',
+      summary: 'Creates a product. Destroy archives it, so using its ID again needs the `resource adopt` command.',
       params: {
         product_id: requiredText('An ID of your choice.', 'team-${ctx.slug}'),
         name: requiredText('Name that customers see.', 'Team plan'),

@@ -108,6 +108,6 @@ export async function installRoles({ query }: Statements, names: RoleNames, scri
     ${grantsScript(names)}`).catch((error: unknown) => {
     if (sqlState(error) !== 'P0001') throw error;
     const message = 'Another command wrote to the state meanwhile. Nothing was changed.';
-    throw codedError('STATE_DATABASE', message, 'Run `lockkeeper state init` again once it has ended.');
+    throw codedError('STATE_DATABASE', message, { verb: 'state-init', when: 'Once it has ended', how: 'again' });
   });
 }

@@ -1,3 +1,5 @@
+import { problemSentences } from '../../../advice/problem.ts';
+import { anyReader } from '../../../advice/reader.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
 import type { Fetch, FetchResponse } from '../../../http/exchange.ts';
 import { LookupFailed } from './session.ts';
@@ -27,7 +29,10 @@ export async function fetchStore(url: string, { listedHost, ...init }: StoreRequ
     });
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
-    const { message, hint = '' } = error.problem;
-    throw new LookupFailed(`${message} ${hint}`.replace(/^The /, 'the ').replace(/\.\s*$/, ''));
+    throw new LookupFailed(
+      problemSentences(error.problem, anyReader)
+        .replace(/^The /, 'the ')
+        .replace(/\.\s*$/, ''),
+    );
   }
 }
