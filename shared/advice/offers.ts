@@ -12,7 +12,7 @@ export type ButtonPlace = 'check' | 'slack' | 'console';
 
 export type Offer =
   /** `where` follows the command if it does not work where the reader is. */
-  | { readonly as: 'command'; readonly command: string; readonly where?: string }
+  | { readonly as: 'command'; readonly command: string; readonly where?: string; readonly why?: string }
   | ({ readonly as: 'comment' } & Comment)
   | { readonly as: 'form'; readonly command: string; readonly environment: string; readonly form: string }
   | { readonly as: 'button'; readonly label: string; readonly place: ButtonPlace }
@@ -70,7 +70,7 @@ const asForm: Speller = (step, reader) => {
     return {
       as: 'command',
       command,
-      where: `in a clone that has the state’s secret. No job runs it, because ${inJob.refused}`,
+      where: 'in a clone that has the state’s secret', why: `No job runs it, because ${inJob.refused}.`,
     };
   const environment = scopeOf(step, reader).environment ?? 'preview';
   const form = inJob && reader.form?.(environment);

@@ -39,6 +39,7 @@ function stepSentences(step: Step, reader: Reader): Sentence[] {
       text: capitalize(`${lead}${phrases}${ending}.`),
       ...(endsWithCommand && { split: { lead: capitalize(`${lead}run:`), command: best.command } }),
     },
+    ...(best.as === 'command' && best.why ? [{ text: best.why }] : []),
     ...(note ? [{ text: note }] : []),
   ];
 }

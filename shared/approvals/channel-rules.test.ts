@@ -15,6 +15,7 @@ import { policyFrom, readPolicy } from '../policy/read.ts';
 import { approvalSection } from '../render/github/approval-sections.ts';
 import { checkActions } from '../render/github/check-actions.ts';
 import { buttonIds, openCard } from '../render/slack/card.ts';
+import { readIn } from '../render/text/shown-report.ts';
 import { approvalRequestTag } from '../store/approvals/approval-request.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 import { authorizeRequester } from './authorize-requester.ts';
@@ -138,7 +139,7 @@ describe('approval_channels', () => {
         openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }),
       ),
     ).not.toContain(buttonIds.approve);
-    const text = approvalSection(report, 'check').items.join('\n');
+    const text = approvalSection(readIn('check', report), 'check').items.join('\n');
     expect(text).toContain('/lockkeeper approve');
     expect(text).not.toMatch(/--installation|\*\*Approve\*\*/);
     const refusal = await authorizeRequester(

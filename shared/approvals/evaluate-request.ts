@@ -1,5 +1,5 @@
 import { isPermanent } from '../errors/details.ts';
-import { type Problem, problemOf } from '../errors/error.ts';
+import { type Problem, problemOf, withAdvice } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import { findingsOf } from '../model/approval/gate-findings.ts';
@@ -59,7 +59,7 @@ export async function evaluateApprovalRequest(
     return evaluateUnprotected(ports, run, known, decisions);
   const ruling = await judgePlan(ports, run, known, request.digest);
   const denial = denialOf(ruling);
-  if (denial) return { counted: [], ignored: [], denial: isRemoval(run.kind) ? { ...denial, hint: keepHint } : denial };
+  if (denial) return { counted: [], ignored: [], denial: isRemoval(run.kind) ? withAdvice(denial, keepHint) : denial };
   // mutation-point: decision.none-yet
   if (decisions.length === 0 && !ruling)
     return { counted: [], ignored: [], approvals: { by: [], required: run.settings.required ?? 1 } };

@@ -1,10 +1,9 @@
-import { codes } from '../errors/codes.ts';
-import type { Problem } from '../errors/error.ts';
+import { adviceOf, type Problem, withAdvice } from '../errors/error.ts';
 import { isHeldBack } from '../model/promotion/promotion.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { mainScope } from '../plan/scope.ts';
 import type { Table } from '../ports/table.ts';
-import { holdHint } from '../render/text/hold-commands.ts';
+import { holdStep } from '../render/text/hold-commands.ts';
 import { recentRuns } from '../store/runs/latest-runs.ts';
 
 /** A rejection that found no request may be meant for an expired one, or a commit that promotion has yet to bring. Says how to stop that. */
@@ -20,5 +19,5 @@ export async function withHoldHint(table: Table, repository: string, problem: Pr
     ),
   ].sort();
   if (waiting.length === 0) return problem;
-  return { ...problem, hint: [problem.hint ?? codes[problem.code].hint, ...waiting.map(holdHint)].join(' ') };
+  return withAdvice(problem, ...adviceOf(problem), ...waiting.map(holdStep));
 }

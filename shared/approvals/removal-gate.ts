@@ -1,3 +1,4 @@
+import { advised } from '../errors/advice.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { LedgerLine } from '../model/ledger/entry.ts';
@@ -63,7 +64,7 @@ function gateWithoutPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
     problem: {
       code: 'ENV_NOT_APPROVED',
       message,
-      hint: 'Nothing was removed. Fix lockkeeper.yaml on the default branch and try again.',
+      ...advised('Nothing was removed.', { verb: 'retry', first: 'fix lockkeeper.yaml on the default branch' }),
     },
   };
 }

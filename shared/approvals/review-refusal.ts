@@ -1,3 +1,4 @@
+import { type Advice, advised } from '../errors/advice.ts';
 import type { Problem } from '../errors/error.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import { isReviewed, type ReviewedRun, type Run } from '../model/run/run.ts';
@@ -26,17 +27,17 @@ export async function reviewRefusal(
 ): Promise<Problem | undefined> {
   if (!isReviewed(run) || verdict === 'reject') return undefined;
   const { request, review } = run.approval;
-  const refusal = (why: string, hint: string): Problem => ({
+  const refusal = (why: string, ...advice: Advice): Problem => ({
     code: 'QUESTION_UNKNOWN',
     message: `Plan ${request.digest.slice(0, 12)} can no longer be approved: ${why}.`,
-    hint,
+    ...advised(...advice),
   });
   const pull = `pull request #${review.pullRequest}`;
   const now = await codeHost.pullRequestRevision?.(run.repository, review.pullRequest);
   const isTaken = (await readApprovalRequest(table, request.digest, run.id, request.q))?.takenBy !== undefined;
   // mutation-point: once.before-merge
   if (isTaken || (now?.mergedAt !== undefined && Date.parse(at) >= now.mergedAt))
-    return refusal(`${pull} is merged`, 'Its release has a plan of its own. Run `lockkeeper run list` to find it.');
+    return refusal(`${pull} is merged`, 'Its release has a plan of its own.', { verb: 'list-runs', to: 'find it' });
   if (now?.open === false && now.mergedAt === undefined)
     return refusal(`${pull} is closed`, 'Reopen it to get a new preview.');
   if (!isAsReviewed(run, now))

@@ -31,7 +31,7 @@ export const removesPreview = (run: Run): boolean => followsBranch(run) || hasPu
 const keptChanging: Problem = {
   code: 'STALE',
   message: `The plan became stale ${maxUnattendedRequests} times after the run had waited for its window.`,
-  hint: 'Run `lockkeeper run retry <run>` to apply the commit again.',
+  next: [{ verb: 'retry', to: 'apply the commit again' }],
 };
 
 /** A run that only waits counts as approved, unless one of the environment's approvers rejects it. */

@@ -1,8 +1,9 @@
 import { codedError } from '../errors/error.ts';
 import type { Person } from '../model/approval/decision.ts';
-import { phaseLabels } from '../model/phase/phase.ts';
+import { hasEnded, phaseLabels } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import type { BasePorts } from '../runtime/ports.ts';
+import { cancelStep, closedRequestAdvice } from '../store/approvals/closed-request.ts';
 import { type WithdrawalCutoff, withdrawDecision } from '../store/approvals/decision.ts';
 import { findWithdrawableRequest, type PendingApproval } from '../store/approvals/find-request.ts';
 import { queueStep } from '../store/runs/phase.ts';
@@ -55,19 +56,15 @@ export async function withdrawFrom(
     throw codedError('NOT_FOUND', `You have not approved or rejected plan ${plan}.`, 'There is nothing to withdraw.');
   if (outcome === 'later') {
     const message = `Your decision on plan ${plan} is newer than this withdrawal, so it was kept.`;
-    throw codedError('TOO_LATE', message, 'Repeat the withdraw command to withdraw the newer decision.');
+    throw codedError('TOO_LATE', message, { verb: 'withdraw', digest, to: 'withdraw the newer decision' });
   }
   if (outcome === 'consumed' && run.approval.review) {
     const message = `It is too late to withdraw your decision on plan ${plan}: its release has used it.`;
-    throw codedError('TOO_LATE', message, 'Run `lockkeeper run list` to find the release.');
+    throw codedError('TOO_LATE', message, { verb: 'list-runs', to: 'find the release' });
   }
   if (outcome === 'consumed') {
     const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? phaseLabels[run.phase]}.`;
-    throw codedError(
-      'TOO_LATE',
-      message,
-      `Run \`lockkeeper run cancel ${short}\` to stop the run before its next write.`,
-    );
+    throw codedError('TOO_LATE', message, ...(hasEnded(run) ? closedRequestAdvice(run) : [cancelStep(run.id)]));
   }
   await queueStep(ports, run);
   return run;

@@ -98,7 +98,7 @@ function checkRun(expected: Expectation, { run, runs, report, ledger, questions,
 
 function warningDifferences(
   expected: NonNullable<Expectation['warnings']>,
-  actual: readonly NonNullable<ProblemLike>[],
+  actual: readonly NonNullable<Problem | undefined>[],
 ): string[] {
   if (expected.length !== actual.length)
     return [

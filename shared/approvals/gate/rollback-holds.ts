@@ -1,11 +1,12 @@
 /** The hold that keeps a rolled-back commit from returning unattended (P19). */
 
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { type Hold, holdText } from '../../model/approval/hold.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { unholdCommand } from '../../render/text/hold-commands.ts';
+import { unholdStep } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdIdOf, readActiveHolds } from '../../store/holds/holds.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
@@ -62,7 +63,7 @@ export async function whyPruneWaits({ table }: Pick<Ports, 'table'>, run: Run): 
     hold && {
       code: 'ENV_HELD',
       message: `${holdText(hold)} Nothing is pruned during that hold, because either commit may need it.`,
-      hint: `Release the fix first, or lift the hold with \`${unholdCommand(hold)}\`.`,
+      ...advised('Release the fix first.', { ...unholdStep(hold), to: 'vote to lift the hold instead' }),
     }
   );
 }

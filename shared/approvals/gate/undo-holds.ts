@@ -1,11 +1,11 @@
 /** Decides which environments an undo puts on hold, and adds a warning about them to its report. */
 
+import { advised } from '../../errors/advice.ts';
 import { hasCode } from '../../errors/error.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
 import { isOwnUndo } from '../../model/run/own-hold.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import { undoCommand } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHolds } from '../../store/holds/holds.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
@@ -57,11 +57,11 @@ export async function warnOfHolds<R extends Run>(
 ): Promise<R> {
   const [undo, { warnings = [] }] = [purposeIf(run, 'undo'), run.progress];
   if (!undo || holds.length === 0 || warnings.some(({ code }) => code === 'ENV_HELD')) return run;
-  const restore = writes || undo.restore ? '' : ` To take back updated values, run \`${undoCommand(undo)} --restore\`.`;
+  const restore = { verb: 'undo', run: undo.run, flags: { restore: true }, to: 'take back updated values' } as const;
   const warning = {
     code: 'ENV_HELD',
     message: `This undo holds ${listed(holds.map(({ environment }) => environment))}, so the next release there needs approval.`,
-    hint: `Revert the commit too.${restore}`,
+    ...advised('Revert the commit too.', !writes && !undo.restore && restore),
   } as const;
   return { ...run, ...(await saveRunOrRetry<Run>(ports, run, { progress: { warnings: [...warnings, warning] } })) };
 }

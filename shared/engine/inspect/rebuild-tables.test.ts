@@ -186,7 +186,9 @@ test.each([
   ['53300', 'kept'],
   ['28P01', 'unread'],
 ])('a parent that fails with %s gives away nothing [SEC-980]', async (code, is) => {
-  expect(await ask(edit('1_a.sql'), failing(code))).toEqual({ is, why: expect.not.stringContaining('CANARY') });
+  const answer = await ask(edit('1_a.sql'), failing(code));
+  expect(answer.is).toBe(is);
+  expect(JSON.stringify(answer)).not.toContain('CANARY');
 });
 
 test('a preview that does not answer is left to its own check, even if the parent has no table', async () => {
@@ -245,9 +247,8 @@ test.each<[string, Change, string, boolean, string?]>([
 });
 
 test('a preview that does not answer stays, and the ledger decides for one that refuses the login', async () => {
-  expect(await askOwn(edit('2_b.js'), failing('53300'))).toEqual({
-    is: 'kept',
-    why: expect.not.stringContaining('CANARY'),
-  });
+  const answer = await askOwn(edit('2_b.js'), failing('53300'));
+  expect(answer).toMatchObject({ is: 'kept', next: [{ verb: 'retry' }, { verb: 'recreate', line: 'db' }] });
+  expect(JSON.stringify(answer)).not.toContain('CANARY');
   expect(await askOwn(edit('2_b.js'), failing('28P01'))).toBeUndefined();
 });

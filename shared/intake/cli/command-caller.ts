@@ -22,7 +22,14 @@ export async function resolveCommandRepository(
     throw codedError(
       'NOT_FOUND',
       `Repository ${fullName} was not found on GitHub.`,
-      'Check the remote with `git remote -v`. If the repository was deleted, an administrator can remove its resources: see `lockkeeper aws retire --help`.',
+      'Check the remote with `git remote -v`.',
+      {
+        verb: 'retire',
+        name: fullName,
+        when: 'If the repository was deleted',
+        how: 'as an administrator',
+        to: 'remove its resources',
+      },
     );
   if (!(await isServed(ports, repository))) {
     const hint = `Add it to the parameter \`Repositories\` and deploy again. If it took the name of a renamed repository, add its id, ${repository.id}.`;

@@ -12,7 +12,7 @@ import { createRun } from '../../store/runs/create-run.ts';
 import { buildCommandRun } from './command-run.ts';
 
 /**
- * Starts the run of `lockkeeper exec`. It reads the plan file of the commit that the scope last applied, so the
+ * Starts the run of `exec`. It reads the plan file of the commit that the scope last applied, so the
  * caller's checkout does not matter.
  * @throws LockkeeperError POLICY_DENIED, NOT_AN_APPROVER, NOT_FOUND, PLAN_MISSING.
  */

@@ -1,5 +1,6 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import type { HoldAnswer } from '../../../events/hold-command.ts';
+import { readerAt } from '../../advice/reader.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -18,5 +19,6 @@ export async function answerHoldCommand(
     intent === 'hold'
       ? await holdAndAnnounce(ports, place, { person, start: id, plan, commit, reason })
       : await voteAndAnnounce(ports, place, { person, at, plan, covers: (hold) => hold.at <= at }),
+    readerAt(ports, 'terminal', { environment }),
   );
 }

@@ -3,10 +3,12 @@ import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { TestedReceiver } from '../../../events/notify-test.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
+import { spellProblem } from '../../advice/problem.ts';
+import { readerAt, type Topic } from '../../advice/reader.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
 import { authorizeHold } from '../../approvals/hold-voters.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
-import { codedError, LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { codedError, hasOwnAdvice, LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
@@ -55,7 +57,7 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
       : commandCodec.decode(commandRecord.parse(attributes));
   if (command.status !== 'recorded') return;
   const result = await tryCommand(ports, command);
-  await storeCommandResult(ports, command.id, 'done', result);
+  await storeCommandResult(ports, command.id, 'done', result, command.intent === 'retire' ? {} : topicOf(command));
 }
 
 type CommandResult =
@@ -63,14 +65,24 @@ type CommandResult =
   | Pick<RetireCommand, 'retired'>
   | { readonly problem: Problem };
 
-/** The first result written wins. */
+function topicOf({ environment, pullRequest, branch, path, again, lineCommand }: CommandRecord): Topic {
+  return again === undefined
+    ? { environment, pullRequest, branch, plan: path, line: lineCommand?.line }
+    : { run: again };
+}
+
+/** The first result written wins. Released CLIs reject a problem with steps, so they are spelled here. The CLI adds a code's own advice. */
 export async function storeCommandResult(
-  ports: Pick<Ports, 'table' | 'ids'>,
+  ports: Pick<Ports, 'table' | 'ids' | 'installation'>,
   id: string,
   status: 'done' | 'died',
   result: CommandResult,
+  topic: Topic = {},
 ): Promise<void> {
-  await write(ports, commandKey(id), { set: { status, ...result }, remove: ['since'] }, equal('status', 'recorded'));
+  const reader = readerAt({ mode: 'installation', installation: ports.installation }, 'terminal', topic);
+  const stored =
+    'problem' in result && hasOwnAdvice(result.problem) ? { problem: spellProblem(result.problem, reader) } : result;
+  await write(ports, commandKey(id), { set: { status, ...stored }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
 async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand): Promise<CommandResult> {

@@ -4,6 +4,8 @@ import {
   type ConsoleRequest,
   consoleRequest,
 } from '../../../events/console-request.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { type Reader, readerAt } from '../../advice/reader.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -33,16 +35,21 @@ export async function consoleStep(ports: Ports, id: string): Promise<void> {
   if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const request = consoleRequest.parse(item);
   if (request.status !== 'recorded') return;
+  const reader = consoleReader(ports, request.action);
   let answer: ConsoleAnswer;
   try {
-    answer = ports.redactor.maskJson(await perform(ports, await originOf(ports, request), request.action));
+    answer = ports.redactor.maskJson(await perform(ports, await originOf(ports, request), request.action, reader));
   } catch (error) {
-    const { code, message, hint } = maskProblem(ports, unlessTransient(error));
+    const problem = maskProblem(ports, unlessTransient(error));
+    const { code, message } = problem;
     ports.log.info('refused a console request', { delivery: id, code });
-    answer = { problem: { code, message, ...definedFields({ hint }) } };
+    answer = { problem: { code, message, ...definedFields({ hint: hintOf(problem, reader) || undefined }) } };
   }
   await answerConsoleRequest(ports, id, 'done', answer);
 }
+
+const consoleReader = (ports: Ports, action: ConsoleAction): Reader =>
+  readerAt(ports, 'console', 'run' in action ? { run: action.run } : { environment: action.environment });
 
 async function originOf(ports: Ports, { id, receivedAt, login, ...request }: ConsoleRequest): Promise<ConsoleOrigin> {
   const repository = await findOnCodeHost(ports, request.repository);
@@ -53,7 +60,12 @@ async function originOf(ports: Ports, { id, receivedAt, login, ...request }: Con
   return { id, receivedAt, repository, policy, person: { name: login, through: 'console' } };
 }
 
-async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleAction): Promise<ConsoleAnswer> {
+async function perform(
+  ports: Ports,
+  origin: ConsoleOrigin,
+  action: ConsoleAction,
+  reader: Reader,
+): Promise<ConsoleAnswer> {
   if ('digest' in action) return { texts: [await decideInConsole(ports, origin, action)] };
   const { repository, policy, person, id: start, receivedAt: at } = origin;
   if (action.verb === 'hotfix') {
@@ -66,10 +78,12 @@ async function perform(ports: Ports, origin: ConsoleOrigin, action: ConsoleActio
   const place = { repository, policy, environment };
   switch (action.verb) {
     case 'hold':
-      return { texts: answerOf(await holdAndAnnounce(ports, place, { person, start, reason: action.reason })).texts };
+      return {
+        texts: answerOf(await holdAndAnnounce(ports, place, { person, start, reason: action.reason }), reader).texts,
+      };
     case 'unhold': {
       const vote = await voteAndAnnounce(ports, place, { person, at, covers: ({ id }) => id === action.hold });
-      return { texts: answerOf(vote).texts };
+      return { texts: answerOf(vote, reader).texts };
     }
     case 'rollback': {
       const { id, run } = await startRollback(ports, place, { person, start }, { plan: action.plan, of: action.of });

@@ -1,5 +1,6 @@
 import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
+import { topicOfRun } from '../../advice/topic.ts';
 import { authorizeHold } from '../../approvals/hold-voters.ts';
 import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -8,7 +9,6 @@ import { selectionToRepeat } from '../../lifecycle/control/retry.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { applyPurpose } from '../../model/run/command-purpose.ts';
-import { contextOfRun } from '../../model/run/complete-commands.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, hasRequest, type Run } from '../../model/run/run.ts';
@@ -59,7 +59,7 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
     asked: commandText,
     problem: maskProblem(ports, problem),
     installation: ports.installation,
-    about: contextOfRun(current),
+    about: topicOfRun(current),
   };
   await publishNote(ports, current, refusedCommandText(refused, run.pullRequest !== undefined), event.check.id);
 }

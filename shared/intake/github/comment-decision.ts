@@ -21,7 +21,7 @@ import { type CommentRequest, refusal, writtenAt } from './comment-request.ts';
 type CommentEvent = InboundEventOf<'issue_comment'>;
 type CommentDecision = NonNullable<CommentEvent['comment']['answered']>;
 
-/** Handles `/lockkeeper approve|reject <digest>` for this pull request, its merge commit, or the partial runs and rollbacks that it shows. */
+/** Handles the comment `approve|reject <digest>` for this pull request, its merge commit, or the partial runs and rollbacks that it shows. */
 export async function handleDecisionComment(
   ports: Ports,
   request: CommentRequest,

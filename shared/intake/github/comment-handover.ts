@@ -24,7 +24,7 @@ type CommentEvent = InboundEventOf<'issue_comment'>;
 type Command = NonNullable<CommentEvent['comment']['handover']>;
 
 /**
- * Handles `/lockkeeper forget` and `/lockkeeper move` for the pull request's own scope, in each environment. They are authorized like a prune,
+ * Handles `forget` and `move` for the pull request's own scope, in each environment. They are authorized like a prune,
  * and also work after closing, when a resource could not be deleted. A refusal starts no run and gets a reply.
  */
 export async function handleHandoverComment(

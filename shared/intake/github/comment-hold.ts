@@ -1,7 +1,9 @@
-/** `/lockkeeper hold`, `/lockkeeper unhold`, and a `reject` that has no request to act on. */
+/** The comments `hold` and `unhold`, and a `reject` that has no request to act on. */
 
+import { readerAt } from '../../advice/reader.ts';
 import { linesIfValid, newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { isReleased, readReleasedCommit } from '../../approvals/gate/is-released.ts';
+import type { Advice } from '../../errors/advice.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -110,8 +112,7 @@ export async function handleUnholdComment(ports: Ports, request: CommentRequest)
   const policy = await loadPolicy(ports, repository);
   const at = writtenAt(request);
   const environments = env === undefined ? await heldEnvironments(ports, request, policy, at) : [env];
-  if (environments.length === 0)
-    return holdReplyText(event, ['No environment is held. Nothing changed.'], ports.installation);
+  if (environments.length === 0) return holdReplyText(event, ['No environment is held. Nothing changed.']);
   const vote = { person: personOf(request), at, plan };
   return inEach(ports, request, environments, (environment) =>
     voteAndAnnounce(ports, { repository, policy, environment }, { ...vote, covers: (one) => one.at <= at }),
@@ -140,15 +141,15 @@ async function inEach(
   act: (environment: string) => Promise<HoldResult>,
   lead: readonly string[] = [],
 ): Promise<string> {
-  const [texts, refusals]: [string[], Problem[]] = [[...lead], []];
+  const [texts, refusals]: [Advice[], Problem[]] = [lead.map((text) => [text]), []];
   for (const environment of environments) {
     const problem = await attempt(async () => texts.push(...(await act(environment)).texts));
     if (!problem) continue;
     refusals.push(problem);
-    texts.push(`Nothing changed in ${environment}. ${ports.redactor.mask(problem.message)}`);
+    texts.push([`Nothing changed in ${environment}. ${ports.redactor.mask(problem.message)}`]);
   }
   if (refusals[0] && refusals.length === environments.length) throw new LockkeeperError(refusals[0]);
-  return holdReplyText(event, answerOf({ holds: [], texts }).texts, ports.installation);
+  return holdReplyText(event, answerOf({ holds: [], texts }, readerAt(ports, 'comment')).texts);
 }
 
 /** Undefined while the pull request is not merged. It may have no `commit` if the default branch lacks its merge. */

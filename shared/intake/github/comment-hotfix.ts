@@ -8,6 +8,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { channelsOf } from '../../policy/policy.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
 import { inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -20,7 +21,7 @@ import { gatesAhead, recordHotfix } from '../requests/record-hotfix.ts';
 import type { CommentRequest } from './comment-request.ts';
 
 /**
- * Handles `/lockkeeper hotfix [<run>] <reason>`. Without a run, it covers the pull request's commit in one environment.
+ * Handles the comment `hotfix [<run>] <reason>`. Without a run, it covers the pull request's commit in one environment.
  */
 export async function handleHotfixComment(
   ports: Ports,
@@ -70,7 +71,7 @@ async function nothingWaits(ports: Ports, policy: Policy, { event, repository }:
     return usageError(
       'No run of this pull request’s commit waits for promotion or for a release window.',
       isMerged
-        ? 'Run `lockkeeper status` to see what waits.'
+        ? { verb: 'status', to: 'see what waits' }
         : 'Post the comment again after the merge, or name a run that waits before the reason.',
     );
   const names = waiting.map(
@@ -79,7 +80,8 @@ async function nothingWaits(ports: Ports, policy: Policy, { event, repository }:
   );
   return usageError(
     `The newest run of this pull request’s commit is not waiting. A hotfix can cover ${names.join(' or ')}.`,
-    `Name the run before the reason, as in \`/lockkeeper hotfix ${first.id.slice(0, 12)} why\`.`,
+    'Name the run before the reason.',
+    { verb: 'hotfix', run: first.id, through: channelsOf(policy, [first.environment]), when: 'For example' },
   );
 }
 

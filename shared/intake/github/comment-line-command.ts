@@ -21,7 +21,7 @@ import {
 } from './comment-scopes.ts';
 
 /**
- * Handles `/lockkeeper adopt|accept|reconcile|recreate <line>`. Records the command and starts a run in each plan and environment that has the
+ * Handles the comment `adopt|accept|reconcile|recreate <line>`. Records the command and starts a run in each plan and environment that has the
  * line. `confirm <line>` resumes the waiting run instead, which may be the clean-up of a closed pull request.
  */
 export async function handleLineComment(
@@ -53,7 +53,14 @@ export async function handleLineComment(
   const shown = serious.length > 0 || started.length > 0 ? serious : refusals.slice(0, 1);
   const texts = shown.map(({ run, problem }) => {
     const { environment, pullRequest, branch } = run;
-    const about = { environment, pullRequest, branch, plan: run.plan.path, line: command.line };
+    const about = {
+      environment,
+      pullRequest,
+      branch,
+      plan: run.plan.path,
+      line: command.line,
+      takesLineComments: true,
+    };
     return refusal(ports, request, problem, about, started.length + shown.length > 1 ? run : undefined);
   });
   return replyOf(request, target, started, texts);

@@ -22,7 +22,7 @@ import {
 } from './comment-scopes.ts';
 
 /**
- * Handles `/lockkeeper prune [<line> | --all]`. Starts a prune in each plan and environment that has such orphans. Without an argument it only
+ * Handles the comment `prune [<line> | --all]`. Starts a prune in each plan and environment that has such orphans. Without an argument it only
  * lists them. Only approvers may prune protected resources, and the run still requires approval.
  */
 export async function handlePruneComment(

@@ -1,6 +1,7 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import type { Selection } from '../../../events/selection.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
+import type { Advice } from '../../errors/advice.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { type LoadedPlan, loadPlan, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { selectLines } from '../../lifecycle/prepare/select-lines.ts';
@@ -8,16 +9,17 @@ import type { Purpose, Selected } from '../../model/run/purpose.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { openScopes } from './comment-merge-preview.ts';
-import { attempt, type CommentRequest } from './comment-request.ts';
+import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 import { closedError, defaultBranchScopes, findTarget, replyOf, selectScopes, startOf } from './comment-scopes.ts';
 
-const usage = [
+const usage: Advice = [
   'Give `--only LINE` for each line. One stack line also takes `--target ADDRESS` and `--replace ADDRESS`.',
-  'Put remarks below the command. To repeat the whole plan, post `/lockkeeper retry`.',
-].join(' ');
+  'Put remarks below the command.',
+  { verb: 'apply', when: 'On an open pull request', to: 'repeat the whole plan' },
+];
 
 /**
- * Handles `/lockkeeper plan|apply --only <line>`, for the pull request's previews or, once merged, for the default
+ * Handles the comment `plan|apply --only <line>`, for the pull request's previews or, once merged, for the default
  * branch. It needs write access, like `retry`. `--replace` deletes, so it is authorized like `recreate`.
  */
 export async function handleReleaseComment(
@@ -25,8 +27,11 @@ export async function handleReleaseComment(
   request: CommentRequest,
   { verb, selection, fault }: NonNullable<CommentCommand['release']>,
 ): Promise<string | undefined> {
-  if (!selection) throw usageError(fault ?? 'Its flags are invalid.', usage);
   const { event, repository } = request;
+  if (!selection) {
+    const about = { pullRequest: event.comment.pullRequest, takesLineComments: true };
+    return refusal(ports, request, usageError(fault ?? 'Its flags are invalid.', ...usage).problem, about);
+  }
   const target = await findTarget(ports, request);
   const { pull, tip } = target;
   if (!pull.open && tip === undefined) throw closedError();

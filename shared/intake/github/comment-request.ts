@@ -1,8 +1,8 @@
 /** What the handlers of comment commands share. Each returns the text of its reply, if it needs one, or throws the reason for a refusal. */
 
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
+import type { Topic } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { CommandContext } from '../../model/run/complete-commands.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { commandName } from '../../render/github/comment-reply.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
@@ -40,7 +40,7 @@ export function refusal(
   ports: Ports,
   { event }: CommentRequest,
   problem: Problem,
-  about: CommandContext = {},
+  about: Topic = {},
   place?: { readonly plan: { readonly path: string }; readonly environment: string },
 ): string {
   ports.log.info('refused a comment command', { intake: event.id, code: problem.code });

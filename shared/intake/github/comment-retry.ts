@@ -18,7 +18,7 @@ import { keepPreviews } from './preview-events.ts';
 import { newestPerScope } from './rerun.ts';
 
 /**
- * Handles `/lockkeeper retry` by retrying every plan that did not succeed. If all did, an open pull request runs them again. A closed one retries
+ * Handles the comment `retry` by retrying every plan that did not succeed. If all did, an open pull request runs them again. A closed one retries
  * its failed clean-up, and a merged one also the default branch's tip.
  */
 export async function handleRetryComment(ports: Ports, request: CommentRequest): Promise<string | undefined> {

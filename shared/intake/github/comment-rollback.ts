@@ -1,4 +1,5 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
+import type { Step } from '../../errors/advice.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
@@ -17,11 +18,15 @@ import { type CommentRequest, writtenAt } from './comment-request.ts';
 
 const usage =
   'It takes `--env NAME`, `--plan NAME`, `--to COMMIT`, `--include LINE`, `--exclude LINE` and `--reconcile`. Put remarks below the command.';
-const chooseRelease =
-  'Choose a release from `lockkeeper status --history`, and post the comment again with --env and --to.';
+const chooseRelease: Step = {
+  verb: 'status',
+  flags: { history: true },
+  to: 'choose a release',
+  note: 'Then post the comment again with --env and --to.',
+};
 
 /**
- * Handles `/lockkeeper rollback`. Without `--to`, it must take back the pull request that it was posted on, so neither
+ * Handles the comment `rollback`. Without `--to`, it must take back the pull request that it was posted on, so neither
  * a comment on an old one nor a second user's comment takes back some other release.
  */
 export async function handleRollbackComment(

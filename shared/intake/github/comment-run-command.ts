@@ -18,7 +18,7 @@ import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 type CommentEvent = InboundEventOf<'issue_comment'>;
 type CommentCommand = NonNullable<CommentEvent['comment']['runCommand']>;
 
-/** Handles `/lockkeeper withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
+/** Handles the comment `withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
 export async function handleRunComment(
   ports: Ports,
   request: CommentRequest,

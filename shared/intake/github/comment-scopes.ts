@@ -124,10 +124,11 @@ export function selectScopes<Scope extends Pick<NewRun, 'plan' | 'environment'>>
   all: readonly Scope[],
 ): Scope[] {
   if (all.length === 0 && tip !== undefined)
-    throw usageError(
-      `The default branch’s latest commit, ${tip.slice(0, 7)}, has no release that a push started.`,
-      '`lockkeeper status` shows whether a user released it. If not, check that it has a plan file, and that the policy releases it on push.',
-    );
+    throw usageError(`The default branch’s latest commit, ${tip.slice(0, 7)}, has no release that a push started.`, {
+      verb: 'status',
+      to: 'see whether a user released it',
+      note: 'If not, check that it has a plan file, and that the policy releases it on push.',
+    });
   if (all.length === 0)
     throw usageError('This pull request’s latest commit has no run.', 'Push a commit or re-run the checks.');
   const { plan, env } = event.comment.only ?? {};

@@ -80,7 +80,7 @@ export const newestPerScope = (runs: readonly Run[]): Run[] => [
 /** Retries a finished run, with the repository's current name and default branch. For an unfinished run, only republishes its check. */
 async function rerun(ports: Ports, event: InboundEvent, run: Run): Promise<void> {
   if (!followsBranch(run) && !traitsOf(run).hasReadOnlyAccess)
-    return ports.log.warn('ignored a re-run: retry CLI runs with `lockkeeper run retry`', {
+    return ports.log.warn('ignored a re-run of a run that a command started', {
       intake: event.id,
       run: run.id,
     });

@@ -2,6 +2,7 @@
 
 import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
 import type { HeldPlace } from '../../approvals/hold-voters.ts';
+import type { Advice, Step } from '../../errors/advice.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import { type NextRun, waitKinds } from '../../model/run/environment-status.ts';
@@ -36,24 +37,29 @@ export async function withOutlook(
   const statuses = (await readStatus(ports, repository.id, policy)).filter(
     (one) => one.environment === environment && free.some(({ plan }) => plan === one.plan),
   );
-  const coming: string[] = [];
+  const coming: Advice[] = [];
   for (const { plan, next, current } of statuses)
     for (const one of next.filter(({ kind }) => kind === 'apply')) {
       if (one.label === 'Stopped' && current.state === 'released' && current.commit === one.commit) continue;
-      const of = policy.plans.length > 1 ? ` of plan ${plan}` : '';
+      const subject = `Commit ${one.commit.slice(0, 7)}${policy.plans.length > 1 ? ` of plan ${plan}` : ''}`;
       const newer = one.digest && next.find((other) => other.commit !== one.commit && waitsForChecks(other));
-      const outlook = newer ? `gives way to commit ${newer.commit.slice(0, 7)}.` : await outlookOf(ports, one, foresee);
-      coming.push(`Commit ${one.commit.slice(0, 7)}${of} ${outlook}`);
+      coming.push(
+        newer
+          ? [`${subject} gives way to commit ${newer.commit.slice(0, 7)}.`]
+          : await outlookOf(ports, subject, one, foresee),
+      );
     }
   const removals = statuses.flatMap(({ next }) => next.filter(({ kind }) => isRemoval(kind)));
-  const texts = [
-    `${placeName(policy, free)} is no longer held.${coming.length === 0 ? ' No commit is waiting.' : ''}`,
+  const texts: Advice[] = [
+    [`${placeName(policy, free)} is no longer held.${coming.length === 0 ? ' No commit is waiting.' : ''}`],
     ...coming,
     ...removals.map(
-      ({ label }) =>
-        `The ${label.toLowerCase()} is waiting, and this vote does not approve it. See \`lockkeeper status\`.`,
+      ({ label }): Advice => [
+        `The ${label.toLowerCase()} is waiting, and this vote does not approve it.`,
+        { verb: 'status', to: 'see it' },
+      ],
     ),
-    ...(free.some(({ refused }) => refused.length > 0) ? [refusedText(policy, environment)] : []),
+    ...(free.some(({ refused }) => refused.length > 0) ? [[refusedText(policy, environment)]] : []),
   ];
   return { ...result, texts: [...result.texts, ...texts] };
 }
@@ -65,21 +71,26 @@ const refusedText = (policy: HeldPlace['policy'], environment: string): string =
 
 const waitsForChecks = ({ waits }: Pick<NextRun, 'waits'>): boolean => waits.some(({ reason }) => reason === 'checks');
 
-async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun, foresee: Foresee): Promise<string> {
-  const why = waits.map(({ text }) => text).join(' ');
+async function outlookOf(
+  ports: StatusPorts,
+  subject: string,
+  { run: id, digest, waits }: NextRun,
+  foresee: Foresee,
+): Promise<Advice> {
+  const why = waits.flatMap(({ text, advice = [] }) => [text, ...advice]);
   const kinds = waits.map(({ reason }) => waitKinds[reason]);
-  if (kinds.includes('stopped')) return `is not released. ${why}`;
+  if (kinds.includes('stopped')) return [`${subject} is not released.`, ...why];
   if (id === undefined || waitsForChecks({ waits }))
-    return `is next. ${why.replace(/^Commit \w+ /, 'It ')} Rules and approvals then decide as usual.`;
+    return [`${subject} is next.`, ...why, 'Rules and approvals then decide as usual.'];
   const run = digest === undefined ? undefined : await readIntactRun(ports.table, id);
+  const undecided = `${subject} is released once a rule or its approvers allow it.`;
   // The lift has woken the run, so what it waited for a moment ago may no longer hold.
-  if (!run || !isAwaitingApproval(run))
-    return 'is released once a rule or its approvers allow it. Run `lockkeeper status` to follow it.';
+  if (!run || !isAwaitingApproval(run)) return [undecided, { verb: 'status', to: 'follow it' }];
   const outcome = await foresee(run);
-  const show = `\`lockkeeper show ${run.approval.request.digest.slice(0, 12)}\``;
-  if (!outcome) return `is released once a rule or its approvers allow it. See ${show}.`;
-  if (outcome.denial || outcome.verdict === 'reject') return `is not released. See ${show}.`;
-  if (!outcome.verdict) return `still needs approval. See ${show}.`;
+  const show: Step = { verb: 'show', digest: run.approval.request.digest, to: 'see its plan' };
+  if (!outcome) return [undecided, show];
+  if (outcome.denial || outcome.verdict === 'reject') return [`${subject} is not released.`, show];
+  if (!outcome.verdict) return [`${subject} still needs approval.`, show];
   const { allowedBy, by = [] } = outcome.approvals ?? {};
   const how = allowedBy
     ? `, allowed by ${ruleNames(allowedBy)}`
@@ -87,5 +98,9 @@ async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun
       ? `, approved by ${by.join(', ')}`
       : '';
   const freeze = await findActiveFreeze(ports, run);
-  return freeze ? `will be released${how}, but not yet. ${freezeText(freeze)}` : `will now be released${how}.`;
+  return [
+    freeze
+      ? `${subject} will be released${how}, but not yet. ${freezeText(freeze)}`
+      : `${subject} will now be released${how}.`,
+  ];
 }

@@ -53,13 +53,13 @@ export async function findStep(ports: BasePorts, scope: string, line: string): P
   const done = ledger?.entries.find((entry) => entry.manual)?.manual;
   if (done && head?.settled) return { run: head.settled.run, done };
   if (ledger?.entries.some(({ command }) => command))
-    throw usageError(
-      `No run is waiting for a confirmation of the command in line ${line}.`,
-      'Run `lockkeeper apply` to see its state.',
-    );
+    throw usageError(`No run is waiting for a confirmation of the command in line ${line}.`, {
+      verb: 'apply',
+      to: 'see its state',
+    });
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
-  const hint = 'Run `lockkeeper apply` to see the manual step, then confirm it.';
-  throw usageError(`No run in this scope is waiting for confirmation of line ${line}.`, hint);
+  const apply = { verb: 'apply', to: 'see the manual step', note: 'Then confirm it.' } as const;
+  throw usageError(`No run in this scope is waiting for confirmation of line ${line}.`, apply);
 }
 
 const notManual = (
@@ -71,7 +71,8 @@ const notManual = (
     `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
     on === undefined
       ? 'Only a `manual.step` line or an interrupted command can be confirmed.'
-      : `It is waiting for line ${on}. Run \`lockkeeper run confirm ${on}\`.`,
+      : `It is waiting for line ${on}.`,
+    on !== undefined && { verb: 'confirm', line: on, to: 'confirm that one' },
   );
 
 /**

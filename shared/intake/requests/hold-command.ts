@@ -1,7 +1,10 @@
 /** What `hold` and `unhold` share, whichever channel they come from. */
 
 import type { HoldAnswer } from '../../../events/hold-command.ts';
+import type { Reader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
 import type { HeldPlace, Tally } from '../../approvals/hold-voters.ts';
+import type { Advice } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
@@ -20,8 +23,8 @@ export interface CountedHold extends Tally {
 
 export interface HoldResult {
   readonly holds: readonly CountedHold[];
-  /** Plain sentences for the user. */
-  readonly texts: readonly string[];
+  /** Paragraphs for the user. */
+  readonly texts: readonly Advice[];
 }
 
 export interface HoldOrigin {
@@ -47,8 +50,8 @@ export function placeName({ plans }: Policy, holds: readonly Pick<Hold, 'plan' |
 /** The answer is stored in one item, and posted as one comment. */
 const maxAnswered = { holds: 200, texts: 30 } as const;
 
-export function answerOf({ holds, texts }: HoldResult): HoldAnswer {
-  const more = texts.length > maxAnswered.texts ? ['For the rest, run `lockkeeper status`.'] : [];
+export function answerOf({ holds, texts }: HoldResult, reader: Reader): HoldAnswer {
+  const more: Advice[] = texts.length > maxAnswered.texts ? [[{ verb: 'status', when: 'For the rest' }]] : [];
   return {
     holds: holds.slice(0, maxAnswered.holds).map(({ hold: { id, plan, environment, commit, state }, by, missing }) => ({
       id,
@@ -59,6 +62,6 @@ export function answerOf({ holds, texts }: HoldResult): HoldAnswer {
       votes: [...by],
       missing,
     })),
-    texts: [...texts.slice(0, maxAnswered.texts), ...more],
+    texts: [...texts.slice(0, maxAnswered.texts), ...more].map((advice) => say(reader, ...advice)),
   };
 }

@@ -2,6 +2,7 @@ import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { authorizeHold, type HeldPlace } from '../../approvals/hold-voters.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
+import type { Advice } from '../../errors/advice.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold } from '../../model/approval/hold.ts';
@@ -13,14 +14,13 @@ import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
-import { barredAuthors, holdEffectText, howToLift, liveText, votersText } from '../../render/text/hold-commands.ts';
+import { barredAuthors, holdEffectText, liveAdvice, voteAdvice, votersText } from '../../render/text/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { checkSide, sideRefusal } from '../../store/sides/environment-side.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { type HoldCommandPorts, type HoldOrigin, type HoldResult, placeName, useOf } from './hold-command.ts';
 import { findLiveCommit } from './live-commit.ts';
@@ -88,28 +88,30 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
   await wakeAfterHold(ports, repository.id, environments);
   const missingOf = (one: Hold): number =>
     !modeOf(ports).verifiesPeople && !request.person.ci ? 1 : quorumOf(policy, [one.environment]).required;
-  const texts = environments.flatMap((name) => {
+  const texts = environments.flatMap((name): Advice[] => {
     const own = holds.filter((one) => one.environment === name) as [Hold, ...Hold[]];
     const authors = modeOf(ports).verifiesPeople
       ? distinctLogins(own.flatMap((one) => barredAuthors(policy, one)))
       : [];
     return [
-      `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${holdEffectText(policy, name)}`,
+      [
+        `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${holdEffectText(policy, name)}`,
+      ],
       ...liveTexts(policy, own),
-      `To lift the hold, ${votersText(missingOf(own[0]), authors)} must ${howToLift(policy, own[0])}.`,
+      [`Lifting the hold needs ${votersText(missingOf(own[0]), authors)}.`, ...voteAdvice(policy, own[0])],
     ];
   });
   return {
     holds: holds.map((hold) => ({ hold, by: [], missing: hold.state === 'ended' ? 0 : missingOf(hold) })),
-    texts: [...texts, ...runs.filter((run) => isUnderWay(run, holds)).map(underWayText)],
+    texts: [...texts, ...runs.filter((run) => isUnderWay(run, holds)).map(underWayAdvice)],
   };
 }
 
 /** Each plan has a release of its own, and some may not have the commit yet. */
-const liveTexts = (policy: Policy, holds: readonly Hold[]): string[] =>
+const liveTexts = (policy: Policy, holds: readonly Hold[]): Advice[] =>
   holds.flatMap((one) => {
-    const text = liveText(policy, one);
-    return text === undefined ? [] : [holds.length > 1 ? `Plan ${one.plan}: ${text}` : text];
+    const advice = liveAdvice(policy, one);
+    return advice.length === 0 ? [] : [holds.length > 1 ? [`Plan ${one.plan}:`, ...advice] : advice];
   });
 
 /** With roles, the other side's environments take no commits from this one. */
@@ -141,7 +143,7 @@ async function plansIn(ports: HoldCommandPorts, place: HeldPlace, runs: readonly
   if (isProtected(policy, environment)) return [...policy.plans];
   throw usageError(
     `No plan releases ${repository.defaultBranch} to ${environment}, and a hold does not stop previews.`,
-    `To stop them, run \`lockkeeper env freeze ${shellQuote(environment)} --until 1d --reason "why"\`.`,
+    { verb: 'freeze', scope: { environment }, to: 'stop them' },
   );
 }
 
@@ -170,5 +172,7 @@ const isUnderWay = (run: Run, holds: readonly Hold[]): boolean =>
     ({ plan, environment, scope }) => plan === run.plan.name && environment === run.environment && scope === run.scope,
   );
 
-const underWayText = ({ id, commit, environment }: Run): string =>
-  `Commit ${commit.slice(0, 7)} is already being applied to ${environment}. To stop that, run \`lockkeeper run cancel ${id.slice(0, 12)}\`.`;
+const underWayAdvice = ({ id, commit, environment }: Run): Advice => [
+  `Commit ${commit.slice(0, 7)} is already being applied to ${environment}.`,
+  { verb: 'cancel', run: id, to: 'stop that' },
+];

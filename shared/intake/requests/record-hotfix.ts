@@ -116,9 +116,9 @@ async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): P
 
 function nothingToSkip(run: Run, skip: HotfixGate | undefined): LockkeeperError {
   const name = `Run ${run.id.slice(0, 12)}`;
-  const hint = 'Run `lockkeeper run list` to find the run that waits.';
+  const find = { verb: 'list-runs', to: 'find the run that waits' } as const;
   if (!beforeWriting.includes(run.phase) && !isHeldBack(run))
-    return codedError('RUN_OVER', `${name} needs no hotfix: it is ${run.outcome ?? phaseLabels[run.phase]}.`, hint);
+    return codedError('RUN_OVER', `${name} needs no hotfix: it is ${run.outcome ?? phaseLabels[run.phase]}.`, find);
   const gate = { order: 'the promotion order', window: 'a release window', any: 'promotion or a release window' };
-  return usageError(`${name} does not wait for ${gate[skip ?? 'any']}. A hotfix skips nothing else.`, hint);
+  return usageError(`${name} does not wait for ${gate[skip ?? 'any']}. A hotfix skips nothing else.`, find);
 }

@@ -4,6 +4,7 @@ import { runsByCommit } from '../../approvals/gate/unlisted-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';
+import type { Advice } from '../../errors/advice.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
@@ -11,7 +12,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentsIn } from '../../policy/policy.ts';
-import { howToLift, votersText } from '../../render/text/hold-commands.ts';
+import { voteAdvice, votersText } from '../../render/text/hold-commands.ts';
 import { listHolds, updateHold } from '../../store/holds/holds.ts';
 import { checkSide } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -56,20 +57,20 @@ export async function recordUnhold(ports: HoldCommandPorts, place: HeldPlace, vo
   const newer = open.filter((one) => !vote.covers(one) && isActive(one));
   const texts = [
     ...byCause(outcomes, ({ hold }) => hold.id).flatMap((group) =>
-      byCause(group, (one) => outcomeText(policy, one)).map((same) =>
+      byCause(group, (one) => JSON.stringify(outcomeAdvice(policy, one))).map((same) =>
         about(
           place,
           same.map(({ hold }) => hold),
-          outcomeText(policy, same[0]),
+          outcomeAdvice(policy, same[0]),
         ),
       ),
     ),
     ...byCause(newer, ({ id }) => id).map((same) =>
-      about(place, same, `This vote does not cover it. To vote on it too, ${howToLift(policy, same[0])}.`),
+      about(place, same, ['This vote does not cover it.', ...voteAdvice(policy, same[0], 'vote on it too')]),
     ),
   ];
   const name = vote.plan === undefined ? environment : `Plan ${vote.plan} in ${environment}`;
-  return { holds: counted, texts: texts.length > 0 ? texts : [`${name} is not held. Nothing changed.`] };
+  return { holds: counted, texts: texts.length > 0 ? texts : [[`${name} is not held. Nothing changed.`]] };
 }
 
 const isSameVoter = (one: Person, other: Person): boolean =>
@@ -146,15 +147,18 @@ async function unknownAuthorRefusal(
 const byCause = <T>(all: readonly T[], keyOf: (one: T) => string): [T, ...T[]][] =>
   [...Map.groupBy(all, keyOf).values()] as [T, ...T[]][];
 
-function about({ policy }: HeldPlace, holds: readonly Hold[], text: string): string {
+function about({ policy }: HeldPlace, holds: readonly Hold[], advice: Advice): Advice {
   const [first] = holds as [Hold];
   const scope = first.scope === mainScope ? '' : `, scope ${first.scope}`;
-  return `Hold on ${placeName(policy, holds)}${scope}: ${causeText(first)}. ${text}`;
+  return [`Hold on ${placeName(policy, holds)}${scope}: ${causeText(first)}.`, ...advice];
 }
 
-function outcomeText(policy: Policy, outcome: Outcome): string {
-  if ('refusal' in outcome) return `This vote does not count. ${outcome.refusal.message}`;
+function outcomeAdvice(policy: Policy, outcome: Outcome): Advice {
+  if ('refusal' in outcome) return [`This vote does not count. ${outcome.refusal.message}`];
   const { hold, by, missing, barred } = outcome;
-  if (missing === 0) return `Lifted${by.length > 0 ? ` by ${by.join(', ')}` : ''}.`;
-  return `${by.join(', ')} voted to lift it. ${votersText(missing, barred, true)} must ${howToLift(policy, hold)}.`;
+  if (missing === 0) return [`Lifted${by.length > 0 ? ` by ${by.join(', ')}` : ''}.`];
+  return [
+    `${by.join(', ')} voted to lift it. It needs ${votersText(missing, barred, true)}.`,
+    ...voteAdvice(policy, hold),
+  ];
 }

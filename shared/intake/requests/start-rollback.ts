@@ -93,12 +93,14 @@ export function onlyReleasedPlan(
     throw codedError(
       'ROLLBACK_REFUSED',
       `The environment ${quoted(environment)} has no release to roll back.`,
-      'Run `lockkeeper status` to list the environments. Only releases of the default branch count.',
+      'Only releases of the default branch count.',
+      { verb: 'status', to: 'list the environments' },
     );
   if (others.length === 0) return name;
   throw usageError(
     `Several plans have releases in ${environment}: ${listed([name, ...others])}.`,
-    'Roll back one at a time with --plan. `lockkeeper status --history` lists the releases of each.',
+    'Roll back one at a time with --plan.',
+    { verb: 'status', flags: { history: true }, scope: { environment }, to: 'list the releases of each' },
   );
 }
 

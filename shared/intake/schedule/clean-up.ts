@@ -1,5 +1,6 @@
 import { controlHeader } from '../../../events/control-codec.ts';
 import type { CleanUpMessage } from '../../../events/control-message.ts';
+import { commandOf } from '../../advice/command.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -88,7 +89,7 @@ async function loadRepositoryAndPolicy(
   return logFailure(ports, { repository: known.id }, async () => {
     const repository = await findOnCodeHost(ports, known);
     if (repository) return { repository, policy: await loadPolicy(ports, repository) };
-    const next = `lockkeeper aws retire ${known.id} --installation ${ports.installation ?? '<name>'}`;
+    const next = commandOf({ verb: 'retire', name: known.id }, { installation: ports.installation });
     const about = { repository: known.id, name: `${known.owner}/${known.name}`, next };
     if ((await occupiedScopes(ports.table, known.id)).length > 0)
       ports.log.warn('repository was deleted or the GitHub App has no access to it', about);

@@ -1,10 +1,11 @@
 /** What the buttons that act on an environment share: Hold, Lift hold and Roll back. */
 
 import type { HoldClick, RollbackClick } from '../../../events/slack-click.ts';
+import { problemSentences } from '../../advice/problem.ts';
+import { type Reader, readerAt } from '../../advice/reader.ts';
 import type { HeldPlace } from '../../approvals/hold-voters.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
-import { completeCommands } from '../../model/run/complete-commands.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';
 import { holdRecordedText, refusalText } from '../../render/slack/replies.ts';
@@ -36,19 +37,20 @@ export async function answerClick(
   ports: Ports,
   chat: Chat,
   click: Click,
-  act: (origin: ClickOrigin) => Promise<ClickResult>,
+  act: (origin: ClickOrigin, reader: Reader) => Promise<ClickResult>,
 ): Promise<void> {
-  const complete = (text: string): string => completeCommands(text, { installation: ports.installation });
+  const reader = readerAt(ports, 'slack');
   let text: string;
   let run: string | undefined;
   try {
-    const result = await act(await identify(ports, chat, click));
-    text = holdRecordedText(result.texts.map(complete));
+    const result = await act(await identify(ports, chat, click), reader);
+    text = holdRecordedText(result.texts);
     run = result.run;
   } catch (error) {
-    const { code, message, hint = '' } = maskProblem(ports, unlessTransient(error));
+    const problem = maskProblem(ports, unlessTransient(error));
+    const { code, message } = problem;
     ports.log.info('refused a Slack click', { delivery: click.id, code });
-    text = refusalText(code === 'ROLLBACK_REFUSED' ? `${message} ${complete(hint)}` : message);
+    text = refusalText(code === 'ROLLBACK_REFUSED' ? problemSentences(problem, reader) : message);
   }
   await replyToClick(ports, chat, click, text, run);
 }

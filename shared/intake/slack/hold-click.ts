@@ -8,7 +8,9 @@ import { answerClick, type ClickOrigin } from './environment-click.ts';
 
 /** Sets a hold or records a vote, and answers the user. Safe to repeat, although the answer may be sent twice. */
 export const handleHoldClick = (ports: Ports, chat: Chat, click: HoldClick): Promise<void> =>
-  answerClick(ports, chat, click, async (origin) => ({ texts: answerOf(await act(ports, origin, click)).texts }));
+  answerClick(ports, chat, click, async (origin, reader) => ({
+    texts: answerOf(await act(ports, origin, click), reader).texts,
+  }));
 
 async function act(ports: Ports, { repository, policy, person }: ClickOrigin, click: HoldClick): Promise<HoldResult> {
   const { id, hold: asked, receivedAt: at } = click;

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
+import { hintOf } from '../../advice/problem.ts';
 import {
   commentRetry,
   editPull,
@@ -50,7 +51,8 @@ test.each<[string, (harness: Harness) => unknown]>([
   const id = await openRival(harness, 2, 'topic');
   await harness.quiet();
   expect([ended(harness), thingsOf(harness)]).toEqual([['pr-2 apply failed'], ['pr1', 'shared']]);
-  expect((await harness.report(id)).lines[0]?.problem?.hint).toContain('If pull request 1 is closed');
+  const problem = (await harness.report(id)).lines[0]?.problem;
+  expect(problem && hintOf(problem)).toContain('If pull request 1 is closed');
 });
 
 test('a pull request that is reopened before its removal starts keeps its preview [MUT-867]', async () => {

@@ -216,7 +216,9 @@ describe('holds, hotfixes and rollbacks in the console', () => {
       await chain.settle();
       return answered();
     };
-    expect(chain.runs('production')[0]?.progress.problem?.hint).toContain('press Hotfix in the console or run');
+    expect(chain.runs('production')[0]?.progress.problem?.next).toContainEqual(
+      expect.objectContaining({ verb: 'hotfix', through: expect.arrayContaining(['console', 'aws']) }),
+    );
     expect(await hotfix('sam')).toMatchObject(refusal('NOT_AN_APPROVER', 'sam'));
     expect(await hotfix('robin')).toMatchObject({ run: chain.awaiting()?.id ?? 'a waiting run' });
     expect(chain.commitIn('production')).toBeUndefined();

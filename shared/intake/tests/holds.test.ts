@@ -157,7 +157,7 @@ describe('a vote', () => {
     expect(await comment('ROBIN', '/lockkeeper unhold')).toContain('1 more approver');
     const approvers = ['kim', 'alex'].map((github) => ({ github }));
     configure(harness, { required: 2, allow_self: true, approvers });
-    expect(await comment('alex', '/lockkeeper unhold')).toContain('alex voted to lift it. 1 more approver');
+    expect(await comment('alex', '/lockkeeper unhold')).toContain('alex voted to lift it. It needs 1 more approver');
     expect(await states()).toEqual(['active']);
     await comment('kim', '/lockkeeper unhold');
     expect(await holdsOf(harness)).toMatchObject([{ state: 'ended', lifted: { by: ['alex', 'kim'] } }]);

@@ -35,7 +35,7 @@ export async function setLabel(harness: Harness, number: number, action: 'labele
   await harness.happens({ format: 11, event: 'pull_request', action, label: 'preview', ...mona, pullRequest });
 }
 
-/** Queues `/lockkeeper retry`. */
+/** Queues a `retry` comment. */
 export async function commentRetry(harness: Harness, pullRequest: number): Promise<void> {
   harness.code.people.set('mona', 'write');
   harness.code.written.set(1, { login: 'mona', body: '/lockkeeper retry' });

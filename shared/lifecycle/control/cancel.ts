@@ -4,11 +4,13 @@ import { cancellablePhases } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { isStoppedByChecks } from '../../model/run/check-wait.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import { isCancelled, type Run } from '../../model/run/run.ts';
+import { isCancelled, kindOf, type Run } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Stopping } from '../../model/run/run-progress.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
-import { holdHint } from '../../render/text/hold-commands.ts';
+import { holdStep } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { undoStep } from '../../store/approvals/closed-request.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun } from '../../store/runs/run-store.ts';
@@ -56,19 +58,14 @@ export const affectedEnvironments = ({ environment, settings }: Run): readonly s
 function runOver(run: Run): LockkeeperError {
   const { id, outcome, environment, settings } = run;
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
-  if (isHeldBack(run)) return codedError('RUN_OVER', message, holdHint(environment));
-  if (hasPurpose(run, 'rollback'))
-    return codedError('RUN_OVER', message, 'Run `lockkeeper status` to see what is live.');
+  if (isHeldBack(run)) return codedError('RUN_OVER', message, holdStep(environment));
   if (isStoppedByChecks(run.progress.problem)) {
-    const stop = run.pullRequest === undefined ? holdHint(environment) : 'To prevent that, close the pull request.';
-    const mayRestart = run.attributes['since'] !== undefined;
-    return codedError(
-      'RUN_OVER',
-      message,
-      mayRestart ? `It starts again if its checks pass. ${stop}` : 'Its checks have stopped it.',
-    );
+    if (run.attributes['since'] === undefined) return codedError('RUN_OVER', message, 'Its checks have stopped it.');
+    const stop = run.pullRequest === undefined ? holdStep(environment) : 'To prevent that, close the pull request.';
+    return codedError('RUN_OVER', message, 'It starts again if its checks pass.', stop);
   }
-  const undo = `Run \`lockkeeper run undo ${id.slice(0, 12)}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
+  if (hasPurpose(run, 'rollback') || !appliesPlan(kindOf(run)))
+    return codedError('RUN_OVER', message, { verb: 'status', to: 'see what is live' });
   const ahead = outcome === 'complete' ? (settings.promotion?.soak?.for ?? []) : [];
-  return codedError('RUN_OVER', message, [...ahead.map(holdHint), undo].join(' '));
+  return codedError('RUN_OVER', message, ...ahead.map(holdStep), undoStep(id));
 }

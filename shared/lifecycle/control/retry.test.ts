@@ -63,6 +63,10 @@ test('a run in progress or awaiting approval is refused with a hint', async () =
   });
   await harness.quiet();
   const asking = await harness.run(id);
-  const hint = expect.stringContaining(`lockkeeper approve ${asking.approval.request?.digest.slice(0, 12)}`);
-  await expect(retryRun(harness.world(), asking)).rejects.toMatchObject({ problem: { code: 'RUN_NOT_OVER', hint } });
+  const digest = asking.approval.request?.digest.slice(0, 12);
+  const next = [
+    { verb: 'approve', digest },
+    { verb: 'reject', digest },
+  ];
+  await expect(retryRun(harness.world(), asking)).rejects.toMatchObject({ problem: { code: 'RUN_NOT_OVER', next } });
 });

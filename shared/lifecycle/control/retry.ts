@@ -93,8 +93,12 @@ function runNotOver(run: Run): LockkeeperError {
   const { partial, request } = run.approval;
   if (partial?.q === request.q && partial.by.length >= partial.required) {
     const message = `Run ${short} needs no more approvals, but is still waiting, for example for a freeze to end or a window to open.`;
-    return codedError('RUN_NOT_OVER', message, 'Run `lockkeeper status` to see what it waits for.');
+    return codedError('RUN_NOT_OVER', message, { verb: 'status', to: 'see what it waits for' });
   }
-  const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
-  return codedError('RUN_NOT_OVER', `Run ${short} is waiting for approval of plan ${digest}.`, hint);
+  return codedError(
+    'RUN_NOT_OVER',
+    `Run ${short} is waiting for approval of plan ${digest}.`,
+    { verb: 'approve', digest, through: run.settings.channels, to: 'let it continue' },
+    { verb: 'reject', digest, through: run.settings.channels, to: 'end it' },
+  );
 }

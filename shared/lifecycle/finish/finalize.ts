@@ -1,4 +1,4 @@
-import { danglingValues, leftByUndo, supersededUpdates } from '../../engine/restore/report.ts';
+import { danglingValues, leftByUndo, stepsAfterUndo, supersededUpdates } from '../../engine/restore/report.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
@@ -199,6 +199,7 @@ function buildFinalReport(
       ...leftByUndo(run, ledger),
       ...danglingValues(run, ledger, removed),
     ],
+    next: stepsAfterUndo(run, ledger, removed),
     stays: keptChanges(run, ledger),
     ...(run.round > 1 && !isRemoval(run.kind) ? { earlier: writtenByLine(run.id, ledger) } : {}),
   };

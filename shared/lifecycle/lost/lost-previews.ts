@@ -24,10 +24,10 @@ import { listUnrecorded, type PreviewPlace, type Unrecorded } from './list-unrec
 
 const reasons = {
   lost: 'It has this repository’s mark, and its pull request is closed.',
-  recoverable: 'A receipt lists it, so `lockkeeper state recover` can restore its ledger.',
+  recoverable: 'A receipt lists it, so a state recovery can restore its ledger.',
   active: 'Its pull request is open.',
   unknown: 'The host did not say whether its pull request is closed.',
-  released: 'It may have been kept on purpose, as by `lockkeeper resource forget`.',
+  released: 'It may have been kept on purpose, as a forgotten resource is.',
   shared:
     'It is not named after its pull request, so other scopes may use it. If none does, delete it at the provider.',
   unmarked: 'It has no mark, and a name does not prove whose it is. If nothing uses it, delete it at the provider.',

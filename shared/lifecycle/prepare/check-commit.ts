@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { codedError, type Problem } from '../../errors/error.ts';
 import type { GateFindings } from '../../model/approval/gate-findings.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
@@ -6,8 +7,8 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
-import { rollbackCommand } from '../../model/run/run-steps.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository, TipQuery } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -220,8 +221,8 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
     : older;
   const wasHere = head.history.some(({ sha }) => sha === run.commit);
   // The policy is not loaded yet, and with several plans a rollback must name one.
-  const hint = `To go back, run \`${rollbackCommand(run, wasHere ? run.commit : undefined, { plan: run.plan.name })}\`.`;
-  return { is: 'stale', why, problem: { code: 'STALE', message: why, hint } };
+  const back = rollbackStep(run, wasHere ? run.commit : undefined, { plan: run.plan.name });
+  return { is: 'stale', why, problem: { code: 'STALE', message: why, next: [{ ...back, to: 'go back' }] } };
 }
 
 function alreadyLive({ commit }: Run, newer: string): CommitVerdict {
@@ -254,8 +255,8 @@ async function checkJobOrder(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run,
   if (newer === undefined) return { is: 'apply' };
   const why = `Commit ${newer.slice(0, 7)} was pushed after ${commit.slice(0, 7)}, and its job has already run in this scope.`;
   if (!open.some((other) => other.commit === newer)) return staleAfter(head.history.at(-1), why);
-  const hint = 'Its run is still open. Run `lockkeeper status` to see what it waits for.';
-  return { is: 'stale', why, problem: { code: 'STALE', message: why, hint, details: { waiting: newer } } };
+  const advice = advised('Its run is still open.', { verb: 'status', to: 'see what it waits for' });
+  return { is: 'stale', why, problem: { code: 'STALE', message: why, ...advice, details: { waiting: newer } } };
 }
 
 async function isTip(

@@ -14,7 +14,7 @@ import type { Ports } from '../../runtime/ports.ts';
 
 type Registry = Pick<Ports, 'registry'>;
 
-/** A run's record is small. `lockkeeper validate` lists them all. */
+/** A run's record is small. The `validate` command lists them all. */
 const maxWarnings = 5;
 
 export function knownLine(ports: Registry, line: ActiveLine, context: ReleaseContext): KnownLine {

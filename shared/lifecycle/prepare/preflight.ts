@@ -47,7 +47,7 @@ export async function withPreflight(
       if (error.code !== 'PROVIDER_AGAIN') return [];
       // The line's job will wait for a busy provider and succeed, so nothing else would mention the skipped check.
       const message = `${spec.adapter} was busy, so the project settings of line ${spec.id} were not checked.`;
-      return [{ line: spec.id, warning: { code: error.code, message, hint: 'Run `lockkeeper plan` to check them.' } }];
+      return [{ line: spec.id, warning: { code: error.code, message, next: [{ verb: 'plan', to: 'check them' }] } }];
     }
   };
   const groups = Map.groupBy(checked, ({ adapter, op, provider }) => canonicalJson([adapter, op, provider]));

@@ -5,7 +5,6 @@ import { removedLine } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { listed } from '../../text/quoted.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 
 /** Refuses the prune of one line that must outlive another orphan. A prune of all lines removes dependants first. */
 export function refuseOutOfOrder(
@@ -20,7 +19,10 @@ export function refuseOutOfOrder(
   const refusal: Problem = {
     code: 'RESOURCE_IN_USE',
     message: `Line ${only} was kept: the removal of ${listed(dependants, 'and')} may need it.`,
-    hint: `Run \`lockkeeper resource prune ${shellQuote(first)}\` first, or \`lockkeeper resource prune --all\` to remove all orphans in order.`,
+    next: [
+      { verb: 'prune', line: first, to: `remove ${first} first` },
+      { verb: 'prune-all', to: 'remove all orphans in order' },
+    ],
   };
   return lines.map((line) => (line.spec.id === only ? { ...line, spec: { ...line.spec, refusal } } : line));
 }

@@ -13,7 +13,7 @@ import { purposeIf } from '../../model/run/purpose.ts';
 import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { rollbackCommand } from '../../model/run/run-steps.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import { isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -81,7 +81,8 @@ async function replacedRelease({ objects }: Ports, run: Run, request: RollbackRe
   throw codedError(
     'ROLLBACK_REFUSED',
     `${run.environment} has changed since this rollback was requested.`,
-    `Check \`lockkeeper status --history\`. To go back anyway, run \`${rollbackCommand(run, run.commit, request)}\`.`,
+    { verb: 'status', flags: { history: true }, to: 'see what has changed' },
+    { ...rollbackStep(run, run.commit, request), to: 'go back anyway' },
   );
 }
 

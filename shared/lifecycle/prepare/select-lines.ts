@@ -71,7 +71,8 @@ function assertAddresses(ports: Registry, selection: Selection, line: ActiveLine
   if (!tool || !stackOpOf(opOf(ports, line)))
     throw usageError(
       `Line ${line.id} is not a stack, so --target and --replace do not apply to it.`,
-      `Leave them out. To delete and create the line’s resources, run \`lockkeeper resource recreate ${line.id}\`.`,
+      'Leave them out.',
+      { verb: 'recreate', line: line.id, to: 'delete and create the line’s resources' },
     );
   if (!tool.address)
     throw usageError(
@@ -114,6 +115,6 @@ export function promotionWarnings(ports: Registry, run: Run, { lines, leftOut = 
     .map(({ id }) => ({
       code: 'NOT_PROMOTED',
       message: `Line ${id} is left out, so this release promotes no build with the new values.`,
-      hint: `To promote one, run \`lockkeeper apply --only ${id}\`.`,
+      next: [{ verb: 'apply', flags: { only: id }, to: 'promote one' }],
     }));
 }

@@ -3,15 +3,16 @@
 import { together } from '../../async/together.ts';
 import { type Declaration, declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
+import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
-import { flagsForPlan, moveCommand } from '../../model/run/run-steps.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { moveStep, scopeOfPlan } from '../../model/run/run-steps.ts';
 import { alsoForgets, orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -20,7 +21,6 @@ import { otherTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from './scope-plans.ts';
 
 /**
@@ -113,14 +113,13 @@ async function refusalFor(
   { line, entry, isDeliberate }: Candidate,
 ): Promise<Problem | undefined> {
   for (const { plan, declared, ledger } of states) {
-    const flags = flagsForPlan(run, plan.path);
     if (declared === 'unreadable') {
       if (isDeliberate) continue;
-      return inUse(
-        entry,
-        `${plan.path} is invalid, and may declare it`,
-        `Fix ${plan.path}. \`lockkeeper validate --plan ${shellQuote(plan.path)}\` lists its errors.`,
-      );
+      return inUse(entry, `${plan.path} is invalid, and may declare it`, `Fix ${plan.path}.`, {
+        verb: 'validate',
+        scope: { plan: plan.path },
+        to: 'list its errors',
+      });
     }
     const hasKey = (one: Entry): boolean => !one.orphan && one.adapter === entry.adapter && one.key === entry.key;
     const isRecorded = ledger.some(({ entries }) =>
@@ -140,16 +139,17 @@ async function refusalFor(
         return inUse(
           entry,
           `${where} has been applied to another backend or cluster address since`,
-          forgetHint(line, entry),
+          forgetStep(line, entry),
         );
-      const move = moveCommand(
-        { plan: run.plan.name, line: line.line },
-        { plan: plan.name, line: declaration.line },
-        run,
-      );
-      const transfer = plan.name === run.plan.name || !isExact ? '' : `, or transfer the resource with \`${move}\``;
+      const move = moveStep({ plan: run.plan.name, line: line.line }, { plan: plan.name, line: declaration.line }, run);
+      const canMove = plan.name !== run.plan.name && isExact;
       const why = isExact ? `${where} declares it` : `${where} has not been applied yet, and may use it`;
-      return inUse(entry, why, `Apply that plan with \`lockkeeper apply${flags}\`${transfer}.`);
+      return inUse(
+        entry,
+        why,
+        { verb: 'apply', scope: scopeOfPlan(run, plan.path), to: 'apply that plan' },
+        canMove && { ...move, to: 'transfer the resource instead' },
+      );
     }
   }
   return undefined;
@@ -166,7 +166,7 @@ function successorRefusal(
     const successor = successors.possible(entry);
     if (!successor) continue;
     const where = `line ${successor.line}${plan.name === run.plan.name ? '' : ` of ${plan.path}`}`;
-    return inUse(entry, `${where} may manage the same object`, forgetHint(ledger, entry));
+    return inUse(entry, `${where} may manage the same object`, forgetStep(ledger, entry));
   }
   return undefined;
 }
@@ -174,10 +174,13 @@ function successorRefusal(
 const isAppliedAs = (declaration: Declaration, entry: Entry): boolean =>
   !entry.orphan && entry.cleanAt !== undefined && declaresKey(declaration, entry);
 
-function forgetHint({ line, entries }: LedgerLine, entry: Entry): string {
-  const forget = `lockkeeper resource forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
-  return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.${alsoForgets(entries, entry)}`;
-}
+const forgetStep = ({ line, entries }: LedgerLine, entry: Entry): Step => ({
+  verb: 'forget',
+  line,
+  flags: { orphans: Boolean(entry.orphan) },
+  to: 'leave it in place',
+  note: `If it is another object, delete it by hand.${alsoForgets(entries, entry)}`,
+});
 
 /** An edit changes a command's key, so a line that has never run counts if it has the same id or folder. */
 function mayBeMovedCommand(
@@ -192,10 +195,10 @@ function mayBeMovedCommand(
   return declaration.line === line || declaration.keys.some((key) => key.startsWith(folder));
 }
 
-const inUse = ({ label }: Entry, why: string, hint: string): Problem => ({
+const inUse = ({ label }: Entry, why: string, ...advice: AdviceParts): Problem => ({
   code: 'RESOURCE_IN_USE',
   message: `${label} was kept: ${why}.`,
-  hint,
+  ...advised(...advice),
 });
 
 /** False if the resource stays anyway: it has another owner, passes to a user, or was adopted and never written. */

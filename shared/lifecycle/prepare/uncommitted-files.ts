@@ -1,8 +1,8 @@
 /** Tells the approver of a protected local run about files that are not in its commit, and keeps the approval to those files. */
 
-import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
+import { recreateStep } from '../../engine/inspect/recreate-advice.ts';
 import { filesOfStack } from '../../engine/stacks/stack-files.ts';
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { LockkeeperError, type Problem, withAdvice } from '../../errors/error.ts';
 import { openCheckout, type UncommittedFile } from '../../iac/checkout/checkout.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
@@ -42,15 +42,22 @@ export async function withUncommittedFiles(
         const working = opened.get(archive);
         return (working && differenceFor(ports, line.spec, working)) ?? [];
       });
-    const hint = `Approve only if you mean to run these files. To replace those of the last successful run, run \`${recreateCommand([line.spec.id], run)}\` without uncommitted changes.`;
+    const recreate = {
+      ...recreateStep([line.spec.id], run),
+      to: 'replace those of the last successful run',
+      how: 'without uncommitted changes',
+    };
     const found = [
       ...differencesIn(archivesOf(line.spec)).map((one) =>
         run.settings.files === 'committed' ? leftOutWarning(one) : usedWarning(one, 'the working tree'),
       ),
-      ...differencesIn(keptOf(line.spec)).map((one) => ({
-        ...usedWarning(one, 'the kept working tree of an earlier run'),
-        hint,
-      })),
+      ...differencesIn(keptOf(line.spec)).map((one) =>
+        withAdvice(
+          usedWarning(one, 'the kept working tree of an earlier run'),
+          'Approve only if you mean to run these files.',
+          recreate,
+        ),
+      ),
     ];
     const added = [...new Map(found.map((warning) => [JSON.stringify(warning), warning])).values()];
     const warnings = [...(line.spec.warnings ?? []), ...added];

@@ -1,4 +1,5 @@
-import { producersToRecreate, recreateCommand } from '../../engine/inspect/recreate-advice.ts';
+import { producersToRecreate, recreateStep } from '../../engine/inspect/recreate-advice.ts';
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -39,9 +40,15 @@ export async function validateRecreate(
     return {
       code: 'USAGE',
       message: why,
-      hint: ledger.get(stack)?.entries.some((entry) => entry.stack?.root.name !== undefined)
-        ? 'Delete its objects or uninstall it by hand. The next apply creates them again.'
-        : `To replace one of its resources, run \`lockkeeper apply --only ${stack} --replace <address>\`.`,
+      ...advised(
+        ledger.get(stack)?.entries.some((entry) => entry.stack?.root.name !== undefined)
+          ? 'Delete its objects or uninstall it by hand. The next apply creates them again.'
+          : {
+              verb: 'apply',
+              flags: { only: stack, replace: { blank: 'address' } },
+              to: 'replace one of its resources',
+            },
+      ),
     };
   }
   const action = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.action !== undefined));
@@ -53,7 +60,7 @@ export async function validateRecreate(
   if (line === undefined)
     return refuseIncomplete(run, producersToRecreate({ ports, run }, recreate, lines, [...ledger.values()]));
   const message = `Line ${line} cannot be recreated: Lockkeeper created none of its resources in ${run.environment}, scope ${run.scope}.`;
-  return { code: 'USAGE', message, hint: 'Run `lockkeeper show` to list managed resources.' };
+  return { code: 'USAGE', message, next: [{ verb: 'list-resources', to: 'list managed resources' }] };
 }
 
 const leftOutProblem = (lines: readonly string[]): Problem => ({
@@ -70,7 +77,7 @@ function refuseIncomplete(run: Run, needed: readonly string[]): Problem | undefi
   return {
     code: 'OUTPUT_UNAVAILABLE',
     message,
-    hint: `Run \`${recreateCommand(needed, run)}\` to get new values for all of them.`,
+    next: [{ ...recreateStep(needed, run), to: 'get new values for all of them' }],
   };
 }
 

@@ -1,9 +1,9 @@
 import { together } from '../../async/together.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { hasLostEntries, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { scopeFlagsOf } from '../../model/run/run-steps.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -58,6 +58,9 @@ function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly s
     missing.length === 0 ? 'of this scope' : `of ${missing.length === 1 ? 'line' : 'lines'} ${listed(missing)}`;
   const subject = resources === 1 ? `1 resource ${what} is` : `${resources} resources ${what} are`;
   const message = `The receipt of run ${run} says that ${subject} managed, but the ledger has no record of ${resources === 1 ? 'it' : 'them'}.`;
-  const hint = `Run \`lockkeeper state recover${scopeFlagsOf(at)}\` to preview restoring the ledger from the latest receipt.`;
-  return new LockkeeperError({ code: 'LEDGER_LOST', message, hint });
+  return codedError('LEDGER_LOST', message, {
+    verb: 'recover',
+    scope: stepScope(at),
+    to: 'preview restoring the ledger from the latest receipt',
+  });
 }

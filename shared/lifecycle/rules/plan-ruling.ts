@@ -5,7 +5,8 @@ import { limitRuling } from '../../approvals/gate/limit-ruling.ts';
 import { whyRulesAreTooNew } from '../../approvals/gate/released-rules.ts';
 import { judgeDocument } from '../../approvals/judge-plan.ts';
 import { groupOf } from '../../engine/redeploy/with-redeploys.ts';
-import type { Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { adviceOf, type Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
@@ -53,7 +54,14 @@ export async function prepareRules(
   return {
     settings: isRuled || isTried ? { ruled: true } : {},
     warnings: problem
-      ? [{ ...problem, code: 'POLICY_DOUBTFUL', message: `The unmerged rules were not tried: ${problem.message}` }]
+      ? [
+          {
+            ...problem,
+            ...advised(...adviceOf(problem)),
+            code: 'POLICY_DOUBTFUL',
+            message: `The unmerged rules were not tried: ${problem.message}`,
+          },
+        ]
       : [],
   };
 }

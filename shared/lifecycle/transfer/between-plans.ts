@@ -1,7 +1,6 @@
 /** Transfers entries between the run's plan and another plan of its scope, under both leases (P11). */
 
 import { together } from '../../async/together.ts';
-import { codes } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -96,7 +95,7 @@ async function recordInOtherPlan(
   const problem: Problem = {
     code: 'SUPERSEDED',
     message: `Resources moved between this plan and plan ${run.plan.name}.`,
-    hint: codes.SUPERSEDED.hint,
+    hint: 'No action needed.',
   };
   const finishedAt = isoNow(ports.clock);
   const report = buildReport(
@@ -120,7 +119,7 @@ async function recordInOtherPlan(
 }
 
 /**
- * `lockkeeper resource move`: transfers the selected lines, and stores with each what its job will report.
+ * The `move` command: transfers the selected lines, and stores with each what its job will report.
  * @returns undefined if the step must be repeated later.
  */
 export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Run | undefined> {

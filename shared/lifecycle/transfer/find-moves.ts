@@ -2,14 +2,15 @@
 
 import { posix } from 'node:path';
 import { type Declaration, declaresKey, matchesPattern } from '../../engine/inspect/declaration.ts';
+import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { countManaged, type Entry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { flagsForPlan, type PlanLineRef } from '../../model/run/run-steps.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { type PlanLineRef, scopeOfPlan } from '../../model/run/run-steps.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -18,7 +19,6 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
 import { lastPlanFile, type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
 
@@ -197,14 +197,20 @@ export async function leftBehindWarnings(search: MoveSearch): Promise<Problem[]>
   return inBatches(left, async ({ plan, managed }): Promise<Problem> => {
     const path = await lastPlanFile(ports.objects, plans.address(plan));
     const heir = path === undefined ? undefined : planAt(plans, path);
-    const move = `lockkeeper resource move --all --to ${shellQuote((heir ?? run.plan).name)}${flagsForPlan(run, plan)}`;
+    const move: Step = { verb: 'move-all', scope: scopeOfPlan(run, plan), flags: { to: (heir ?? run.plan).name } };
     return {
       code: 'PLAN_LEFT_BEHIND',
       message: `Plan ${plan} is no longer in lockkeeper.yaml, but still manages ${count(managed, 'resource')}.`,
-      hint:
-        heir && heir.name !== run.plan.name
-          ? `Plan ${heir.name} has its file now, and its next apply takes them over. To move them sooner, run \`${move}\`.`
-          : `Run \`${move}\`. Resources that this plan does not declare then become orphans.`,
+      ...(heir && heir.name !== run.plan.name
+        ? advised(`Plan ${heir.name} has its file now, and its next apply takes them over.`, {
+            ...move,
+            to: 'move them sooner',
+          })
+        : advised({
+            ...move,
+            to: 'move them to this plan',
+            note: 'Resources that this plan does not declare then become orphans.',
+          })),
     };
   });
 }

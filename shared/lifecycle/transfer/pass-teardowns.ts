@@ -10,7 +10,7 @@
 import { commandOf } from '../../engine/commands/entry.ts';
 import { notRunNote } from '../../engine/commands/remaining-user.ts';
 import { isSameTeardown } from '../../engine/commands/same-target.ts';
-import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
+import { recreateStep } from '../../engine/inspect/recreate-advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { reachable } from '../../model/config/reachable.ts';
@@ -137,8 +137,10 @@ function specFor(run: Run, spec: LineSpec, fate: Fate): Partial<LineSpec> {
     }
     case 'run': {
       if (fate.similar.length === 0) return {};
-      const message = `Line ${spec.id} is similar to ${listed(fate.similar, 'and')}. If its \`destroy\` command removes something that is still needed, run \`${recreateCommand(fate.similar, run)}\`.`;
-      return { warnings: [...(spec.warnings ?? []), { code: 'TOOL_WARNING', message }] };
+      const message = `Line ${spec.id} is similar to ${listed(fate.similar, 'and')}.`;
+      const when = 'If its `destroy` command removes something that is still needed';
+      const next = [{ ...recreateStep(fate.similar, run), when }];
+      return { warnings: [...(spec.warnings ?? []), { code: 'TOOL_WARNING', message, next }] };
     }
   }
 }

@@ -312,7 +312,7 @@ test.each([0, 1])('a pull request does not take over a branch whose line has onl
   await harness.memory.table.write(key, { set: { entries } }, { is: 'always' });
   expect((await harness.report((await harness.release(7, 'one', lines)).id)).problem).toMatchObject({
     code: 'LEDGER_LOST',
-    hint: expect.stringContaining('recover --branch feat-7'),
+    next: [{ verb: 'recover', scope: { branch: 'feat-7' } }],
   });
   const options = { busy: 'fail', confirmed: true } as const;
   await harness.command({ intent: 'recover', commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7', options });

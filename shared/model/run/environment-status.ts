@@ -1,5 +1,6 @@
 /** What each environment runs and what its next commit waits for. `text` fields are plain and may hold user input. */
 
+import { type Advice } from '../../errors/advice.ts';
 import type { ReleaseHold } from './release-hold.ts';
 import type { RunKind } from './run-kind.ts';
 
@@ -75,6 +76,8 @@ export interface NextRun {
 export interface Wait {
   readonly reason: WaitReason;
   readonly text: string;
+  /** In output, `text` also spells it. */
+  readonly advice?: Advice;
   /** When the wait ends by itself, ISO 8601. */
   readonly until?: string;
 }

@@ -1,5 +1,6 @@
 /** A hold as `status` and the bus show it. Names and reasons are masked user input. */
 
+import { type Advice } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold, HoldCause } from '../approval/hold.ts';
 import { channelOf } from './decision-channel.ts';
@@ -30,8 +31,9 @@ export interface ReleaseHold extends HoldFacts {
   readonly required: number;
   /** The environment has `commit` already, so the hold stops only later releases. */
   readonly live?: true;
-  /** Says all of that, and how to lift it. */
   readonly text: string;
+  /** How to lift it. In output, `text` also spells it. */
+  readonly advice?: Advice;
 }
 
 export function factsOfHold({ cause, at, commit, upstream }: Hold): HoldFacts {

@@ -58,7 +58,9 @@ describe('a tool job in CodeBuild', () => {
 
   it('names the quota of its size', async () => {
     const runner = await runnerOn(() => refused('AccountLimitExceededException'));
-    await expect(runner.start({ ...request, size: 'medium' })).rejects.toThrow('quota for Linux/Medium');
+    await expect(runner.start({ ...request, size: 'medium' })).rejects.toMatchObject({
+      problem: { next: [{ verb: 'doctor', to: expect.stringContaining('quota for Linux/Medium') }] },
+    });
   });
 
   it('runs on the image and size that the policy names', async () => {

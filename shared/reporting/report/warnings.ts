@@ -1,4 +1,4 @@
-import { toolOutputAdvice } from '../../engine/stacks/diagnostics.ts';
+import { toolOutputStep } from '../../engine/stacks/diagnostics.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -53,7 +53,7 @@ function toolDifferedWarnings({ run, spec, result }: FinishedLine): Problem[] {
   const differs = result.notes?.['differs'];
   if (differs === undefined || result.stack === undefined) return [];
   const message = `Line ${spec.id}: the tool reported changes that differ from the approved plan: ${differs}.`;
-  return [{ code: 'TOOL_DIFFERED', message, hint: toolOutputAdvice(run, spec.id) }];
+  return [{ code: 'TOOL_DIFFERED', message, next: [toolOutputStep(run, spec.id)] }];
 }
 
 const toolWarnings = ({ spec, result }: FinishedLine): Problem[] =>

@@ -1,6 +1,8 @@
+import { type Advice, type Advised, adviceFrom, advised, type Step } from '../../errors/advice.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { readStaleRecords } from './stale-plans.ts';
@@ -14,12 +16,11 @@ export async function explainClosedRequest(
   store: Reads,
   repository: string,
   prefix: string,
-): Promise<{ message: string; hint?: string } | undefined> {
+): Promise<(Advised & { readonly message: string }) | undefined> {
   for (const run of await latestRuns(store, repository)) {
     const message = await explainClosedRequestInRun(store, run, prefix);
     if (message === undefined) continue;
-    const hint = run.approval.review ? closedPreviewHint : nextStepHint(run);
-    return { message, ...(hint === undefined ? {} : { hint }) };
+    return { message, ...advised(...(run.approval.review ? closedPreviewAdvice : closedRequestAdvice(run))) };
   }
   return undefined;
 }
@@ -43,31 +44,47 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? phaseLabels[run.phase]}.`;
 }
 
-const closedPreviewHint =
-  'Use the plan on its latest “after merge” check or, once it is merged, run `lockkeeper run list` to list pending approvals.';
+const listPending: Step = { verb: 'list-runs', to: 'list pending approvals' };
+
+const closedPreviewAdvice: Advice = [
+  'Use the plan on its latest “after merge” check.',
+  { ...listPending, when: 'Once it is merged' },
+];
 
 function supersededReason({ outcome, progress }: Run): string {
   const why = progress.problem ?? progress.stopping?.problem;
   return outcome === 'superseded' && why ? ` ${why.message}` : '';
 }
 
-export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'request'>): string | undefined {
-  const id = short(run.id);
-  if (isAwaitingApproval(run)) return undefined;
-  if (!hasEnded(run)) return `Run \`lockkeeper run cancel ${id}\` to stop the run before its next write.`;
+/** Empty if the run waits for approval again. */
+export function closedRequestAdvice(run: Pick<Run, 'id' | 'kind' | 'phase' | 'outcome' | 'request'>): Advice {
+  if (isAwaitingApproval(run)) return [];
+  if (!hasEnded(run)) return [cancelStep(run.id)];
   switch (run.outcome) {
     case 'rejected':
     case 'expired':
     case 'cancelled':
     case 'failed':
       return isDashboardRun(run)
-        ? 'Select the checkbox on the dashboard again.'
-        : `Run \`lockkeeper run retry ${id}\` to plan again and request a new approval.`;
+        ? ['Select the checkbox on the dashboard again.']
+        : [{ verb: 'retry', run: run.id, to: 'plan again and request a new approval' }];
     case 'superseded':
     case 'stale':
-      return 'Run `lockkeeper run list` to list pending approvals.';
+      return [listPending];
     default:
-      if (hasPurpose(run, 'rollback')) return 'Run `lockkeeper status` to see what is live.';
-      return `Run \`lockkeeper run receipt ${id}\` to see its changes, or \`lockkeeper run undo ${id}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
+      if (hasPurpose(run, 'rollback')) return [{ verb: 'status', to: 'see what is live' }];
+      return adviceFrom(
+        { verb: 'receipt', run: run.id, to: 'see its changes' },
+        appliesPlan(kindOf(run)) && undoStep(run.id),
+      );
   }
 }
+
+export const cancelStep = (run: string): Step => ({ verb: 'cancel', run, to: 'stop the run before its next write' });
+
+export const undoStep = (run: string): Step => ({
+  verb: 'undo',
+  run,
+  to: 'remove what it created',
+  note: 'With `--restore`, that also takes back its updates.',
+});

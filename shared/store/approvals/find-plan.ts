@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { findPlanDocument, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -62,7 +63,11 @@ const notFound = (prefix: string): LockkeeperError =>
   new LockkeeperError({
     code: 'NOT_FOUND',
     message: `No plan with a digest starting with ${prefix} was found in this repository.`,
-    hint: 'Run `lockkeeper run list` to see the latest plan of each run, or `lockkeeper run log <run>` for all plans of one run. An old plan needs its whole digest, which --json prints.',
+    ...advised('An old plan needs its whole digest, which --json prints.', {
+      verb: 'list-runs',
+      to: 'see the latest plan of each run',
+      note: 'A run’s log has all of its plans.',
+    }),
   });
 
 async function digestsWith(reads: Reads, repository: string, prefix: string): Promise<string[]> {

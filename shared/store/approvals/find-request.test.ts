@@ -84,7 +84,7 @@ it('an ambiguous prefix lists the runs: USAGE', async () => {
     address,
   );
   await expect(findPendingApproval(harness.world(), repository.id, same.digest)).rejects.toMatchObject({
-    problem: { hint: expect.stringContaining('lockkeeper run cancel') },
+    problem: { next: [{ verb: 'cancel', run: expect.any(String) }] },
   });
 });
 
@@ -182,7 +182,7 @@ it.each(['rejected', 'expired'] as const)(
     await expect(
       findPendingApproval(harness.world(), repository.id, run.approval.request.digest),
     ).rejects.toMatchObject({
-      problem: { hint: expect.stringContaining(`lockkeeper run retry ${run.id.slice(0, 12)}`) },
+      problem: { next: [{ verb: 'retry', run: run.id }] },
     });
   },
 );

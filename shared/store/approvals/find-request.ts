@@ -76,7 +76,7 @@ export function digestPrefix(wanted: string): string {
   const prefix = wanted.toLowerCase();
   if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= minPrefixLength) return prefix;
   const message = `${JSON.stringify(wanted)} is not a plan digest. Give at least the first ${minPrefixLength} of its 64 hexadecimal digits.`;
-  throw usageError(message, 'Run `lockkeeper run list` to list pending approvals.');
+  throw usageError(message, { verb: 'list-runs', to: 'list pending approvals' });
 }
 
 /** Finds the open approval request with this digest prefix. @throws LockkeeperError USAGE for an invalid or ambiguous prefix; QUESTION_UNKNOWN. */
@@ -100,7 +100,8 @@ function samePlanError(found: readonly PendingApproval[], prefix: string): Lockk
   const ids = found.map(({ run }) => run.id.slice(0, minPrefixLength));
   return usageError(
     `${ids.length} runs are waiting for approval of the same plan ${prefix}: ${ids.join(', ')}.`,
-    'Cancel all but one with `lockkeeper run cancel <run>` or the comment `/lockkeeper cancel <run>`, then try again.',
+    'Cancel all but one, then try again.',
+    ...ids.slice(1).map((run) => ({ verb: 'cancel', run, to: `keep only run ${ids[0]}` }) as const),
   );
 }
 

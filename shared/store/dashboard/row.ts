@@ -1,4 +1,5 @@
 import type { DriftCause } from '../../drift/format/record.ts';
+import type { Step } from '../../errors/advice.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
@@ -102,8 +103,9 @@ export interface FailedPreview extends Source {
   readonly code: Code;
   /** Masked. */
   readonly message: string;
-  /** Masked. Without it, the hint of `code` applies. */
+  /** Masked. Without it and `next`, the advice of `code` applies. */
   readonly hint?: string;
+  readonly next?: readonly Step[];
 }
 
 /** A failed drift check. The row keeps its earlier drift data. */

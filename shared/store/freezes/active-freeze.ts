@@ -1,3 +1,4 @@
+import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -33,20 +34,20 @@ export function freezeText({ environment, until, by, reason, unreadable, window 
     : `${environment} is frozen until ${formatUtc(until)} by ${by}: ${reason.replace(/\.+$/, '')}.`;
 }
 
-export const hotfixCommand = (run: string): string => `lockkeeper run hotfix ${run.slice(0, 12)} --reason "why"`;
-
 /** How a run that waits can start sooner. A window cannot be lifted like a freeze. */
-export const soonerText = ({ window, environment }: Freeze, run: string): string =>
-  window
-    ? `In an emergency, an approver can run \`${hotfixCommand(run)}\`.`
-    : `To end the freeze early, run \`lockkeeper env unfreeze ${environment}\`.`;
+export const soonerStep = ({ window, environment }: Freeze, run: string): Step =>
+  window ? { verb: 'hotfix', run, when: 'In an emergency' } : unfreezeStep(environment);
 
-/** Builds the FROZEN error. @param run pass this if the freeze ended the run, to add a retry hint. */
+const unfreezeStep = (environment: string): Step => ({
+  verb: 'unfreeze',
+  scope: { environment },
+  to: 'end the freeze early',
+});
+
+/** Builds the FROZEN error. @param run pass this if the freeze ended the run, to advise a retry. */
 export function frozenProblem(freeze: Freeze, run?: { readonly id: string }): Problem {
-  const forWindow = freeze.window?.opens ? 'Wait until the window opens' : 'Change `windows` in lockkeeper.yaml';
-  const thaw = freeze.window
-    ? forWindow
-    : `Wait for the freeze to end or run \`lockkeeper env unfreeze ${freeze.environment}\``;
-  const hint = run ? `${thaw}; then run \`lockkeeper run retry ${run.id.slice(0, 12)}\`.` : `${thaw}.`;
-  return { code: 'FROZEN', message: freezeText(freeze), hint, details: { ...freeze } };
+  const forWindow = freeze.window?.opens ? 'Wait until the window opens.' : 'Change `windows` in lockkeeper.yaml.';
+  const thaw = freeze.window ? [forWindow] : ['Wait for the freeze to end.', unfreezeStep(freeze.environment)];
+  const advice = advised(...thaw, run && { verb: 'retry', run: run.id, when: 'After that' });
+  return { code: 'FROZEN', message: freezeText(freeze), ...advice, details: { ...freeze } };
 }

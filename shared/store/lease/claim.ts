@@ -160,7 +160,7 @@ export async function dropClaim(ports: LeasePorts, identity: Identity, read: Cla
 function claimOf(item: Item | undefined): Claim | undefined {
   if (!item) return undefined;
   const hint = `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it. If only one line uses the resource, deleting the item also works.`;
-  assertReadableItem(item, `The claim ${item.pk}`, 2, isClaim, hint);
+  assertReadableItem(item, `The claim ${item.pk}`, 2, isClaim, [hint]);
   const { pk: _pk, sk: _sk, format: _format, identity: _identity, ...claim } = item;
   return claimCodec.decode(claim);
 }

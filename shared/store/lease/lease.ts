@@ -235,8 +235,9 @@ export async function keepWaiting(ports: LeasePorts, scope: string, runs: readon
 
 function parseLease(item: Item | undefined): Lease | undefined {
   if (item === undefined) return undefined;
-  const hint = 'Run `lockkeeper state recover` for this scope. With `--yes` it replaces the lease.';
-  assertReadableItem(item, `The lease of ${scopeText(item.pk)}`, 1, isLease, hint);
+  assertReadableItem(item, `The lease of ${scopeText(item.pk)}`, 1, isLease, [
+    { verb: 'recover', how: 'for this scope', note: 'With `--yes` it replaces the lease.' },
+  ]);
   // Older versions stored the duration as `ttl`, which is the table's expiry attribute. The next grant removes it.
   const ttl = item['ttl'] ?? item['durationMs'];
   return {

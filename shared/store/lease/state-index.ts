@@ -58,7 +58,9 @@ async function readListing({ table }: Writer, key: Key): Promise<Listing> {
     `The state index ${item.pk}`,
     1,
     ({ stacks }) => Array.isArray(stacks) && stacks.every(isPlainMap),
-    `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it. Without a backup, see "Restore a state index" in docs/reference/state.md.`,
+    [
+      `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it. Without a backup, see "Restore a state index" in docs/reference/state.md.`,
+    ],
   );
   return item as unknown as Listing;
 }

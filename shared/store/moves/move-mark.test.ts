@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { createHarness, repository } from '../../../test/support/harness/harness.ts';
+import { hintOf } from '../../advice/problem.ts';
 import { always } from '../../ports/condition.ts';
-import { moveKey } from './move-mark.ts';
+import { shownCommand } from '../../text/shell-quote.ts';
+import { moveKey, stateMoved } from './move-mark.ts';
 
 const lines = (value: string) => [{ id: 'a', things: { x: value } }];
 
@@ -28,4 +30,20 @@ it.each([
   await harness.quiet();
   expect(harness.provider.names()).toEqual(before);
   expect([...harness.code.comments.values()].join()).toContain('the folder there');
+});
+
+it.each([
+  [['--from', 'local', '--to', 'postgres:new']],
+  [['--from', "local:kim's --to state", '--to', 'postgres', '--state-dir', 'my state']],
+])('an interrupted copy advises the flags %j that started it', (words) => {
+  const flags = shownCommand(words);
+  const { problem } = stateMoved({
+    step: 'leaving',
+    copy: 'c1',
+    other: 'PostgreSQL',
+    flags,
+    at: '2026-01-01T00:00:00Z',
+  });
+  expect(hintOf(problem)).toContain(`\`lockkeeper state copy ${flags}\``);
+  expect(hintOf(problem)).toContain(`\`lockkeeper state copy ${flags} --abort\``);
 });

@@ -1,5 +1,6 @@
-/** The mark that `lockkeeper state copy` leaves on both stores, so that at most one of them starts runs (P17). */
+/** The mark that a state copy leaves on both stores, so that at most one of them starts runs (P17). */
 
+import type { Step } from '../../errors/advice.ts';
 import { codedError, type LockkeeperError } from '../../errors/error.ts';
 import type { Key, Table } from '../../ports/table.ts';
 import { assertReadableItem, isText } from '../../table/damaged.ts';
@@ -16,7 +17,7 @@ export interface MoveMark {
   readonly copy: string;
   /** Names the other store for users, without credentials. */
   readonly other: string;
-  /** The flags that select the two stores. */
+  /** The flags that select the two stores, quoted for a shell. */
   readonly flags: string;
   /** ISO 8601. */
   readonly at: string;
@@ -50,19 +51,29 @@ export async function assertNotMoved(table: Table, repository: string): Promise<
 
 /** @param store how the message names the store that has the mark. */
 export function stateMoved({ step, other, flags, at }: MoveMark, store: string = 'this store'): LockkeeperError {
-  const [resume, abort] = [`lockkeeper state copy ${flags}`, `lockkeeper state copy ${flags} --abort`];
+  const copy = storedFlags(flags);
+  const abort: Step = { verb: 'state-copy', flags: { ...copy, abort: true } };
   if (step === 'moved')
     return codedError('STATE_MOVED', `The repository’s state moved from ${store} to ${other} on ${at.slice(0, 10)}.`);
   if (step === 'aborting')
-    return codedError(
-      'STATE_MOVED',
-      `A copy of the repository’s state from ${store} to ${other} is being aborted.`,
-      `If that was interrupted, run \`${abort}\`.`,
-    );
+    return codedError('STATE_MOVED', `A copy of the repository’s state from ${store} to ${other} is being aborted.`, {
+      ...abort,
+      when: 'If that was interrupted',
+    });
   const route = step === 'leaving' ? `from ${store} to ${other}` : `from ${other} to ${store}`;
   return codedError(
     'STATE_MOVED',
     `The repository’s state is being copied ${route}.`,
-    `If the copy was interrupted, finish it with \`${resume}\`, or undo it with \`${abort}\`.`,
+    { verb: 'state-copy', flags: copy, when: 'If the copy was interrupted', to: 'finish it' },
+    { ...abort, to: 'undo it instead' },
   );
 }
+
+/** Reads {@link MoveMark.flags}. */
+const storedFlags = (flags: string): Record<string, string> =>
+  Object.fromEntries(
+    [...flags.matchAll(/--([\w-]+) ((?:'[^']*'|\\'|[^\s'])+)/g)].map(([, name, value = '']) => [
+      name,
+      value.replaceAll(/'([^']*)'|\\(')/g, '$1$2'),
+    ]),
+  );

@@ -16,7 +16,7 @@ export async function recordArrival(writer: Writer, repository: string): Promise
 
 /** Removals do not ask, so that the installation can still remove what it has. @throws LockkeeperError STATE_REQUIRED */
 export async function assertStateIsHere(
-  { mode, table, installation = '<name>' }: Pick<Ports, 'mode' | 'table' | 'installation'>,
+  { mode, table, installation }: Pick<Ports, 'mode' | 'table' | 'installation'>,
   repository: string,
   { stateStore }: Policy,
 ): Promise<void> {
@@ -25,6 +25,11 @@ export async function assertStateIsHere(
   throw codedError(
     'STATE_REQUIRED',
     'lockkeeper.yaml says that this repository’s state is in PostgreSQL, so the installation does not plan or apply it.',
-    `To keep using CI, remove the repository from the GitHub App. To use the installation, run \`lockkeeper state copy --from postgres --to stack:${installation}\`.`,
+    'To keep using CI, remove the repository from the GitHub App.',
+    {
+      verb: 'state-copy',
+      flags: { from: 'postgres', to: installation === undefined ? { blank: 'store' } : `stack:${installation}` },
+      to: 'use the installation',
+    },
   );
 }

@@ -22,8 +22,8 @@ export function overrideForLineCommand(
   if (verb === 'reconcile' || verb === 'recreate' || verb === 'confirm') return undefined;
   if (verb === 'adopt') return { kind: 'lift', line, by, at, until: isoTime(Date.parse(at) + adoptionTtlMs) };
   const why = reason?.trim() ?? '';
-  if (until === undefined) throw usage(`Accepting drift on line ${line} requires an end date.`);
-  if (why === '') throw usage(`Accepting drift on line ${line} requires a reason.`);
+  if (until === undefined) throw usage(line, `Accepting drift on line ${line} requires an end date.`);
+  if (why === '') throw usage(line, `Accepting drift on line ${line} requires a reason.`);
   return { kind: 'accept', line, by, at, until: parseUntil(until, Date.parse(at)), reason: why };
 }
 
@@ -44,5 +44,5 @@ export function unknownLine(line: string, lines: readonly string[]): Problem | u
   };
 }
 
-const usage = (message: string): LockkeeperError =>
-  usageError(message, 'Run `lockkeeper drift accept <line> --until <date or duration> --reason <text>`.');
+const usage = (line: string, message: string): LockkeeperError =>
+  usageError(message, { verb: 'accept', line, when: 'For example' });

@@ -1,5 +1,6 @@
 /** What a commit waits for, in plain sentences. They contain names from the policy, so escape them for display. */
 
+import type { Advice, Step } from '../../errors/advice.ts';
 import type { Progress, Successor, Turn } from '../../model/promotion/position.ts';
 import { shownTime } from '../../model/promotion/promotion.ts';
 
@@ -28,17 +29,23 @@ export function waitText(wait: Progress | Turn): string {
 }
 
 /** What somebody must do for a soak that no timer ends. Empty on an installation. */
-export function withoutTimerText(wait: Progress, next: string): string {
-  if ((wait.is !== 'soaking' && wait.is !== 'due') || wait.driver === 'installation') return '';
+export function withoutTimerAdvice(wait: Progress, next: string): Advice {
+  if ((wait.is !== 'soaking' && wait.is !== 'due') || wait.driver === 'installation') return [];
   const apply = `apply the commit to ${next}`;
-  if (wait.is === 'due' && wait.verifier !== undefined)
-    return `Unless that check is running, run \`lockkeeper run retry ${wait.verifier.slice(0, 12)}\` in a job of ${wait.in}. Then ${apply}.`;
+  if (wait.is === 'due' && wait.verifier !== undefined) return [verifierStep(wait.verifier, wait.in), `Then ${apply}.`];
   const start = `Nothing starts by itself: ${apply}${wait.is === 'soaking' ? ' after that time' : ''}.`;
-  if (!wait.hasChecks) return start;
-  return wait.driver === 'folder'
-    ? `${start} That command runs the last check first.`
-    : `${start} That command runs the last check first, unless the check needs a job of ${wait.in}.`;
+  if (!wait.hasChecks) return [start];
+  const unless = wait.driver === 'folder' ? '' : `, unless the check needs a job of ${wait.in}`;
+  return [start, `That command runs the last check first${unless}.`];
 }
+
+/** Repeats a soak's last check, which no timer does. */
+export const verifierStep = (run: string | undefined, environment: string): Step => ({
+  verb: 'retry',
+  run,
+  scope: { environment },
+  when: 'Unless that check is running',
+});
 
 /** Warns of an open release whose commit has lost its evidence. */
 export function obstacleText(obstacle: Progress): string {

@@ -11,13 +11,12 @@ import type { RollbackRequest } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { rollbackCommand } from '../../model/run/run-steps.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { quoted } from '../../text/quoted.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { listHeads, readHead } from '../ledger/head.ts';
 import type { NewRun } from '../runs/create-run.ts';
 import { recentRuns } from '../runs/latest-runs.ts';
@@ -66,7 +65,11 @@ export async function newRollback(
     throw codedError(
       'ROLLBACK_REFUSED',
       `No line has changed in ${environment} since commit ${skipped.slice(0, 7)}, so the previous release is no different.`,
-      `Code that a host deploys by itself must be rolled back at that host. If the fault came with ${skipped.slice(0, 7)}, run \`${rollbackCommand(command, target.commit, { ...namedLines(command), ...named })}\`.`,
+      'Code that a host deploys by itself must be rolled back at that host.',
+      {
+        ...rollbackStep(command, target.commit, { ...namedLines(command), ...named }),
+        when: `If the fault came with ${skipped.slice(0, 7)}`,
+      },
     );
   const { run, round, commit, plan } = target;
   const isRepeat = newest.rollback !== undefined && newest.commit === commit;
@@ -133,11 +136,13 @@ function namedLines(
 }
 
 const refusal = ({ environment, plan }: RollbackCommand, message: string): LockkeeperError =>
-  codedError(
-    'ROLLBACK_REFUSED',
-    message,
-    `Run \`lockkeeper status --history --env ${shellQuote(environment)} --plan ${shellQuote(plan.name)}\`, and name a complete release with --to.`,
-  );
+  codedError('ROLLBACK_REFUSED', message, {
+    verb: 'status',
+    flags: { history: true },
+    scope: { environment, plan: plan.name },
+    to: 'list the releases',
+    note: 'Name a complete one with --to.',
+  });
 
 /** `skipped` is the last commit that changed something, if the default target lies before it only because later ones did not. */
 async function findTarget(

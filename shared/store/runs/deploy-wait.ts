@@ -1,5 +1,6 @@
 /** Deployment waits are polled by the sweep and end at a deadline. Events only speed them up. */
 
+import type { Step } from '../../errors/advice.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -34,9 +35,9 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
   const line = awaitedLine(result);
   if (line === undefined || !awaitedFor(run, longestDeployWait, now).includes(waitKey(run, line))) return result;
   const message = `No deployment of ${run.commit.slice(0, 7)} gave the outputs of line ${line} within ${HOURS} hours. Applied changes stay in place.`;
-  const hint =
-    'Check that the provider builds this commit and that the token can read its deployments, then run `lockkeeper run retry`.';
-  return { status: 'skipped', changes: [], outputs: {}, problem: { code: 'WAIT_TIMEOUT', message, hint } };
+  const first = 'check that the provider builds this commit and that the token can read its deployments';
+  const next: Step[] = [{ verb: 'retry', run: run.id, first }];
+  return { status: 'skipped', changes: [], outputs: {}, problem: { code: 'WAIT_TIMEOUT', message, next } };
 }
 
 /** Starts polling and the deadline for a wait that an earlier version stored without them. */

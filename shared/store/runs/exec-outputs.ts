@@ -1,5 +1,5 @@
 /**
- * What a run of `lockkeeper exec` leaves in the table: a permanent log entry, and for a short time the encrypted
+ * What a run of `exec` leaves in the table: a permanent log entry, and for a short time the encrypted
  * values.
  */
 

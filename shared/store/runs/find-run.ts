@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -39,8 +40,11 @@ function runNotFound(wanted: string, runs: readonly Run[]): LockkeeperError {
     wanted.length >= 12
       ? runs.find(({ approval }) => approval.request?.digest.startsWith(wanted.toLowerCase()))
       : undefined;
-  const hint = `Run \`lockkeeper run list\` to list recorded runs. A run before the last ${maxRunsSearched} needs its whole id, which --json prints.`;
-  if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message, ...(runs.length >= maxListedRuns && { hint }) });
+  const advice = advised(`A run before the last ${maxRunsSearched} needs its whole id, which --json prints.`, {
+    verb: 'list-runs',
+    to: 'list recorded runs',
+  });
+  if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message, ...(runs.length >= maxListedRuns && advice) });
   return new LockkeeperError({
     code: 'NOT_FOUND',
     message: `${message} That is the plan digest of run ${owner.id.slice(0, 12)}.`,

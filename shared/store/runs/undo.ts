@@ -1,4 +1,4 @@
-import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
@@ -8,7 +8,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
-import { rollbackCommand } from '../../model/run/run-steps.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
 
@@ -27,17 +27,17 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
   const short = run.id.slice(0, 12);
   if (!hasEnded(run)) {
     const message = `Run ${short} cannot be undone because it has not ended (${phaseLabels[run.phase]}).`;
-    throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper run cancel ${short}\` first.` });
+    throw codedError('RUN_NOT_OVER', message, { verb: 'cancel', run: run.id, to: 'stop it first' });
   }
   const back = purposeIf(run, 'rollback');
   if (back)
-    throw usageError(
-      `Run ${short} is a rollback, which cannot be undone.`,
-      `To return to the commit that it replaced, run \`${rollbackCommand(run, back.from.commit, definedFields({ plan: back.plan }))}\`.`,
-    );
+    throw usageError(`Run ${short} is a rollback, which cannot be undone.`, {
+      ...rollbackStep(run, back.from.commit, definedFields({ plan: back.plan })),
+      to: 'return to the commit that it replaced',
+    });
   if (!appliesPlan(run.kind)) {
     const message = `Run ${short} (${run.kind === 'destroy' ? run.kind : traitsOf(run).word}) is no apply, and created nothing to undo.`;
-    throw usageError(message, 'Run `lockkeeper run list` to find the id of an apply.');
+    throw usageError(message, { verb: 'list-runs', to: 'find the id of an apply' });
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;

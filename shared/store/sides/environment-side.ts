@@ -1,13 +1,13 @@
 /** Which role may act on an environment (P16). An environment stays with the side that has its ledger. */
 
-import { codedError, type LockkeeperError, type Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { adviceOf, codedError, type LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { absent } from '../../ports/condition.ts';
 import type { Key, Table } from '../../ports/table.ts';
 import { freezeKey, type ScopeAddress } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { listHeads } from '../ledger/head.ts';
 
 export interface EnvironmentUse {
@@ -75,17 +75,27 @@ export const ledgerIsWithPreviews = (environment: string): LockkeeperError =>
   codedError(
     'STATE_ROLE',
     `${environment} is protected now, but the preview role has its ledger, which a pull request could have edited.`,
-    `With the preview role, run \`lockkeeper resource forget --all --env ${shellQuote(environment)}\` for each branch and plan that was released there. ` +
-      'That keeps the resources, and the production role then adopts them. ' +
-      'To ignore that ledger instead, an administrator can run `lockkeeper state init --force`.',
+    {
+      verb: 'forget-all',
+      scope: { environment },
+      when: 'With the preview role',
+      how: 'for each branch and plan that was released there',
+      note: 'That keeps the resources, and the production role then adopts them.',
+    },
+    { verb: 'state-init', flags: { force: true }, to: 'ignore that ledger instead', how: 'as the administrator' },
   );
 
 const ledgerIsWithProduction = (environment: string): LockkeeperError =>
   codedError(
     'STATE_ROLE',
     `${environment} was protected, so the production role has its ledger.`,
-    'Go on with the production role. To give the environment to the preview role, destroy or forget its resources, ' +
-      'then run `lockkeeper state init` as the administrator.',
+    'Go on with the production role.',
+    {
+      verb: 'state-init',
+      to: 'give the environment to the preview role',
+      first: 'destroy or forget its resources',
+      how: 'as the administrator',
+    },
   );
 
 /**
@@ -117,9 +127,10 @@ export async function upstreamRefusal(
   return {
     code: 'STATE_ROLE',
     message: `${environment} takes only commits that have passed ${upstream}, whose state belongs to the other database role.`,
-    hint:
-      isProtected && table.otherSide?.side === 'preview'
-        ? `${refusal.message} ${refusal.problem.hint}`
-        : `In lockkeeper.yaml, set \`protected: true\` for ${unprotected}, or remove \`after\` from ${environment}.`,
+    ...(isProtected && table.otherSide?.side === 'preview'
+      ? advised(refusal.message, ...adviceOf(refusal.problem))
+      : {
+          hint: `In lockkeeper.yaml, set \`protected: true\` for ${unprotected}, or remove \`after\` from ${environment}.`,
+        }),
   };
 }

@@ -1,3 +1,4 @@
+import type { Step } from '../../errors/advice.ts';
 import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
 import { type ObjectStorePorts, storeUserReadableObject } from '../../iac/jobs/stored-object.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
@@ -9,11 +10,14 @@ import { runPartition, unsavedStateKey, unsavedStatePrefix } from '../../table/k
 import { type Writer, write } from '../../table/write.ts';
 import { logEvent, runTtl } from '../runs/run-log.ts';
 
-export const unsavedStateCommand = (run: string, line: string): string =>
-  `\`lockkeeper state unsaved ${run.slice(0, 12)} ${line} --output errored.tfstate\``;
-
-export const unsavedStateAdvice = (run: string, line: string): string =>
-  `Before you apply again, retrieve the state and push it to the backend: ${unsavedStateCommand(run, line)}.`;
+export const unsavedStateStep = (run: string, line: string): Step => ({
+  verb: 'unsaved',
+  run,
+  line,
+  flags: { output: 'errored.tfstate' },
+  to: 'retrieve the state',
+  note: 'Push it to the backend before you apply again.',
+});
 
 /**
  * Copies a state that the tool could not save out of the job's short-lived outcome. Idempotent; call it before recording the job as ended.
@@ -35,7 +39,9 @@ export async function storeUnsavedState(
     ports.ids.fresh(),
     Buffer.from(packed, 'base64'),
   );
-  await logEvent(ports, { id: run, round }, 'state not saved', { detail: unsavedStateAdvice(run, line) });
+  await logEvent(ports, { id: run, round }, 'state not saved', {
+    detail: `Lockkeeper kept an encrypted copy of the state of line ${line}.`,
+  });
   await write(ports, key, { put: { format: 1, sealed, started, ttl: runTtl(ports.clock.now()) } }, absent);
 }
 

@@ -1,3 +1,4 @@
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasApplied } from '../../lifecycle/finish/close-early.ts';
 import { isWrite } from '../../model/approval/effect.ts';
@@ -34,6 +35,6 @@ export async function whyNothingGoesBack(
   return {
     code: 'ROLLBACK_REFUSED',
     message: `Nothing goes back: everything that differs from commit ${run.commit.slice(0, 7)} stays.`,
-    hint: remedies.join(' '),
+    ...advised(...remedies, { verb: 'status', flags: { history: true }, to: 'list the releases' }),
   };
 }

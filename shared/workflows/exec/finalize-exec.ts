@@ -67,10 +67,14 @@ function textOf(reference: string, value: Value, lines: readonly RunLine[]): str
     throw codedError(
       'OUTPUT_UNAVAILABLE',
       `${reference} is returned only on creation, and Lockkeeper has no copy for this scope.`,
-      `To delete the resource and create it again, run \`lockkeeper resource recreate ${id}\`.`,
+      { verb: 'recreate', line: id, to: 'delete the resource and create it again' },
     );
   if (isCurrent)
     throw codedError('OUTPUT_UNAVAILABLE', `${reference} has no value yet.`, 'Try again after the deployment.');
   const message = `${reference} has no current value: line ${id} has changes that are not applied.`;
-  throw codedError('OUTPUT_UNAVAILABLE', message, 'Run `lockkeeper apply` first, or select another scope with --pr.');
+  throw codedError('OUTPUT_UNAVAILABLE', message, {
+    verb: 'apply',
+    to: 'apply them first',
+    note: 'To select another scope instead, add --pr.',
+  });
 }

@@ -14,7 +14,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 
-/** `lockkeeper exec` reads outputs by planning only the lines that it names, and those that they depend on. */
+/** `exec` reads outputs by planning only the lines that it names, and those that they depend on. */
 export async function prepareExec(ports: Ports, run: Run, { variables }: ExecRequest): Promise<void> {
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return;

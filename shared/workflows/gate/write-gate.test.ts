@@ -211,7 +211,7 @@ test('undos of one release share a hold, even if the first takes nothing back', 
   const plain = await undoRun(harness.world(), release);
   await chain.settle();
   expect([(await harness.run(plain)).progress.warnings, await statesOf(chain)]).toMatchObject([
-    [{ code: 'ENV_HELD', hint: expect.stringContaining('--restore') }],
+    [{ code: 'ENV_HELD', next: [{ verb: 'undo', run: release.id, flags: { restore: true } }] }],
     ['undo active'],
   ]);
   const restore = await undoRun(harness.world(), release, { restore: true });

@@ -1,3 +1,4 @@
+import { type Advice, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { advanceStage } from '../../lifecycle/promotion/advance.ts';
 import type { AfterPolicy } from '../../model/config/policy.ts';
@@ -12,7 +13,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { progressOf } from '../../store/promotion/position.ts';
 import { readStage, type Stage, updateStage } from '../../store/promotion/stage.ts';
-import { waitText } from '../../store/promotion/waiting.ts';
+import { verifierStep, waitText } from '../../store/promotion/waiting.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';
 import { scopePath } from '../../table/keys.ts';
 
@@ -21,9 +22,6 @@ type Finding =
   | { readonly is: 'soaked'; readonly evidence: Evidence; readonly isNewest: boolean }
   | { readonly is: 'verifying' }
   | { readonly is: 'missing'; readonly problem: Problem };
-
-export const hotfixHint: string =
-  'To release it now, an approver can run `lockkeeper run hotfix <run> --reason "why"`.';
 
 /**
  * Looks for proof that the run's commit and plan file soaked upstream, as the policy asks now. Only reads.
@@ -35,12 +33,12 @@ export function findEvidence(run: Run, after: AfterPolicy, hash: string, upstrea
   // mutation-point: promotion.current-policy
   if (evidence?.planHash === hash && covers(evidence, after))
     return { is: 'soaked', evidence, isNewest: evidence === upstream.soaked.at(-1) };
-  const [why, next] = explain(run, after.environment, upstream, evidence && evidence.planHash === hash);
+  const [why, ...next] = explain(run, after.environment, upstream, evidence && evidence.planHash === hash);
   const message = `${why} ${run.environment} takes only commits that have passed ${after.environment}.`;
-  const hint = [next, ...(instead && !evidence ? [instead] : []), hotfixHint].join(' ');
+  const advice = advised(...next, !evidence && instead);
   const isStopped = upstream.candidate?.commit === run.commit && upstream.candidate.stop !== undefined;
   const details = { upstream: after.environment, ...(isStopped && { stopped: true }) };
-  return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint, details } };
+  return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, ...advice, details } };
 }
 
 /** How to apply the newest soaked commit instead, unless the environment has a later one, such as a hotfix. */
@@ -78,30 +76,33 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
 }
 
 /** The command has already run or awaited the check if it could. It lacks the upstream's credentials (P15). */
-function awaitsItsRunner({ commit }: Run, upstream: string, { candidate }: Stage): Finding {
+function awaitsItsRunner({ id, commit }: Run, upstream: string, { candidate }: Stage): Finding {
   const message = `Commit ${commit.slice(0, 7)} has soaked in ${upstream}, and its last check has yet to finish there.`;
-  const command = `lockkeeper run retry ${candidate?.verifier?.slice(0, 12)}`;
-  const hint = `Unless that check is running, run \`${command}\` in a job of ${upstream}. Then apply again.`;
-  return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint } };
+  const next: Step[] = [verifierStep(candidate?.verifier, upstream), { verb: 'retry', run: id, when: 'After that' }];
+  return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, next } };
 }
 
 /** What is missing, and what to do about it. @param isSamePlan set if the commit did soak. */
-function explain(run: Run, upstream: string, stage: Stage, isSamePlan?: boolean): [string, string] {
+function explain(run: Run, upstream: string, stage: Stage, isSamePlan?: boolean): [string, ...Advice] {
   const { candidate } = stage;
   const subject = `Commit ${run.commit.slice(0, 7)}`;
-  const later = isDashboardRun(run)
+  const later: string | Step = isDashboardRun(run)
     ? 'Select the checkbox again once it has passed.'
     : run.request.intent === 'follow'
       ? 'A release starts by itself once this commit, or a newer one, has passed.'
-      : 'Apply it again once it has passed.';
+      : { verb: 'retry', run: run.id, when: 'Once it has passed' };
   if (candidate?.commit === run.commit && candidate.state !== 'soaked') {
     const progress = progressOf(candidate, stage, Date.parse(run.request.startedAt));
     if (progress.is !== 'stopped') return [waitText(progress), later];
-    const command = `lockkeeper run retry ${progress.run.slice(0, 12)}`;
-    const where = stage.driver === 'runners' ? ` in a job of ${upstream}` : '';
-    return [waitText(progress), `Merge a fix or, while no newer commit is in ${upstream}, run \`${command}\`${where}.`];
+    const when = `While no newer commit is in ${upstream}`;
+    return [
+      waitText(progress),
+      'Merge a fix.',
+      { verb: 'retry', run: progress.run, scope: { environment: upstream }, when, to: 'try this one again' },
+    ];
   }
-  const apply = `Run \`lockkeeper apply --env ${upstream} --branch ${run.repository.defaultBranch}\` first.`;
+  const scope = { environment: upstream, branch: run.repository.defaultBranch };
+  const apply: Step = { verb: 'apply', scope, to: `release it to ${upstream} first` };
   const next = run.request.intent === 'follow' ? later : apply;
   if (isSamePlan === false) return [`${subject} passed ${upstream} with a different plan file.`, next];
   return [waitText({ is: isSamePlan ? 'outdated' : 'absent', commit: run.commit, in: upstream }), next];

@@ -1,25 +1,23 @@
 /** The promotion gate (P14). An apply passes it before it plans, and again under the lease. */
 
 import { findHotfix } from '../../approvals/find-hotfix.ts';
-import type { Problem } from '../../errors/error.ts';
+import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/promotion.ts';
-import { modeTraits } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { channelsOf, environmentPolicy, isProtected } from '../../policy/policy.ts';
 import { isInChain, isPushed, soakIn, waitingFor } from '../../policy/promotion.ts';
-import { howToHotfix } from '../../render/text/hotfix-advice.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readStage } from '../../store/promotion/stage.ts';
 import { mayTrailTip } from '../../store/repositories/branch-order.ts';
 import { freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { upstreamRefusal } from '../../store/sides/environment-side.ts';
-import { awaitEvidence, findEvidence, hotfixHint, isReleasedHere } from './evidence.ts';
+import { awaitEvidence, findEvidence, isReleasedHere } from './evidence.ts';
 import { findConcerns } from './find-concerns.ts';
 import { checkOrder, isCurrentCommit, type Refusal, superseded, takeTurn, takeTurnNow } from './take-turn.ts';
 import { verifyProblems } from './verify-lines.ts';
@@ -45,7 +43,7 @@ export async function passPromotionGate<R extends Run>(
       run,
       verdict.status,
       verdict.problem.message,
-      withAllowedHotfix(ports, run, loaded, verdict.problem),
+      withHotfixStep(run, loaded, verdict.problem),
     ));
   if (!run.settings.promotion && !isInChain(loaded.policy, run.environment) && !verdict.from) return run;
   if (run.scope !== mainScope && !verdict.from) return run;
@@ -55,15 +53,16 @@ export async function passPromotionGate<R extends Run>(
   return { ...run, ...(await saveRunOrRetry<Run>(ports, run, { settings: { promotion } })) };
 }
 
-/** The usual advice names the CLI, which `approval_channels` may exclude. Local runs have no channels. */
-function withAllowedHotfix({ mode }: Ports, run: Run, { policy }: LoadedPlan, problem: Problem): Problem {
-  const channels = channelsOf(policy, [run.environment]);
-  if (!modeTraits[mode].receivesEvents || !channels || !problem.hint) return problem;
-  const how = howToHotfix(channels, run.id);
-  return {
-    ...problem,
-    hint: problem.hint.replace(hotfixHint, how ? `To release it now, an approver can ${how}.` : '').trim(),
-  };
+/** A hotfix ends every wait for promotion. */
+function withHotfixStep({ id, environment }: Run, { policy }: LoadedPlan, problem: Problem): Problem {
+  if (problem.code !== 'PROMOTION_PENDING') return problem;
+  const through = channelsOf(policy, [environment]);
+  return withAdvice(problem, ...ownAdviceOf(problem), {
+    verb: 'hotfix',
+    run: id,
+    through,
+    to: 'skip the promotion order',
+  });
 }
 
 const isWhole = (run: Run): boolean => run.scope === mainScope && !traitsOf(run).isPartial;
@@ -132,7 +131,7 @@ async function checkUpstreams(
 const foreignWrite = (environment: string, upstream: string): Problem => ({
   code: 'PROMOTION_PENDING',
   message: `A line of this plan writes to ${environment}, which takes only commits that have passed ${upstream}.`,
-  hint: `Limit that line with \`environments: [${environment}]\`. ${hotfixHint}`,
+  hint: `Limit that line with \`environments: [${environment}]\`.`,
 });
 
 /** Decides whether the commit is the one that the environment should have now (P6), and whether it is its turn. */

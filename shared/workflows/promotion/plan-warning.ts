@@ -1,4 +1,4 @@
-import type { Problem } from '../../errors/error.ts';
+import { type Problem, withAdvice } from '../../errors/error.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
@@ -19,5 +19,5 @@ export async function promotionWarnings(ports: Ports, run: Run, { policy, hash }
   if (candidate?.commit === run.commit && isHeld(candidate) && nextStepAt(candidate) <= ports.clock.now()) return [];
   const finding = findEvidence(run, after, hash, upstream);
   if (finding.is !== 'missing' || (await isReleasedHere(ports, run, hash))) return [];
-  return [{ ...finding.problem, hint: 'An apply is refused until then.' }];
+  return [withAdvice(finding.problem, 'An apply is refused until then.')];
 }

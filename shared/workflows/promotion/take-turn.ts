@@ -16,7 +16,6 @@ import { waitText } from '../../store/promotion/waiting.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { hotfixHint } from './evidence.ts';
 
 /** How a run ends that the gate does not let in. */
 export interface Refusal {
@@ -59,7 +58,7 @@ function admission({ clock }: Ports, { id, commit }: Run, { admitted, deferred }
 
 async function findObstacle(ports: Ports, run: Run, stage: Stage, tip: string): Promise<Refusal | undefined> {
   const { candidate, admitted } = stage;
-  const hint = `${run.environment} then takes the newest commit by itself. ${hotfixHint}`;
+  const hint = `${run.environment} then takes the newest commit by itself.`;
   const wait = (why: string): Refusal => ({
     status: 'skipped',
     problem: { code: 'PROMOTION_PENDING', message: `Commit ${run.commit.slice(0, 7)} has to wait. ${why}`, hint },

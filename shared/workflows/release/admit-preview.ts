@@ -111,7 +111,7 @@ async function admitUnderLease(
   if (decision === 'obsolete' && known) await forgetPreview(ports, known);
   if (typeof decision === 'string') return endUnchanged(ports, initial);
   const { preview } = decision;
-  // `lockkeeper env clean-up` has the default branch's checkout and credentials, so it never loads a pull request's plan.
+  // The `clean-up` command has the default branch's checkout and credentials, so it never loads a pull request's plan.
   const onlyRemoves = modeOf(ports).readsCheckout && hasPurpose(initial, 'preview-check');
   if (onlyRemoves && !isWithheld(preview)) return endUnchanged(ports, initial);
   // A pull request that touches none of the paths has not changed the plan file either.

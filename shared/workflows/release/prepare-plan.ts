@@ -1,5 +1,6 @@
 import { holdsOfRun } from '../../approvals/gate/holds-of-run.ts';
-import type { Problem } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { type Problem, withAdvice } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { checkCommitAge } from '../../lifecycle/prepare/check-commit.ts';
@@ -16,7 +17,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { windowsOf } from '../../policy/windows.ts';
-import { unholdCommand } from '../../render/text/hold-commands.ts';
+import { voteAdvice } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -71,17 +72,20 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
   });
 }
 
-const freezeWarning = (freeze: Freeze): Problem => ({
-  ...frozenProblem(freeze),
-  ...(freeze.window?.opens && { hint: 'An apply that starts before then waits for the window.' }),
-});
+const freezeWarning = (freeze: Freeze): Problem =>
+  freeze.window?.opens
+    ? withAdvice(frozenProblem(freeze), 'An apply that starts before then waits for the window.')
+    : frozenProblem(freeze);
 
 const maxHoldWarnings = 3;
 
 const holdWarning = (hold: Hold, { policy }: LoadedPlan): Problem => ({
   code: 'ENV_HELD',
   message: holdText(hold),
-  hint: `An apply needs a new approval, whatever the rules allow. To vote to lift the hold, run \`${unholdCommand(hold, policy)}\`.`,
+  ...advised(
+    'An apply needs a new approval, whatever the rules allow.',
+    ...voteAdvice(policy, hold, 'vote to lift the hold'),
+  ),
 });
 
 async function staleWarnings(ports: Ports, run: Run): Promise<Problem[]> {

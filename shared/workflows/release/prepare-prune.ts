@@ -2,6 +2,7 @@ import { holdUndone } from '../../approvals/gate/automatic-holds.ts';
 import { whyPruneWaits } from '../../approvals/gate/rollback-holds.ts';
 import { removalGate } from '../../approvals/removal-gate.ts';
 import { leftByUndo } from '../../engine/restore/report.ts';
+import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
@@ -25,7 +26,6 @@ import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
 import { listed, quoted } from '../../text/quoted.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { passWriteGate } from '../gate/write-gate.ts';
 import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './prepare-removal.ts';
@@ -131,7 +131,7 @@ function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   return {
     code: 'USAGE',
     message: `Line ${quoted(line)} has no resources. ${where}`,
-    hint: 'Run `lockkeeper show` to list managed resources.',
+    next: [{ verb: 'list-resources', to: 'list managed resources' }],
   };
 }
 
@@ -145,13 +145,18 @@ function noOrphans(
   const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
   const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
-    return { code: 'USAGE', message, hint: 'Run `lockkeeper resource prune` to list orphans.' };
+    return { code: 'USAGE', message, next: [{ verb: 'list-orphans', to: 'list orphans' }] };
   if (live) {
     const hint = `${environment} is rolled back to ${live.commit.slice(0, 7)}, and the line is in use. Release the fix first.`;
     return { code: 'USAGE', message, hint };
   }
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const next = `lockkeeper resource ${request.purpose.name === 'forget' ? 'forget --orphans' : 'prune'} ${shellQuote(line)}`;
-  const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`${next}\`.`;
-  return { code: 'USAGE', message, hint };
+  const again: Step =
+    request.purpose.name === 'forget' ? { verb: 'forget', line, flags: { orphans: true } } : { verb: 'prune', line };
+  const advice = advised(
+    'A resource becomes an orphan once it has left the plan file and an apply has completed.',
+    { verb: 'apply', first: 'remove it from the plan file' },
+    { ...again, when: 'After that' },
+  );
+  return { code: 'USAGE', message, ...advice };
 }

@@ -6,6 +6,7 @@ import { commitOf, planPath, repository, scopeOf } from '../../../test/support/h
 import { chainPolicy, createChain, decide } from '../../../test/support/harness/promotion.ts';
 import { createRollbacks, policyFor, requestRollback, setting } from '../../../test/support/harness/rollbacks.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
+import { hintOf } from '../../advice/problem.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { policyOf } from '../../policy/policy.ts';
 import { renderComment } from '../../render/github/comment.ts';
@@ -41,8 +42,8 @@ describe('the target', () => {
     const { release, ask } = await released(2);
     await release('readme', [setting('price', 2)]);
 
-    const hint = expect.stringContaining(`--to ${commitOf('1').slice(0, 7)}`);
-    await expect(ask()).rejects.toMatchObject({ problem: { code: 'ROLLBACK_REFUSED', hint } });
+    const next = [{ verb: 'rollback', flags: { to: commitOf('1').slice(0, 7) } }];
+    await expect(ask()).rejects.toMatchObject({ problem: { code: 'ROLLBACK_REFUSED', next } });
   });
 
   test('can be the commit that a rollback replaced', async () => {
@@ -240,9 +241,9 @@ describe('afterwards', () => {
 
     const { status, problem } = await harness.report((await command('1', {})).id);
 
-    expect([status, problem?.hint]).toEqual([
+    expect([status, problem && hintOf(problem)]).toEqual([
       'stale',
-      expect.stringContaining('lockkeeper rollback --env staging --plan main --to'),
+      expect.stringContaining(`lockkeeper rollback --to ${commitOf('1').slice(0, 7)} --env staging --plan main`),
     ]);
   });
 
@@ -279,6 +280,6 @@ describe('afterwards', () => {
 test('an undo of a rollback is refused, and names the rollback to the commit that it replaced', async () => {
   const { rollBack, harness } = await released(2);
   const rollback = await harness.run((await rollBack()).run);
-  const hint = expect.stringContaining(`--to ${commitOf('2').slice(0, 7)}`);
-  expect(() => buildUndoRun(rollback)).toThrow(expect.objectContaining({ problem: expect.objectContaining({ hint }) }));
+  const next = [expect.objectContaining({ verb: 'rollback', flags: { to: commitOf('2').slice(0, 7) } })];
+  expect(() => buildUndoRun(rollback)).toThrow(expect.objectContaining({ problem: expect.objectContaining({ next }) }));
 });

@@ -3,8 +3,15 @@ import { commandLine } from '../../../test/support/harness/commands.ts';
 import { commitOf, scopeOf } from '../../../test/support/harness/harness.ts';
 import { type Asked, createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
-import { rollbackTexts } from '../../render/text/rollback-text.ts';
+import { hintOf } from '../../advice/problem.ts';
+import { anyReader } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import { rollbackAdvice } from '../../render/text/rollback-text.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
+
+const rollbackTexts = (report: RunReport): string[] =>
+  rollbackAdvice(report).map((advice) => say(anyReader, ...advice));
 
 describe.each(['production', 'staging'])('a rollback of %s', (environment) => {
   test('takes values back, keeps what was added, and runs no migration', async () => {
@@ -166,7 +173,7 @@ test('an interrupted deploy script runs again from the earlier commit, once it i
   const { lines } = await rollBack();
   const { status } = await rollBack({ include: ['deploy'] });
 
-  expect(lines[0]?.problem?.hint).toContain('--include deploy` to run it again');
+  expect(lines[0]?.problem && hintOf(lines[0].problem)).toMatch(/To run it again, run `[^`]* --include deploy /);
   expect([status, commands.ran().slice(2)]).toEqual(['complete', ['./deploy V=1', './deploy V=1']]);
 });
 
@@ -197,7 +204,7 @@ test('a renamed line stays if the newer commit says so, and its new id is not si
   const { problem } = await rollBack({ exclude: ['orders'] });
   await rollBack();
 
-  expect(problem?.hint).toContain('Name `db` instead');
+  expect(problem && hintOf(problem)).toContain('Name `db` instead');
   expect(harness.provider.names()).toEqual(['engine=16', 'price=1']);
 });
 
@@ -335,8 +342,8 @@ test('a hand edit stops the rollback, whose advice does not apply the latest com
   const { lines } = await rollBack();
   await rollBack({ options: { busy: 'wait', reconcile: true } });
 
-  expect(lines[0]?.problem?.hint).toContain(
-    `rollback --env production --to ${commitOf('one').slice(0, 7)} --reconcile`,
+  expect(lines[0]?.problem && hintOf(lines[0].problem)).toContain(
+    `rollback --to ${commitOf('one').slice(0, 7)} --reconcile --env production`,
   );
   expect(harness.provider.names()).toEqual(['price=1']);
 });
