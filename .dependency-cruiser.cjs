@@ -34,7 +34,7 @@ const layers = {
   'shared/platform': '. aws checkout',
   'shared/platform/postgres': '.',
   'shared/policy': 'schema . guards',
-  'shared/render': 'text',
+  'shared/render': 'text view',
   'shared/reporting': 'report status publish dashboard drift',
   'shared/store':
     'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans promotion sides moves',

@@ -33,13 +33,16 @@ export type InputOf<Name extends CommandName> = Target &
 export async function execute<Name extends CommandName>(
   name: Name,
   typed: InputOf<Name>,
-  given: Context,
+  given: Omit<Context, 'reader'>,
 ): Promise<CommandResult> {
   const onlyReads = isReadingCommand(name, typed as Partial<Invocation>);
   const { access = 'write', selectors, load }: CommandSpec = commandTable[name];
   registerStateSecrets(given);
   const declared = selectorsFor(selectors, typed as Partial<Invocation>);
-  const located = await findLedger(name, declared, typed as Target & Partial<Invocation>, given);
+  const located = await findLedger(name, declared, typed as Target & Partial<Invocation>, {
+    ...given,
+    reader: readerOf(typed),
+  });
   const { cwd, stateDir, input: flags, notes = [] } = located;
   for (const note of notes) given.reporter.note(note);
   const shared = await withSharing(flags, { ...given, cwd });

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { problemSentences } from '../../shared/advice/problem.ts';
-import { anyReader } from '../../shared/advice/reader.ts';
 import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
@@ -69,7 +68,6 @@ async function type(cwd: string, args: readonly string[]): Promise<Typed> {
       cwd,
       environment: {},
       reporter: { note: () => undefined, progress: { show: () => undefined, clear: () => undefined } },
-      reader: anyReader,
       redactor: createRedactor(),
       signal: new AbortController().signal,
       log: () => undefined,

@@ -16,7 +16,7 @@ export type Offer =
   | ({ readonly as: 'comment' } & Comment)
   | { readonly as: 'form'; readonly command: string; readonly environment: string; readonly form: string }
   | { readonly as: 'button'; readonly label: string; readonly place: ButtonPlace }
-  | { readonly as: 'checkbox' }
+  | { readonly as: 'checkbox'; readonly again?: true }
   /** There is no run to retry, so the reader repeats what they did. */
   | { readonly as: 'repeat' }
   | { readonly as: 'unavailable'; readonly why: string };
@@ -56,12 +56,16 @@ const asButton =
   (place: ButtonPlace): Speller =>
   (step, reader) => {
     const label = buttons[place][step.verb];
-    // An installation may have no Slack, so others are sent there only if the policy names it.
-    const exists = place !== 'slack' || reader.channel === 'slack' || step.through !== undefined;
+    // An installation may have no Slack, so others are sent there only if the policy names it. Slack shows no merge preview.
+    const exists =
+      place !== 'slack' || reader.channel === 'slack' || (step.through !== undefined && !reader.isMergePreview);
     return label && exists && modeOf(reader).receivesEvents && allows(step, reader, place)
       ? { as: 'button', label, place }
       : undefined;
   };
+
+const asCheckbox: Speller = (step, reader) =>
+  step.verb === 'approve' && reader.isOnDashboard && allows(step, reader, 'dashboard') ? { as: 'checkbox' } : undefined;
 
 const asForm: Speller = (step, reader) => {
   const { inJob }: VerbRow = verbs[step.verb];
@@ -70,7 +74,8 @@ const asForm: Speller = (step, reader) => {
     return {
       as: 'command',
       command,
-      where: 'in a clone that has the state’s secret', why: `No job runs it, because ${inJob.refused}.`,
+      where: 'in a clone that has the state’s secret',
+      why: `No job runs it, because ${inJob.refused}.`,
     };
   const environment = scopeOf(step, reader).environment ?? 'preview';
   const form = inJob && reader.form?.(environment);
@@ -81,21 +86,21 @@ const [onCheck, inSlack, inConsole] = [asButton('check'), asButton('slack'), asB
 
 /** Each channel's ways, best first. */
 const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
-  terminal: [asCommand, inConsole, asComment, inSlack, onCheck],
+  terminal: [asCommand, inConsole, asComment, inSlack, onCheck, asCheckbox],
   job: [asForm, asCommand],
-  comment: [asComment, onCheck, inConsole, asCommand, inSlack],
-  check: [onCheck, asComment, inConsole, asCommand, inSlack],
-  slack: [inSlack, inConsole, asComment, asCommand, onCheck],
-  dashboard: [inConsole, asComment, asCommand, inSlack, onCheck],
-  console: [inConsole, asComment, asCommand, inSlack, onCheck],
-  notification: [inConsole, asComment, asCommand, inSlack, onCheck],
+  comment: [asComment, onCheck, inConsole, asCommand, inSlack, asCheckbox],
+  check: [onCheck, asComment, inConsole, asCommand, inSlack, asCheckbox],
+  slack: [inSlack, inConsole, asComment, asCommand, onCheck, asCheckbox],
+  dashboard: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
+  console: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
+  notification: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
 };
 
 /** The best way to take a step from the reader's channel, and then any other that they may need. Empty for a verb of a newer version. */
 export function offersFor(step: Step, reader: Reader): readonly Offer[] {
   if (!Object.hasOwn(verbs, step.verb)) return [];
   if (step.verb === 'retry' && (step.run ?? reader.run) === reader.run) {
-    if (reader.isDashboardRun) return [{ as: 'checkbox' }];
+    if (reader.isDashboardRun) return [{ as: 'checkbox', again: true }];
     if (reader.run === undefined) return [{ as: 'repeat' }];
   }
   const offers = spellers[reader.channel].flatMap((speller) => speller(step, reader) ?? []);

@@ -22,6 +22,9 @@ export interface Topic extends StepScope, Omit<Subject, 'name'> {
   readonly takesLineComments?: boolean | undefined;
   /** A dashboard checkbox started the run, and only that starts it again. */
   readonly isDashboardRun?: boolean | undefined;
+  readonly isMergePreview?: boolean | undefined;
+  /** The dashboard has a checkbox that approves the run's request. */
+  readonly isOnDashboard?: boolean | undefined;
   /** The command that the reader ran, by name. */
   readonly command?: string | undefined;
 }

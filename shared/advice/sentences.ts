@@ -70,7 +70,7 @@ export function phraseOf(offer: Offer, reader: Reader): string {
     case 'button':
       return `press ${offer.label} ${buttonPlaces[offer.place]}`;
     case 'checkbox':
-      return 'select the dashboard checkbox again';
+      return offer.again ? 'select the dashboard checkbox again' : 'select its checkbox in the dashboard issue';
     case 'repeat':
       return 'repeat the command';
     case 'unavailable':

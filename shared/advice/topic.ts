@@ -56,5 +56,6 @@ export function topicOfReport(report: RunReport, plans?: Plans): Topic {
     digest: approvalRequest?.digest,
     takesLineComments: takesLineComments(report),
     isDashboardRun: report.dashboardRequest !== undefined,
+    isMergePreview: report.review !== undefined,
   };
 }

@@ -1,3 +1,4 @@
+import { renderCheck } from '../render/github/check.ts';
 import { describe, expect, it } from 'vitest';
 import {
   answer,
@@ -12,10 +13,8 @@ import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
-import { approvalSection } from '../render/github/approval-sections.ts';
 import { checkActions } from '../render/github/check-actions.ts';
 import { buttonIds, openCard } from '../render/slack/card.ts';
-import { readIn } from '../render/text/shown-report.ts';
 import { approvalRequestTag } from '../store/approvals/approval-request.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 import { authorizeRequester } from './authorize-requester.ts';
@@ -139,9 +138,9 @@ describe('approval_channels', () => {
         openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }),
       ),
     ).not.toContain(buttonIds.approve);
-    const text = approvalSection(readIn('check', report), 'check').items.join('\n');
+    const text = renderCheck(report).summary;
     expect(text).toContain('/lockkeeper approve');
-    expect(text).not.toMatch(/--installation|\*\*Approve\*\*/);
+    expect(text).not.toMatch(/--installation|press Approve/);
     const refusal = await authorizeRequester(
       harness.world(),
       policyFrom(policyText(limit)),

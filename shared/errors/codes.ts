@@ -20,10 +20,10 @@ const note = (when: string, ...advice: Advice): CodeEntry => ({ exit: 0, consequ
 
 export const codes = {
   PLAN_PARSE: refused('the plan file is not valid YAML', { verb: 'validate', first: 'fix the syntax error' }),
-  PLAN_INVALID: refused(
-    'the plan file does not match the plan format',
-    'Fix the plan file.', { verb: 'validate', to: 'list all errors' },
-  ),
+  PLAN_INVALID: refused('the plan file does not match the plan format', 'Fix the plan file.', {
+    verb: 'validate',
+    to: 'list all errors',
+  }),
   PLAN_DOUBTFUL: note(
     'a setting in the plan file is probably a mistake',
     'Correct the setting. If it is an intended environment name, add it to `environments`.',
@@ -40,10 +40,10 @@ export const codes = {
     'the scope or branch name is not valid in a host name',
     'The slug is a valid DNS label on every branch.',
   ),
-  PLAN_MISSING: refused(
-    'the plan file was not found',
-    'Select the plan file with --plan.', { verb: 'init', to: 'create one' },
-  ),
+  PLAN_MISSING: refused('the plan file was not found', 'Select the plan file with --plan.', {
+    verb: 'init',
+    to: 'create one',
+  }),
   PLAN_TOO_LARGE: refused(
     'the plan file is larger than 4 MiB, or its aliases expand too far',
     'Split the plan, or replace the aliases with their values.',
@@ -71,20 +71,25 @@ export const codes = {
   ),
   ENV_NOT_APPROVED: refused(
     'the run changes a protected environment and needs approval',
-    'Review the plan.', { verb: 'approve', to: 'apply it' }, { verb: 'reject', to: 'end the run' },
+    'Review the plan.',
+    { verb: 'approve', to: 'apply it' },
+    { verb: 'reject', to: 'end the run' },
   ),
   ENV_HELD: refused(
     'the environment is held, so an apply needs a new approval. It is a warning, except for `resource prune` after a rollback',
-    'Apply and have the plan approved.', { verb: 'unhold', to: 'vote for lifting the hold' },
+    'Apply and have the plan approved.',
+    { verb: 'unhold', to: 'vote for lifting the hold' },
   ),
   FROZEN: refused(
     'the environment is frozen or outside its release window, so new applies are blocked',
-    'Wait until it ends.', { verb: 'unfreeze', to: 'end a freeze early' }, { verb: 'retry', when: 'If the run has ended' },
+    'Wait until it ends.',
+    { verb: 'unfreeze', to: 'end a freeze early' },
+    { verb: 'retry', when: 'If the run has ended' },
   ),
-  PROMOTION_PENDING: refused(
-    'the commit has not passed the upstream environment, or another commit has its turn',
-    { verb: 'status', to: 'see what the environment waits for' },
-  ),
+  PROMOTION_PENDING: refused('the commit has not passed the upstream environment, or another commit has its turn', {
+    verb: 'status',
+    to: 'see what the environment waits for',
+  }),
   CHECKS_FAILED: run('a check in `wait_for` did not succeed on the commit', 'Re-run the check, or push a fix.'),
   CHECKS_TIMEOUT: run(
     'a check in `wait_for` did not start or finish in time',
@@ -110,13 +115,14 @@ export const codes = {
   },
   NOT_APPLIED: run(
     'a line ended without making its approved changes or finding them already made',
-    'Apply again, and report this if it happens again.', { verb: 'plan', to: 'see what is left' },
+    'Apply again, and report this if it happens again.',
+    { verb: 'plan', to: 'see what is left' },
   ),
   NOTHING_TO_ABSORB: run('the line has no drift to absorb', 'No action needed. The live state matches the last apply.'),
-  CANNOT_ABSORB: run(
-    'the drift cannot be written to the plan file',
-    'Edit the plan file manually.', { verb: 'reconcile', to: 'revert the drift instead' },
-  ),
+  CANNOT_ABSORB: run('the drift cannot be written to the plan file', 'Edit the plan file manually.', {
+    verb: 'reconcile',
+    to: 'revert the drift instead',
+  }),
   TICK_STALE: note(
     'the dashboard checkbox refers to changes that are out of date',
     'These changes were not applied. Review the updated row and select its checkbox again.',
@@ -131,32 +137,33 @@ export const codes = {
   ),
   ALREADY_DECIDED: refused(
     'the user has already approved or rejected this plan',
-    'The earlier decision still applies.', { verb: 'log', to: 'see the result' },
+    'The earlier decision still applies.',
+    { verb: 'log', to: 'see the result' },
   ),
-  REJECTED: run(
-    'a user rejected the plan',
-    'The plan was not applied.', { verb: 'retry', to: 'plan again and request a new approval' },
-  ),
-  EXPIRED: run(
-    'the plan expired before it was approved or fully applied',
-    'No further changes will be applied.', { verb: 'retry', to: 'plan again and request a new approval' },
-  ),
-  CANCELLED: run(
-    'a user cancelled the run',
-    'Changes already applied remain.', { verb: 'undo', to: 'remove the resources that the run created' },
-  ),
-  RUN_OVER: refused(
-    'the run is too far along to be cancelled or given a hotfix',
-    { verb: 'undo', to: 'remove the resources that the run created' },
-  ),
-  TOO_LATE: refused(
-    'the decision cannot be withdrawn: it has taken effect, or is newer than the withdrawal comment',
-    { verb: 'cancel', to: 'stop the run before its next change' },
-  ),
-  QUESTION_UNKNOWN: refused(
-    'no open approval request matches the digest',
-    { verb: 'list-runs', to: 'see which runs are waiting for approval' },
-  ),
+  REJECTED: run('a user rejected the plan', 'The plan was not applied.', {
+    verb: 'retry',
+    to: 'plan again and request a new approval',
+  }),
+  EXPIRED: run('the plan expired before it was approved or fully applied', 'No further changes will be applied.', {
+    verb: 'retry',
+    to: 'plan again and request a new approval',
+  }),
+  CANCELLED: run('a user cancelled the run', 'Changes already applied remain.', {
+    verb: 'undo',
+    to: 'remove the resources that the run created',
+  }),
+  RUN_OVER: refused('the run is too far along to be cancelled or given a hotfix', {
+    verb: 'undo',
+    to: 'remove the resources that the run created',
+  }),
+  TOO_LATE: refused('the decision cannot be withdrawn: it has taken effect, or is newer than the withdrawal comment', {
+    verb: 'cancel',
+    to: 'stop the run before its next change',
+  }),
+  QUESTION_UNKNOWN: refused('no open approval request matches the digest', {
+    verb: 'list-runs',
+    to: 'see which runs are waiting for approval',
+  }),
   APPROVER_NOT_A_PERSON: refused(
     'the caller cannot be identified as a GitHub user',
     'Map the AWS principal to a GitHub user in lockkeeper.yaml.',
@@ -266,7 +273,8 @@ export const codes = {
   ),
   STACK_UNKNOWN: refused(
     'no Lockkeeper installation has that name in this account and region',
-    'Check --installation, AWS_PROFILE and AWS_REGION.', { verb: 'doctor', to: 'test them' },
+    'Check --installation, AWS_PROFILE and AWS_REGION.',
+    { verb: 'doctor', to: 'test them' },
   ),
   COMMIT_NOT_PUSHED: refused(
     'an installation can only run commits that have been pushed',
@@ -306,16 +314,18 @@ export const codes = {
   ),
   STATE_MANAGED: line(
     'a line manages the database that holds the state, or receives its address',
-    'Keep the state in a database that no plan uses.', { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move it there' },
+    'Keep the state in a database that no plan uses.',
+    { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move it there' },
   ),
   STATE_EXPOSED: note(
     'the state is in a project whose databases the plan copies or can reach',
-    'Keep the state in a project of its own.', { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move it there' },
+    'Keep the state in a project of its own.',
+    { verb: 'state-copy', flags: { from: 'postgres', to: 'postgres:new' }, to: 'move it there' },
   ),
-  RELEASE_MISSED: note(
-    'the default branch has an unreleased commit that the scheduled job leaves to you',
-    { verb: 'apply', to: 'release it' },
-  ),
+  RELEASE_MISSED: note('the default branch has an unreleased commit that the scheduled job leaves to you', {
+    verb: 'apply',
+    to: 'release it',
+  }),
   TOKEN_TOO_BROAD: note(
     'the GitLab token that merge requests can read has more than the Reporter role',
     'Revoke it, and set LOCKKEEPER_GITLAB_TOKEN to the token of a service account with the Reporter role.',
@@ -324,10 +334,10 @@ export const codes = {
     'a CI job could not write its comment on the pull request',
     'The run is not affected. The next job updates the comment.',
   ),
-  STATE_SHARED: note(
-    'a protected environment shares its database role with previews',
-    { verb: 'state-init', how: 'with the URL of the database’s administrator' },
-  ),
+  STATE_SHARED: note('a protected environment shares its database role with previews', {
+    verb: 'state-init',
+    how: 'with the URL of the database’s administrator',
+  }),
   OTHER_RUN_ENDED: note(
     'another run wrote or failed during a local command or CI job, such as one that had waited',
     'The report of the command covers only its own run.',
@@ -341,29 +351,36 @@ export const codes = {
     'Fix the cause that it names. The next clean-up tries again.',
   ),
   NOT_FOUND: refused('the requested item was not found', { verb: 'list-runs', to: 'list recorded runs' }),
-  RUN_NOT_OVER: refused(
-    'the run has not finished, so it cannot be retried or undone',
-    'Wait for the run to finish.', { verb: 'log', to: 'see its progress' },
-  ),
+  RUN_NOT_OVER: refused('the run has not finished, so it cannot be retried or undone', 'Wait for the run to finish.', {
+    verb: 'log',
+    to: 'see its progress',
+  }),
   ADOPT_REQUIRED: line(
     'the line would change an existing resource that Lockkeeper does not manage',
-    'Leave the resource unchanged with `{ keep: true }`, or use a different one.', { verb: 'adopt', to: 'manage it instead' },
+    'Leave the resource unchanged with `{ keep: true }`, or use a different one.',
+    { verb: 'adopt', to: 'manage it instead' },
   ),
-  NOTHING_TO_ACCEPT: line(
-    'the line has no drift to accept',
-    'Future drift will still be reported.', { verb: 'apply', to: 'release the line without an override' },
-  ),
+  NOTHING_TO_ACCEPT: line('the line has no drift to accept', 'Future drift will still be reported.', {
+    verb: 'apply',
+    to: 'release the line without an override',
+  }),
   NOTHING_TO_ADOPT: line(
     'the line has no existing resource to adopt',
-    'Resources that appear later will still need adopting.', { verb: 'apply', to: 'release the line without an override' },
+    'Resources that appear later will still need adopting.',
+    { verb: 'apply', to: 'release the line without an override' },
   ),
   DRIFT_CHANGED: line(
     'the resource was changed or replaced outside Lockkeeper',
-    { verb: 'reconcile', to: 'revert the change' }, { verb: 'absorb', to: 'copy it into the plan file' }, { verb: 'accept', to: 'allow it for now' },
+    { verb: 'reconcile', to: 'revert the change' },
+    { verb: 'absorb', to: 'copy it into the plan file' },
+    { verb: 'accept', to: 'allow it for now' },
   ),
   DRIFT_FOUND: run(
     'drift was detected and `--fail-on-drift` is set',
-    'Review the drift.', { verb: 'plan', flags: { reconcile: true }, to: 'preview reverting it' }, { verb: 'absorb', to: 'copy it into the plan file' }, { verb: 'accept', to: 'allow it for now' },
+    'Review the drift.',
+    { verb: 'plan', flags: { reconcile: true }, to: 'preview reverting it' },
+    { verb: 'absorb', to: 'copy it into the plan file' },
+    { verb: 'accept', to: 'allow it for now' },
   ),
   DRIFT_NOT_READ: run(
     'the drift check cannot run with the given options',
@@ -374,10 +391,10 @@ export const codes = {
     'the drift input is truncated or in an unknown format',
     'Pass the tool’s complete, unmodified output. docs/guides/drift.md lists the supported formats.',
   ),
-  PASSWORD_SHARED: note(
-    'a Neon connection string holds the password of a parent, default or protected branch',
-    { verb: 'apply', first: 'reset the role’s password in Neon’s console' },
-  ),
+  PASSWORD_SHARED: note('a Neon connection string holds the password of a parent, default or protected branch', {
+    verb: 'apply',
+    first: 'reset the role’s password in Neon’s console',
+  }),
   PARAM_IGNORED: note(
     'a parameter that applies only on creation differs from the existing resource',
     'Change the parameter back, or replace the resource.',
@@ -436,10 +453,10 @@ export const codes = {
     'the wait for a provider, an event or another run timed out',
     'Check the provider, then run again to continue.',
   ),
-  MANUAL_STEP_PENDING: refused(
-    'a line is waiting for a manual step',
-    { verb: 'confirm', first: 'follow the instructions' },
-  ),
+  MANUAL_STEP_PENDING: refused('a line is waiting for a manual step', {
+    verb: 'confirm',
+    first: 'follow the instructions',
+  }),
   MANUAL_STEP_REVERTED: note(
     'a manual step is back at its confirmed instructions, but a run showed others, or its undo, in between',
     'If anyone followed the other instructions, do the step again.',
@@ -454,16 +471,17 @@ export const codes = {
   ),
   ROLLED_BACK: note(
     'a scan or repair after a rollback uses the live commit of each line instead of the latest one',
-    'The next complete release ends this.', { verb: 'status', to: 'see those commits' },
+    'The next complete release ends this.',
+    { verb: 'status', to: 'see those commits' },
   ),
-  ROLLBACK_FAILED: line(
-    'a newly created resource could not be rolled back',
-    'The listed resources still exist.', { verb: 'undo', to: 'remove them' },
-  ),
-  DESTROY_FAILED: line(
-    'a resource could not be deleted',
-    'The listed resources are still managed.', { verb: 'retry', when: 'When the provider is available' },
-  ),
+  ROLLBACK_FAILED: line('a newly created resource could not be rolled back', 'The listed resources still exist.', {
+    verb: 'undo',
+    to: 'remove them',
+  }),
+  DESTROY_FAILED: line('a resource could not be deleted', 'The listed resources are still managed.', {
+    verb: 'retry',
+    when: 'When the provider is available',
+  }),
   LINE_TOO_LARGE: line(
     'the line’s state exceeds the size limit of a ledger item, or its plan that of a stack',
     'Split this line.',
@@ -482,7 +500,9 @@ export const codes = {
   ),
   COMMAND_INTERRUPTED: line(
     'a command was interrupted, so its outcome is unknown',
-    'Check what it did.', { verb: 'confirm', when: 'If it finished' }, { verb: 'recreate', to: 'run it again' },
+    'Check what it did.',
+    { verb: 'confirm', when: 'If it finished' },
+    { verb: 'recreate', to: 'run it again' },
   ),
   MIGRATIONS_CHANGED: line(
     'a migration that has run was edited or removed, or an older one was added, and the database is not rebuilt',
@@ -490,7 +510,8 @@ export const codes = {
   ),
   TOOL_DIFFERED: note(
     'an infrastructure tool reported changes that differ from the approved plan',
-    'Check the listed resources. These changes are not rolled back automatically.', { verb: 'output', to: 'read the tool’s output' },
+    'Check the listed resources. These changes are not rolled back automatically.',
+    { verb: 'output', to: 'read the tool’s output' },
   ),
   INIT_INCOMPLETE: note(
     '`init` found something that it could not put in the plan',
@@ -518,7 +539,8 @@ export const codes = {
   ),
   STATE_CHANGED: line(
     'a stack’s state is not the one that Lockkeeper recorded, or holds resources that Lockkeeper must not delete',
-    'Correct the backend or restore the state, then run again.', { verb: 'forget', to: 'start over with this state instead' },
+    'Correct the backend or restore the state, then run again.',
+    { verb: 'forget', to: 'start over with this state instead' },
   ),
   STATE_NOT_KEPT: line(
     'the stack’s state would be lost when the job ends, leaving its resources unmanaged',
@@ -538,7 +560,8 @@ export const codes = {
   ),
   ROLE_REFUSED: line(
     'an IAM role in the policy cannot be assumed',
-    'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows.', { verb: 'doctor', when: 'For details' },
+    'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows.',
+    { verb: 'doctor', when: 'For details' },
   ),
   PROVIDER_TRANSIENT: line('the provider is overloaded or failing', 'Try again later.'),
   PROVIDER_CONFLICT: line(
@@ -570,7 +593,8 @@ export const codes = {
   },
   INTERRUPTED: line(
     'the job crashed repeatedly and reached the retry limit',
-    { verb: 'log', to: 'see what happened' }, { verb: 'retry', to: 'complete or roll back the unfinished work' },
+    { verb: 'log', to: 'see what happened' },
+    { verb: 'retry', to: 'complete or roll back the unfinished work' },
   ),
   HEAD_UNVERIFIED: note(
     'GitHub was unavailable, so the approval check used the data stored when approval was requested',
@@ -580,7 +604,9 @@ export const codes = {
     exit: 0,
     consequence: 'note',
     when: 'the commit is older than the last one applied to this scope',
-    advice: ['The newer commit stays. To return to an earlier release of the default branch, use `rollback` instead of `apply`. In a preview, push a revert.'],
+    advice: [
+      'The newer commit stays. To return to an earlier release of the default branch, use `rollback` instead of `apply`. In a preview, push a revert.',
+    ],
   },
   MERGE_PREVIEW: note(
     'a plan from a branch shows what its merge would change in the default branch’s scope',
@@ -599,13 +625,14 @@ export const codes = {
     'the lease expired and another run acquired it',
     'No action needed. The other run completes or rolls back the work.',
   ),
-  RECEIPT_CORRUPT: run(
-    'a stored receipt or item is corrupt',
-    'Resources are still treated as managed.', { verb: 'recover', to: 'preview a restore from the latest valid receipt' },
-  ),
+  RECEIPT_CORRUPT: run('a stored receipt or item is corrupt', 'Resources are still treated as managed.', {
+    verb: 'recover',
+    to: 'preview a restore from the latest valid receipt',
+  }),
   LEDGER_LOST: run(
     'the scope’s receipts list resources that are missing from the ledger',
-    'Resources are still treated as managed.', { verb: 'recover', to: 'preview a restore from the latest receipt' },
+    'Resources are still treated as managed.',
+    { verb: 'recover', to: 'preview a restore from the latest receipt' },
   ),
   RECEIPT_VERSION: run('a stored receipt or item has a newer format', 'Update Lockkeeper.'),
   STORE_UNREACHABLE: run(
@@ -637,7 +664,9 @@ export const codes = {
     exit: 1,
     consequence: 'again',
     when: 'a queue message is not valid JSON or has an unknown format',
-    advice: ['The message is kept in the dead-letter queue. Deploy the version that sent it and redrive it. If Lockkeeper did not send it, review who can write to the queue.'],
+    advice: [
+      'The message is kept in the dead-letter queue. Deploy the version that sent it and redrive it. If Lockkeeper did not send it, review who can write to the queue.',
+    ],
   },
   SEAL_UNREADABLE: run(
     'an encrypted value cannot be decrypted',
@@ -645,7 +674,8 @@ export const codes = {
   ),
   KEY_CHANGED: run(
     'a key that the stored state was written with is missing or was replaced',
-    'After a state copy, use the secret that it wrote. Otherwise restore the key from a backup or an earlier version of its secret.', { verb: 'keys', name: 'reset', when: 'If it is lost', to: 'see how to continue without it' },
+    'After a state copy, use the secret that it wrote. Otherwise restore the key from a backup or an earlier version of its secret.',
+    { verb: 'keys', name: 'reset', when: 'If it is lost', to: 'see how to continue without it' },
   ),
   KEY_INVALID: run(
     'the fingerprint key or the sealing key cannot be used',

@@ -1,4 +1,4 @@
-import { type Advice, type Advised, type AdviceParts, advised } from './advice.ts';
+import { type Advice, type AdviceParts, type Advised, advised } from './advice.ts';
 import { type Code, codes } from './codes.ts';
 import type { Details } from './detail-fields.ts';
 import { diskFault } from './disk-fault.ts';

@@ -116,7 +116,8 @@ export const verbs = {
       'no-console',
       'control-concurrency',
       'line-concurrency',
-      'replace-slack', 'replace-github-app',
+      'replace-slack',
+      'replace-github-app',
       'replace-client-secret',
     ],
   },
@@ -125,7 +126,11 @@ export const verbs = {
   retire: { command: 'aws retire', takes: ['name'], selects: 'installation', flags: ['forget', 'yes'] },
 
   validate: { command: 'validate', selects: 'plan' },
-  init: { command: 'init', selects: 'nothing', flags: ['ci', 'add-migrations', 'database-variable', 'plan', 'dry-run'] },
+  init: {
+    command: 'init',
+    selects: 'nothing',
+    flags: ['ci', 'add-migrations', 'database-variable', 'plan', 'dry-run'],
+  },
   simulate: { command: 'apply --sim', selects: 'plan' },
   'list-edits': { command: 'drift simulate', selects: 'nothing' },
   'list-recipes': { command: 'tools recipes', selects: 'nothing' },

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { anyReader } from '../advice/reader.ts';
 import type { Findings } from '../store/scans/findings.ts';
 import { partsAdvice } from './dashboard/row-text.ts';
 import type { NoticeTarget, Remedy } from './drift-advice.ts';
@@ -17,7 +18,12 @@ function noticeOf(lines: object[], remedies: Record<string, Remedy>, at: Partial
     repository,
     lines,
   } as unknown as Findings;
-  return { findings, lines: findings.lines, remedies: new Map(Object.entries(remedies)), at: { commands, ...at } };
+  return {
+    findings,
+    lines: findings.lines,
+    remedies: new Map(Object.entries(remedies)),
+    at: { reader: { ...anyReader, ...commands }, ...at },
+  };
 }
 
 const lineOf = (id: string, resource: object = {}, more: object = {}): object => ({
@@ -48,14 +54,12 @@ test('a receiver gets every step, however many resources have drifted', () => {
     noticeOf(
       Object.keys(remedies).map((id) => lineOf(id)),
       remedies,
-      { inCi: true },
     ),
   );
-  expect(rows.slice(7)).toEqual([
-    'and 14 more resources',
+  expect(rows.slice(8)).toEqual([
+    'and 13 more resources',
     'To revert the drift in `l0`, `l3`, `l6` and others, select Repair on the dashboard.',
     expect.stringContaining('select Apply on the dashboard'),
     expect.stringContaining('run `lockkeeper drift reconcile l2 --env production --branch main`'),
-    expect.stringContaining('Run workflow'),
   ]);
 });

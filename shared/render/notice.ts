@@ -2,13 +2,13 @@
 
 import { hintSentences } from '../advice/problem.ts';
 import type { RunReport } from '../model/run/report.ts';
-import { formatUtc } from '../time/timestamps.ts';
 import { type DriftNotice, driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
-import { failedLines, isProblemOf, outcomeOf } from './text/outcome.ts';
-import { overwritesTitle, overwriteTexts } from './text/overwrite-text.ts';
-import { readIn, type ShownReport } from './text/shown-report.ts';
+import { outcomeOf } from './text/outcome.ts';
+import { type ReadReport, readIn, type ShownReport } from './text/shown-report.ts';
+import { countFrom, fit, leftOutText } from './view/fit.ts';
+import { plainRows } from './view/plain-view.ts';
 
 /** Masked text without markup. All of it is untrusted, and each format escapes it. */
 export interface Notice {
@@ -22,9 +22,6 @@ export interface Notice {
 export const noticeLimits = { title: 200, row: 300, rows: 12 } as const;
 
 const maxListed = 5;
-/** Leaves room for the commits. */
-const maxOverwrites = 2;
-
 type Subject = Pick<RunReport, 'repository' | 'environment' | 'commit' | 'pullRequest'> & {
   readonly run?: string | undefined;
   readonly plan: string;
@@ -45,40 +42,30 @@ function noticeOf(glyph: string, subject: Subject, rows: readonly string[], by?:
 }
 
 /** Describes a run that waits for approval or has ended. @param by who started it. */
-export function runNotice(report: RunReport, by: string | undefined): Notice {
+export function runNotice(report: ShownReport, by: string | undefined): Notice {
   const { glyph, title } = outcomeOf(report);
   const isReleased = report.status === 'complete' && !report.rollback;
-  const rows = [isReleased ? `Released: ${title}` : title, ...requestRows(report), ...resultRows(report)];
-  return noticeOf(glyph, { ...report, plan: report.plan.name }, rows, by);
+  // The title and the note on what is left out take two rows.
+  const rows = viewRows(readIn('notification', report), noticeLimits.rows - 2);
+  return noticeOf(
+    glyph,
+    { ...report, plan: report.plan.name },
+    [isReleased ? `Released: ${title}` : title, ...rows],
+    by,
+  );
 }
 
-function requestRows({ status, approvalRequest, overwrites }: RunReport): string[] {
-  if (status !== 'awaiting' || !approvalRequest) return [];
-  const { digest, expiresAt, required = 1, unreleased } = approvalRequest;
-  const commits = (unreleased?.commits ?? []).map(({ sha, subject }) => `${sha.slice(0, 7)} ${subject}`);
-  return [
-    `Plan ${digest.slice(0, 12)} needs ${count(required, 'approval')} by ${formatUtc(Date.parse(expiresAt))}.`,
-    ...(overwrites ? [`⚠️ ${overwritesTitle(overwrites.length)}:`, ...overwriteTexts(overwrites, maxOverwrites)] : []),
-    ...firstOf(commits, 'more commit', unreleased?.omitted),
-  ];
-}
-
-function resultRows(report: RunReport): string[] {
-  const { status, problem, decisions = [] } = report;
-  if (status === 'awaiting') return [];
-  const failed = status === 'complete' ? [] : failedLines(report);
-  const verdict = status === 'rejected' ? 'reject' : 'approve';
-  const people = decisions.filter((one) => one.verdict === verdict);
-  const names = people.map(({ person, reason }) => (reason ? `${person} (${reason})` : person)).join(', ');
-  const isExplained = status === 'rejected' || (problem && failed.some((line) => isProblemOf(line, problem)));
-  return [
-    ...(problem && !isExplained ? [problem.message] : []),
-    ...firstOf(
-      failed.map((line) => `${line.id}: ${line.problem?.message ?? line.status}`),
-      'more line',
-    ),
-    ...(names === '' ? [] : [`${verdict === 'reject' ? 'Rejected' : 'Approved'} by ${names}`]),
-  ];
+/** A receiver is outside the repository's access rules, so it gets no values. */
+function viewRows(report: ReadReport, total: number): string[] {
+  const all = plainRows(report).filter(({ section }) => !section.hasValues);
+  const shown = fit(all, { total, cost: () => 1, most: () => maxListed });
+  const omitted = shown.flatMap(({ section, rows }, at) =>
+    rows.length < (all[at]?.rows.length ?? 0) ? [leftOutText(section, countFrom(section, rows.length))] : [],
+  );
+  const rows = shown.flatMap(({ section: { title, kind }, rows: own }) =>
+    own.map((row, at) => (at === 0 && title !== undefined && kind !== 'request' ? `${title}: ${row}` : row)),
+  );
+  return [...rows, ...(omitted.length > 0 ? [`Not shown here: ${omitted.join(', ')}.`] : [])];
 }
 
 function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {

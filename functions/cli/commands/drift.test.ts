@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { anyReader } from '../../../shared/advice/reader.ts';
 import { parseDriftDocument } from '../../../shared/drift/format/document.ts';
 import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
 import { foldDriftLines } from '../../../shared/drift/format/fold-stream.ts';
@@ -222,7 +221,6 @@ describe('a read that could not run', () => {
     const result = await execute('drift', parse(...argv), {
       ...context,
       reporter: context.console,
-      reader: anyReader,
       version: '1.2.3',
     });
     printDiagnostics(context.console, result);

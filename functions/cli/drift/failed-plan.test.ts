@@ -40,7 +40,7 @@ test('a scan that fell back to a stack’s state says so, and fails a scheduled 
   expect(notesOf(document).join()).toMatch(/stack `net` failed.*The plan failed.*lockkeeper run output/);
   expect(JSON.stringify(document)).not.toContain('CANARY');
   const passed = { exit: 0, document: { ...document }, text: () => '' };
-  expect(failIfUnread(passed, { stateDir: '.lockkeeper', sim: false, local: false })).toMatchObject({
+  expect(failIfUnread(passed)).toMatchObject({
     exit: 1,
     problem: { code: 'DRIFT_NOT_READ' },
   });

@@ -6,6 +6,7 @@ import { hasFailedButWaits, leftOutLines } from '../../../shared/model/run/on-fa
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import {
+  afterFreezeAdvice,
   approvalsText,
   blockingFreeze,
   expiresDuringFreeze,
@@ -16,8 +17,7 @@ import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { frozenProblem, soonerStep } from '../../../shared/store/freezes/active-freeze.ts';
 import { capitalize } from '../../../shared/text/quoted.ts';
-import { afterFreezeAdvice } from './decisions.ts';
-import { type HintFlags } from './reader.ts';
+import { type HintFlags, readerOf } from './reader.ts';
 
 /** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
 export function exitOfReport(report: RunReport): number {
@@ -56,7 +56,10 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
             `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends.`,
             ...outlastSteps(freeze),
           )
-        : advised(...(flags ? afterFreezeAdvice(flags, freeze, run) : []), { ...soonerStep(freeze, run), through })),
+        : advised(...(flags ? afterFreezeAdvice(readerOf(flags, report), freeze) : []), {
+            ...soonerStep(freeze, run),
+            through,
+          })),
     };
   }
   if (status === 'awaiting') {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { registry } from '../../../shared/adapters/registry.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
+import { respellStored } from '../../../shared/advice/stored.ts';
 import { errorText } from '../../../shared/http/error-text.ts';
-import { completeCommands } from '../../../shared/model/run/complete-commands.ts';
 import { opOf } from '../../../shared/runtime/line-call.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { inertWriter } from './inert-text.ts';
@@ -52,7 +53,7 @@ it('completes no command in a provider’s error, name or label', async () => {
     listed?.[0]?.label,
   ];
   for (const text of texts)
-    expect(completeCommands(`${text}. Run \`lockkeeper plan\`.`, { pullRequest: 3 })).toMatch(
+    expect(respellStored(`${text}. Run \`lockkeeper plan\`.`, { ...anyReader, pullRequest: 3 })).toMatch(
       /^[^`]*'lockkeeper destroy'[^`]*`lockkeeper plan --pr 3`\.$/,
     );
 });

@@ -5,7 +5,7 @@ import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
-import { problemText } from '../../../shared/render/github/sections.ts';
+import { problemText } from '../../../shared/render/github/markdown-view.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { message, plain, preformatted } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
@@ -46,7 +46,7 @@ function runMarkdown(result: CommandResult, input: Invocation, redactor: Redacto
     ...(timeout ? [problemText(timeout, reader)] : []),
     ...(input.sim ? ['Simulated: no real provider was called.'] : []),
   ];
-  const options = { longest, channel: 'summary', note: notes.join('\n\n') } as const;
+  const options = { longest, note: notes.join('\n\n') } as const;
   return renderComment({ ...report, reader }, options).body;
 }
 

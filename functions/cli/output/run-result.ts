@@ -9,13 +9,12 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { privateHostDeferral } from '../../../shared/policy/private-hosts.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { problemText } from '../../../shared/render/terminal/terminal-problem.ts';
-import { approversText } from '../../../shared/render/text/approval-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
-import { afterFreezeAdvice, decisionCommands } from './decisions.ts';
+import { decisionCommands } from './decisions.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
 import { type HintFlags, readerOf } from './reader.ts';
 
@@ -40,13 +39,6 @@ export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts
         ...screen,
         listsUnmanaged: flags.unmanaged,
         reader,
-        ...(commands
-          ? {
-              commands,
-              goesOn: say(reader, ...afterFreezeAdvice(flags, report.frozen, report.run)),
-              ...approverOption(pending, flags),
-            }
-          : {}),
       }) +
       (report.status === 'partial' && !waitsForManualStep(report) ? resumeHint(report, flags) : '') +
       noLinesHint(report, screen) +
@@ -106,21 +98,6 @@ const deferredHint = ({ lines }: RunReport): string =>
   )
     ? 'To plan more before the merge, set `plan_on_pull_request`, `read_credentials` or `read_secrets` in lockkeeper.yaml on the default branch.\n'
     : '';
-
-/** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
-function approverOption(
-  request: NonNullable<RunReport['approvalRequest']>,
-  { installation, sharing }: HintFlags,
-): { decides: string } {
-  if (installation !== undefined) return { decides: approversText(request) };
-  const { approvers } = request;
-  if (sharing) {
-    const who = `${approvers?.join(', ') || 'whoever the CI host allows'}, through the approval job`;
-    return { decides: sharing === 'job' ? who : `${who}. Outside CI, your own approval is enough` };
-  }
-  if (!approvers || approvers.length === 0) return { decides: 'you (a local run needs only your approval)' };
-  return { decides: `${approvers.join(', ')} by policy, but a local run needs only your approval` };
-}
 
 /** Warns if applying this plan would require approval or meet a held lease. */
 function factsText(

@@ -1,11 +1,9 @@
 import { asciiJson, code, jsonBlock, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { shorten } from '../text/shorten.ts';
+import { listBlock, shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { type Check, checkName, MAX_CHECK_TEXT_BYTES, renderCheck } from './check.ts';
 import { checkActions } from './check-actions.ts';
-import { reviewNote } from './review-note.ts';
-import { listBlock } from './sections.ts';
 
 const intro = [
   'This is a preview of the changes after the merge. It was planned with read-only credentials and the default branch’s policy.',
@@ -15,7 +13,7 @@ const intro = [
 
 /** Renders the after-merge preview. It has buttons only if it can be approved. @param note Markdown placed first. */
 export function renderAfterMerge(report: ShownReport, note = ''): Check {
-  const check = renderCheck(report, `${note}${note === '' ? '' : '\n'}${intro}\n${reviewNote(report)}`);
+  const check = renderCheck(report, `${note}${note === '' ? '' : '\n'}${intro}\n`);
   const { review, approvalRequest } = report;
   const isRejected = review !== undefined && 'rejectedBy' in review;
   return {

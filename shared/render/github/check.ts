@@ -9,32 +9,15 @@ import { isReadOnly, type RunKind } from '../../model/run/run-kind.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
 import { asciiJson, code, jsonBlock, message, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { manualStepsSection } from '../text/manual-steps.ts';
 import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/outcome.ts';
 import { onlyDifference } from '../text/review-text.ts';
-import { shorten } from '../text/shorten.ts';
-import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
-import { approvalSection, decisionsSection, overwritesSection, replanSection } from './approval-sections.ts';
+import { listBlock, shorten } from '../text/shorten.ts';
+import { readIn, type ShownReport } from '../text/shown-report.ts';
+import { type SectionName } from '../view/section.ts';
 import { checkActions } from './check-actions.ts';
 import { omissionNote } from './comment.ts';
-import { previewNote } from './preview-note.ts';
-import { rulingSections } from './ruling-sections.ts';
-import {
-  alreadyAppliedSection,
-  detailsSection,
-  driftSection,
-  keptSection,
-  linesTable,
-  listBlock,
-  nextSection,
-  notUndoneSection,
-  previewsSection,
-  problemsSection,
-  selectionSection,
-  unmanagedSection,
-  valuesNote,
-  warningsSection,
-} from './sections.ts';
+import { detailsSection } from './lines-table.ts';
+import { markdownBlocks } from './markdown-view.ts';
 import { statusBlock } from './status-block.ts';
 
 /** GitHub allows 65,535 bytes each for a check's summary and text. These limits leave a margin. */
@@ -62,39 +45,16 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
   const whole = readIn('check', shown);
   const report = onlyDifference(whole);
   const { glyph, title } = outcomeOf(whole);
+  const view = markdownBlocks(whole);
   const top = shorten(
-    [
-      selectionSection,
-      previewsSection,
-      overwritesSection,
-      approval,
-      manualStepsSection,
-      problemsSection,
-      ...rulingSections,
-      replanSection,
-      notUndoneSection,
-      alreadyAppliedSection,
-      decisionsSection,
-      keptSection,
-      nextSection,
-    ].map((section) => section(report)),
+    view.filter(({ name }) => !inText.has(name)),
     MAX_SUMMARY_BYTES,
   );
   // Approvers need the attribute diff next to the buttons.
   const each = report.status === 'awaiting' || report.kind === 'plan' ? [detailsSection(report)] : [];
-  const rest = shorten(
-    [
-      linesTable(report),
-      valuesNote(report),
-      driftSection(report),
-      warningsSection(report),
-      ...each,
-      unmanagedSection(report),
-    ],
-    MAX_CHECK_TEXT_BYTES,
-  );
+  const rest = shorten([...view.filter(({ name }) => inText.has(name)), ...each], MAX_CHECK_TEXT_BYTES);
   const managed = isReadOnly(report.kind) ? 'Scope' : `${count(report.managed, 'resource')} managed in`;
-  const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${managed} ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}${previewNote(report.previewState)}`;
+  const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${managed} ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
   const left = [...top.left, ...rest.left];
   return {
     name: checkName(report.plan.name, report.environment, report.kind),
@@ -110,7 +70,8 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
 export const slackFailureNote = (why: string): string =>
   `⚠️ **Slack was not updated.** Lockkeeper tries again every 15 minutes. ${prose(why)}\n`;
 
-const approval = (report: ReadReport) => approvalSection(report, 'check');
+/** These can be long, so they go below the summary. */
+const inText: ReadonlySet<SectionName> = new Set(['lines', 'values', 'drift', 'unmanaged']);
 
 /** The check run at the start of a run. */
 export function renderInProgress(run: {

@@ -4,36 +4,13 @@ import { isReadOnly } from '../../model/run/run-kind.ts';
 import { consolePage, linked, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { manualStepsSection } from '../text/manual-steps.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { shorten } from '../text/shorten.ts';
 import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
-import {
-  approvalSection,
-  decisionsSection,
-  type GitHubChannel,
-  overwritesSection,
-  replanSection,
-} from './approval-sections.ts';
+import { detailsSection } from './lines-table.ts';
+import { markdownBlocks, type SectionBlock } from './markdown-view.ts';
 import { previewNote } from './preview-note.ts';
-import { reviewNote } from './review-note.ts';
-import { rulingSections } from './ruling-sections.ts';
-import {
-  alreadyAppliedSection,
-  detailsSection,
-  driftSection,
-  keptSection,
-  linesTable,
-  nextSection,
-  notUndoneSection,
-  previewsSection,
-  problemsSection,
-  selectionSection,
-  unmanagedSection,
-  valuesNote,
-  warningsSection,
-} from './sections.ts';
 
 /** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
 export const MAX_COMMENT_LENGTH = 60_000;
@@ -46,8 +23,6 @@ interface CommentOptions {
   readonly marker?: string;
   /** Markdown below the headline. */
   readonly note?: string;
-  /** `summary` words the approval instructions for a job summary. */
-  readonly channel?: GitHubChannel;
 }
 
 export interface Comment {
@@ -57,39 +32,28 @@ export interface Comment {
 }
 
 /**
- * Renders a plan's report for the pull request comment. Deterministic. If it is too long, drops details, warnings, drift and table rows
- * in that order, and notes the omission.
+ * Renders a plan's report for the pull request comment. Deterministic. If it is too long, drops the least important sections first,
+ * and notes the omission.
  */
 export function renderComment(shown: ShownReport, options: CommentOptions = {}): Comment {
-  const report = readIn(options.channel === 'summary' ? 'terminal' : 'comment', onlyDifference(shown));
+  const report = readIn('comment', shown);
   const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
-  const blocks = [
-    selectionSection,
-    previewsSection,
-    overwritesSection,
-    () => approvalSection(report, options.channel ?? 'comment'),
-    manualStepsSection,
-    problemsSection,
-    ...(report.started ? [] : [...rulingSections, replanSection]),
-    notUndoneSection,
-    alreadyAppliedSection,
-    linesTable,
-    valuesNote,
-    decisionsSection,
-    driftSection,
-    keptSection,
-    nextSection,
-    warningsSection,
-    detailsSection,
-    unmanagedSection,
-  ].map((section) => section(report));
-  // The state is the main news only if there is no preview.
-  const state = previewNote(report.previewState, options.channel === 'summary' ? 'cli' : 'github');
-  const [above, below] = isWithheld(report.previewState) ? [state, ''] : ['', state];
+  const view = markdownBlocks(report);
   // Decisions on a preview update only its check, so a comment's count would go stale.
-  const review = report.approvalRequest && options.channel !== 'summary' ? '' : reviewNote(report);
+  const isStale = ({ name }: SectionBlock): boolean =>
+    report.reader.channel === 'comment' &&
+    report.review !== undefined &&
+    report.approvalRequest !== undefined &&
+    (name === 'review' || name === 'request');
+  const blocks = [
+    ...view.filter((block) => block.name !== 'preview-state' && !isStale(block)),
+    detailsSection(onlyDifference(report)),
+  ];
+  // The sweep replaces this note, so it has a fixed place.
+  const state = previewNote(report.previewState, report.reader.channel === 'comment' ? 'github' : 'cli');
+  const [above, below] = isWithheld(report.previewState) ? [state, ''] : ['', state];
   const [head, foot] = [
-    `${marker}\n${headline(shown)}\n${above}${review}${options.note ? `\n${options.note}\n` : ''}`,
+    `${marker}\n${headline(shown)}\n${above}${options.note ? `\n${options.note}\n` : ''}`,
     `${below}\n${footer(report)}\n`,
   ];
   const { text, left } = shorten(

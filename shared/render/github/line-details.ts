@@ -1,11 +1,12 @@
 import { leadingItems } from '../../json/leading-items.ts';
+import { type ShownField } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { changeLabel, count, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
 import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
-import { sideMarkup } from '../text/side.ts';
+import { isHiddenPair, sideMarkup } from '../text/side.ts';
 import { isWide } from '../text/values-hint.ts';
 
 export const changeText = (change: LineReport['changes'][number]): string =>
@@ -24,7 +25,7 @@ export function lineDetails(line: LineReport, room: number): string {
     if (change.fields.length === 0) return [`| ${resource} | | | |`];
     return change.fields.map(
       (field, at) =>
-        `| ${at === 0 ? resource : ''} | ${code(fieldName(field))} | ${sideCell(field.before, field.after)} | ${sideCell(field.after, field.before)}${forcesText(field)} |`,
+        `| ${at === 0 ? resource : ''} | ${code(fieldName(field))} | ${valueCells(field)}${forcesText(field)} |`,
     );
   });
   const end = isWide(line) ? leadingItems(entries, room, bytesOfRows).length : entries.length;
@@ -43,6 +44,11 @@ function notes(line: LineReport): string[] {
   const entries = Object.entries(line.notes ?? {});
   return entries.length === 0 ? [] : ['', ...entries.map(([name, text]) => `- ${prose(name)}: ${message(text)}`)];
 }
+
+const valueCells = ({ before, after }: ShownField): string =>
+  isHiddenPair(before, after)
+    ? ` | changed ${sideCell(after, before)}`
+    : `${sideCell(before, after)} | ${sideCell(after, before)}`;
 
 /** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
 function sideCell(one: Side, other: Side): string {

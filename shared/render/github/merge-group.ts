@@ -6,7 +6,7 @@ import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { shorten } from '../text/shorten.ts';
 import { type Check, MAX_CHECK_TEXT_BYTES } from './check.ts';
-import { problemText } from './sections.ts';
+import { problemText } from './markdown-view.ts';
 
 /** The result of validating one plan file on a merge queue's commit. */
 export type QueueCheck = Pick<Check, 'title' | 'summary' | 'conclusion'>;

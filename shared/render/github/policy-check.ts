@@ -4,9 +4,9 @@ import type { Problem } from '../../errors/error.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { shorten } from '../text/shorten.ts';
+import { listBlock, shorten } from '../text/shorten.ts';
 import type { Check } from './check.ts';
-import { listBlock, problemText } from './sections.ts';
+import { problemText } from './markdown-view.ts';
 
 const MAX_SUMMARY_BYTES = 30_000;
 const name = 'lockkeeper / policy';

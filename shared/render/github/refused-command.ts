@@ -1,7 +1,7 @@
 import { readerAt, type Topic } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
 import { code, prose } from '../text/escape.ts';
-import { problemText } from './sections.ts';
+import { problemText } from './markdown-view.ts';
 
 /** A comment command or button click that Lockkeeper refused. */
 export interface RefusedCommand {

@@ -1,20 +1,15 @@
 /** Slack cards for closed approval requests. They keep the list of changes but cannot be decided. */
 
 import { type RollbackTarget, rollbackButtonId } from '../../../events/slack.ts';
-import { hintOf } from '../../advice/problem.ts';
 import { anyReader, type Reader } from '../../advice/reader.ts';
-import { readerOfRunProblem } from '../../advice/report.ts';
-import { say } from '../../advice/sentences.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { decisionTexts, expirySteps } from '../text/approval-text.ts';
-import { consolePage } from '../text/console-page.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
-import { failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { outcomeOf, removalOf } from '../text/outcome.ts';
 import {
   changesAmong,
   isDestructive,
@@ -22,20 +17,15 @@ import {
   listedChanges,
   withGroupedChanges,
 } from '../text/planned-changes.ts';
-import { promotionTexts } from '../text/promotion.ts';
 import { rollbackOffer } from '../text/rollback-offer.ts';
-import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
+import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
 import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';
-import { slackPageLink } from './console-links.ts';
 import type { CardContext } from './frame.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
-import { code, link, message, mrkdwn } from './mrkdwn.ts';
-import { maxCardRows, rowsOf } from './rows.ts';
-
-/** Per-section limits. Slack accepts about 13,000 characters per message. */
-const maxItems = { decisions: 5, problems: 3 } as const;
-const maxLength = { decisions: 1500, problems: 4500, rows: 3500 } as const;
+import { code, link, mrkdwn } from './mrkdwn.ts';
+import { rowsOf } from './rows.ts';
+import { problemText, viewBlocks } from './slack-view.ts';
 
 /** The card shown while an approved plan is applied. */
 export function approvedCard(
@@ -45,7 +35,12 @@ export function approvedCard(
   const by = plain(card.approvedBy.join(', '), 200);
   const removal = removalOf(report);
   const what = `${removal === undefined ? 'Approved' : `${removal} approved`}${by === '' ? '' : ` by ${by}`}, ${removal === undefined ? 'applying' : 'in progress'}`;
-  return closed(report, card, { glyph: '✅', title: what }, rowsOf(listedChanges(report)));
+  return closed(
+    { ...report, status: 'partial', started: true },
+    card,
+    { glyph: '✅', title: what },
+    rowsOf(listedChanges(report)),
+  );
 }
 
 /** The card for a finished or stopped run, with its errors and each resource's result. */
@@ -120,18 +115,11 @@ function closed(
   rows: readonly string[],
 ): ChatMessage {
   const report = readIn('slack', given);
-  const shown = rowsThatFit(rows, maxCardRows, maxLength.rows);
-  const left = rows.length - shown.length;
-  const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
-  const decided = decisionTexts(report).map((text) => mrkdwn(text, 700));
   return {
     text: fallback(`${report.environment} of ${nameOf(report)}: ${title}.`),
     blocks: [
       section(`${glyph} *${mrkdwn(report.environment, 60)}: ${mrkdwn(title)}*\n${sourceLine(report, card)}`, card.id),
-      ...problems(report),
-      ...promotionTexts(report).map((text) => context(message(text, 500))),
-      ...sections([...shown, ...more]),
-      ...sections(rowsThatFit(decided, maxItems.decisions, maxLength.decisions)),
+      ...viewBlocks(report, { rows }, card),
       context(footer(report, card)),
     ],
   };
@@ -159,29 +147,10 @@ function resultRows(line: LineReport, report: ShownReport): { readonly text: str
   ];
 }
 
-/** The errors of the run and its lines, with hints. */
-function problems(report: ReadReport): ChatBlock[] {
-  const bad = failedLines(report);
-  const own = report.problem
-    ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
-    : [];
-  const opens = (line: string): string => slackPageLink(consolePage(report, report.run, line), '\n');
-  const ofLines = bad.flatMap(({ id, problem }) =>
-    problem ? [`${code(id, 60)} ${problemText(problem, { ...report.reader, line: id })}${opens(id)}`] : [],
-  );
-  const hints = [...expirySteps(report), ...(report.next ?? [])].map((step) => message(say(report.reader, step), 1000));
-  return problemSections([
-    ...own.map((problem) => problemText(problem, readerOfRunProblem(report, report.reader))),
-    ...ofLines,
-    ...hints,
-  ]);
-}
+const [maxProblems, maxProblemsLength] = [3, 4500];
 
 function problemSections(all: readonly string[]): ChatBlock[] {
-  const shown = rowsThatFit(all, maxItems.problems, maxLength.problems);
+  const shown = rowsThatFit(all, maxProblems, maxProblemsLength);
   const more = all.length > shown.length ? [`…and ${all.length - shown.length} more. See the check run.`] : [];
   return sections([...shown, ...more]);
 }
-
-const problemText = (problem: Problem, reader: Reader): string =>
-  `${code(problem.code)} ${message(problem.message, 300)}\n*Next:* ${message(hintOf(problem, reader), 1000)}`;

@@ -26,7 +26,7 @@ export function stalePlanReply(
 }
 
 /** Explains in mrkdwn why an approved plan stopped and how much of it was applied. */
-export function stalePlanText(stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>): string {
+function stalePlanText(stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>): string {
   if (stop.waited) return `The dependencies of line ${code(stop.step)} are applied and the next plan is ready`;
   const { done = [] } = report;
   const applied = done.length === 0 ? 'Nothing was applied' : `Already applied: ${listOf(done)}`;

@@ -1,7 +1,7 @@
 import type { Side } from '../../model/op/value.ts';
 import { byRelevance, fieldName, forcesText, isWorkloadField, replaceSymbol } from '../text/labels.ts';
 import { type ChangeType, countByChangeType, isDestructive, type PlannedChange } from '../text/planned-changes.ts';
-import { sideMarkup } from '../text/side.ts';
+import { pairText, sideMarkup } from '../text/side.ts';
 import { code, mrkdwn } from './mrkdwn.ts';
 
 const glyphs: Readonly<Record<ChangeType, string>> = {
@@ -37,8 +37,6 @@ export function countsOf(planned: readonly PlannedChange[]): string {
   return parts.join(', ') || 'no changes';
 }
 
-export const maxCardRows = 10;
-
 /** The characters of one value, and the attributes and characters of a row. Further attributes are only counted. */
 const fieldLimits = { longest: 50, most: 3, room: 700 };
 /** An image is long, and has its tag at the end. */
@@ -61,7 +59,7 @@ function row(planned: PlannedChange, start: string, withLine: boolean): string {
   let shown = 0;
   for (const field of byRelevance(fields)) {
     const { longest, most, room } = isWorkloadField(field) ? workloadLimits : fieldLimits;
-    const value = `\n      ${code(fieldName(field), longest)}: ${side(field.before, field.after, longest)} → ${side(field.after, field.before, longest)}${forcesText(field)}`;
+    const value = `\n      ${code(fieldName(field), longest)}: ${pairText(field.before, field.after, (one, other) => side(one, other, longest))}${forcesText(field)}`;
     if (shown >= most || text.length + value.length > room) break;
     text += value;
     shown += 1;

@@ -4,7 +4,7 @@ import { plain } from '../text/escape.ts';
 import { equalChanges } from '../text/group-changes.ts';
 import { changeLabel, fieldName, forcesText, replaceSymbol, statusStyles } from '../text/labels.ts';
 import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
-import { sideText } from '../text/side.ts';
+import { pairText } from '../text/side.ts';
 import { isToolLine } from '../text/values-hint.ts';
 
 /** Entries of one stack, besides its deletions and replacements. */
@@ -26,7 +26,7 @@ function rowsOf(change: ShownChange): string[] {
   const symbol = change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol;
   const verb = change.adopts || change.as ? `${changeLabel(change)} ` : '';
   const fields = change.fields.map((field) => {
-    const values = `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
+    const values = pairText(field.before, field.after);
     return `        ${plain(fieldName(field))}: ${values}${forcesText(field)}`;
   });
   return [`    ${symbol} ${verb}${plain(change.label)}${replacedText(change)}`, ...fields];

@@ -1,5 +1,6 @@
 /** Terminal output for a stored plan and for a comparison of two plans. Shows only values that the approval request showed. */
 
+import { shownRulings } from '../text/ruling-text.ts';
 import { anyReader, type Reader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
 import type { PlanComparison, ResourceComparison } from '../../model/approval/compare-plans.ts';
@@ -12,7 +13,7 @@ import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
 import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
-import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
+import { overwritesTitle, overwriteText } from '../text/overwrite-text.ts';
 import { rollbackAdvice } from '../text/rollback-text.ts';
 import { selectionTexts } from '../text/selection.ts';
 import { sideText } from '../text/side.ts';
@@ -20,7 +21,7 @@ import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
 import { isToolLine } from '../text/values-hint.ts';
 import { type EffectRow, rowLabel, stackRows } from './effect-rows.ts';
 import type { Painter } from './paint.ts';
-import { rulingRows } from './ruling.ts';
+import { verdictRows } from './ruling.ts';
 
 const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> & { readonly symbol: string }>> = {
   'no-op': { symbol: '=', tone: 'same', word: 'unchanged' },
@@ -65,7 +66,11 @@ export function planText(
     }),
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, label, paint, diffFollows)]),
     ...overwriteRows(plan),
-    ...(plan.shown ? rulingRows(plan.shown, paint, Number.POSITIVE_INFINITY, diffFollows) : []),
+    ...(plan.shown ? shownRulings(plan.shown, diffFollows) : []).flatMap(({ title, rows: verdicts }) => [
+'',
+`${plain(title)}:`,
+...verdictRows(verdicts, paint, Number.POSITIVE_INFINITY),
+]),
     ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
     ...(plan.shown?.warnings ?? []).flatMap(({ code, message }) =>
       code === 'FILES_IGNORED' ? ['', `${code}: ${plain(message, message.length)}`] : [],
@@ -76,7 +81,7 @@ export function planText(
 
 function overwriteRows({ shown: { overwrites } = {} }: { readonly shown?: Partial<RunReport> }): string[] {
   if (!overwrites) return [];
-  const rows = overwriteTexts(overwrites, overwrites.length).map((text) => `  ${plain(text)}`);
+  const rows = overwrites.map((overwrite) => `  ${plain(overwriteText(overwrite))}`);
   return ['', `${overwritesTitle(overwrites.length)}:`, ...rows];
 }
 

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hiddenCharactersIn, hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../../test/support/reports/report.ts';
+import { anyReader } from '../../advice/reader.ts';
 import type { PlanStale } from '../../model/run/report.ts';
 import { renderTerminal } from './terminal.ts';
 
@@ -127,12 +128,11 @@ describe('renderTerminal', () => {
       reportOf({ status: 'awaiting', frozen, approvalRequest: { ...approvalRequest, approvedBy: ['kim'] } }),
       {
         ...wide,
-        asTyped: (text) => text.replace(/`$/, ' --sim`'),
+        reader: { ...anyReader, sim: true, digest: approvalRequest.digest },
       },
     );
-    expect(kept).toContain(
-      '  Unfreeze lockkeeper env unfreeze production --sim\n  Withdraw lockkeeper run withdraw bbbbbbbbbbbb --sim\n',
-    );
+    expect(kept).toContain('\n  lockkeeper env unfreeze production --sim\n');
+    expect(kept).toContain('\n  lockkeeper run withdraw bbbbbbbbbbbb --sim\n');
   });
 
   it('lists every file error with its position', () => {

@@ -1,42 +1,29 @@
+import { verdictRows } from './ruling.ts';
 import { commandOf } from '../../advice/command.ts';
+import { offersFor } from '../../advice/offers.ts';
 import { anyReader, type Reader } from '../../advice/reader.ts';
-import { driftMessage, readerOfRunProblem } from '../../advice/report.ts';
-import { say, sentencesOf } from '../../advice/sentences.ts';
+import { sentencesOf } from '../../advice/sentences.ts';
 import { topicOfReport } from '../../advice/topic.ts';
-import { type Advice, adviceFrom } from '../../errors/advice.ts';
-import { everyProblem } from '../../errors/details.ts';
-import type { Problem } from '../../errors/error.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
-import { isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
-import { decisionTexts, resourceLabelsOf, shortDigest, stopText } from '../text/approval-text.ts';
+import { isReadOnly } from '../../model/run/run-kind.ts';
+import { capitalize } from '../../text/quoted.ts';
+import { shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
-import { groupDrift } from '../text/group-changes.ts';
-import {
-  count,
-  driftLabels,
-  formatUtc,
-  lineStyle,
-  lineType,
-  standaloneDriftMessage,
-  undoStep,
-} from '../text/labels.ts';
-import { instructionLines } from '../text/manual-steps.ts';
+import { count, lineStyle, lineType } from '../text/labels.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
-import { overwritesTitle, overwriteTexts } from '../text/overwrite-text.ts';
-import { previewText } from '../text/preview-state.ts';
-import { releaseTexts } from '../text/promotion.ts';
-import { carriedTexts, onlyDifference, reviewTexts } from '../text/review-text.ts';
+import { onlyDifference } from '../text/review-text.ts';
 import { type ReadReport, readIn } from '../text/shown-report.ts';
-import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
-import { isToolLine, summaryHint, valuesHint } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';
-import { type ApprovalDisplayOptions, approvalRequestRows } from './approval.ts';
+import { howToDecide } from '../view/decide.ts';
+import { countFrom } from '../view/fit.ts';
+import { plainText } from '../view/plain-view.ts';
+import { viewOf } from '../view/run-view.ts';
+import { itemText, layOut, type Section, type SectionName, type SectionOf } from '../view/section.ts';
 import { allChangeRows, summaryChangeRows } from './change-rows.ts';
 import { type Painter, painter } from './paint.ts';
-import { rulingRows } from './ruling.ts';
 import { problemRows, problemText, sentenceRows } from './terminal-problem.ts';
 
-export interface TerminalOptions extends ApprovalDisplayOptions {
+export interface TerminalOptions {
   readonly reader?: Reader;
   readonly colour: boolean;
   /** The wrap width in columns. Values and commands are never split. */
@@ -49,95 +36,116 @@ export interface TerminalOptions extends ApprovalDisplayOptions {
   readonly listsAll?: boolean;
 }
 
-/** Renders a run report for the terminal: each line with its changes, then the outcome. */
-export function renderTerminal(
-  whole: RunReport,
-  {
-    colour,
-    width,
-    columns = Number.POSITIVE_INFINITY,
-    reader = { ...anyReader, ...topicOfReport(whole) },
-    listsUnmanaged,
-    listsAll,
-    ...approval
-  }: TerminalOptions,
-): string {
-  const report = readIn('terminal', { ...onlyDifference(whole), reader });
-  const { overwrites = [] } = report;
-  const paint = painter(colour);
-  const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
-  const changeRows = listsAll ? allChangeRows : summaryChangeRows;
+/** A terminal's reader sees the end, so the lines come early and the request last. Other sections keep their order in between. */
+const places: { readonly [Name in SectionName]?: number } = {
+  release: -3,
+  outlook: -3,
+  previews: -3,
+  lines: -2,
+  values: -1,
+  request: 1,
+};
+
+/** Renders a run's view for the terminal: each line with its changes, then the other sections and the outcome. */
+export function renderTerminal(whole: RunReport, options: TerminalOptions): string {
+  const { columns = Number.POSITIVE_INFINITY, listsAll, reader = { ...anyReader, ...topicOfReport(whole) } } = options;
+  const report = readIn('terminal', { ...whole, reader, listsAll });
+  const { undoes, rollback, kind, plan, environment, scope, commit, run } = report;
+  const what =
+    undoes === undefined
+      ? `${rollback ? 'rollback' : (removalOf(report)?.toLowerCase() ?? kind)} of ${plain(plan.path)}`
+      : `undo of run ${undoes.slice(0, 12)}`;
+  const sections = viewOf(report, plainText).toSorted((a, b) => (places[a.name] ?? 0) - (places[b.name] ?? 0));
   const text = [
     ...wrap(
-      `Lockkeeper ${report.undoes === undefined ? `${report.rollback ? 'rollback' : (removalOf(report)?.toLowerCase() ?? report.kind)} of ${plain(report.plan.path)}` : `undo of run ${report.undoes.slice(0, 12)}`} in ${plain(report.environment)}, scope ${plain(report.scope)}, commit ${plain(report.commit.slice(0, 7))}`,
+      `Lockkeeper ${what} in ${plain(environment)}, scope ${plain(scope)}, commit ${plain(commit.slice(0, 7))}`,
       '  ',
       columns,
     ),
-    ...releaseTexts(report).flatMap((text) => wrap(text, '  ', columns)),
-    ...verdictTexts(report, paint, columns),
-    ...carriedTexts(report).flatMap((text) => wrap(plain(text), '  ', width)),
-    ...previewRows(report),
-    ...(report.lines.length > 0 ? [''] : []),
-    ...report.lines.flatMap((line) => lineText(line, changeRows(line), report, widest, paint, width)),
-    ...adviceRows(listsAll ? [] : summaryHint(report), reader, width),
-    ...adviceRows(valuesHint(report), reader, width),
-    ...section(
-      stopsHeading(report),
-      (report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
-      width,
-    ),
-    ...todoTexts(report),
-    ...section('Recovery', recoveryTexts(report), width),
-    ...section('Drift', driftTexts(listsAll ? report.drift : groupDrift(report.drift, isToolLine), reader), width),
-    ...(listsUnmanaged ? unmanagedList(report, width) : unmanagedCount(report)),
-    ...section(
-      report.rollback ? 'Written before the failure' : 'Not undone (these updates remain in effect)',
-      report.notUndone,
-      width,
-    ),
-    ...section('Already applied', report.stays ?? [], width),
-    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed here' : 'Kept', report.kept, width),
-    ...adviceRows(adviceFrom(report.stays && !report.rollback && undoStep, ...(report.next ?? [])), reader, width),
-    ...rulingRows(report, paint, width, listsAll),
-    ...section(
-      'Warnings',
-      report.warnings.map((warning) => problemText(warning, reader)),
-      width,
-    ),
-    ...section('Decisions', decisionTexts(report), width),
-    ...ownProblems(report).flatMap((problem, at) => [
-      ...(at === 0 ? [''] : []),
-      ...problemRows(problem, readerOfRunProblem(report, reader), '  ', width, `${paint('bad', '!')} `),
-    ]),
-    ...section('Approval on the pull request', reviewTexts(report), width),
-    ...previewStateRows(report, width),
-    ...section(
-      overwritesTitle(overwrites.length),
-      overwriteTexts(overwrites, listsAll ? overwrites.length : maxOverwrites),
-      width,
-    ),
-    ...approvalRequestRows(report, approval, width),
+    ...verdictTexts(report, painter(options.colour), columns),
+    ...sections.flatMap((section) => sectionRows(section, report, options)),
     '',
-    ...wrap(`${outcomeOf(whole).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
+    ...wrap(`${outcomeOf(whole).title}. ${managedText(report)}${plain(run)}.`, '  ', columns),
   ];
   return `${text.join('\n')}\n`;
 }
 
-const maxOverwrites = 25;
-
-function previewStateRows({ previewState }: RunReport, width: number): string[] {
-  const text = previewState ? plain(previewText(previewState, 'cli')) : '';
-  return text === '' ? [] : ['', ...wrap(text, '', width)];
+function sectionRows(section: Section, report: ReadReport, options: TerminalOptions): string[] {
+  const { width, listsAll } = options;
+  const { reader } = report;
+  const paint = painter(options.colour);
+  const rows = layOut<string[]>(section, {
+    list: (list) => listRows(list, report, options),
+    // A line's own problem stands beside it.
+    problems: ({ items, title }) =>
+      items.flatMap(({ problem, of, reader: own }) => {
+        if (!problem || of || (!title && report.lines.some((line) => isProblemOf(line, problem)))) return [];
+        return title
+          ? bullet(problemText(problem, own), width)
+          : problemRows(problem, own, '  ', width, `${paint('bad', '!')} `);
+      }),
+    // Instructions are not wrapped, because they can contain commands.
+    manual: ({ items }) =>
+      items.flatMap(({ text, instructions, advice = [], line }, at) => [
+        ...(at > 0 ? [''] : []),
+        text,
+        ...instructions.map((row) => `  │ ${row}`),
+        ...sentenceRows(sentencesOf(advice, { ...reader, line }), '  ', width),
+      ]),
+    ruling: ({ items }) => verdictRows(items, paint, width),
+    // Not wrapped, so that a terminal can link the addresses.
+    previews: ({ items }) =>
+      items.map(({ line, url }) => `Preview${items.length > 1 ? ` (${plain(line)})` : ''}: ${plain(url)}`),
+    request: (request) => requestRows(request, reader, width),
+    lines() {
+      const { lines } = onlyDifference(report);
+      const widest = Math.min(40, Math.max(0, ...lines.map((line) => plain(line.id).length)));
+      const changeRows = listsAll ? allChangeRows : summaryChangeRows;
+      return lines.flatMap((line) => lineText(line, changeRows(line), report, widest, paint, width));
+    },
+  });
+  const isHeader = places[section.name] === places.release;
+  const isCounted = section.name === 'unmanaged' && !options.listsUnmanaged;
+  const title = section.title === undefined || isCounted ? [] : wrap(`${section.title}:`, '  ', width);
+  return rows.length === 0 ? [] : [...(isHeader ? [] : ['']), ...title, ...rows];
 }
 
-const adviceRows = (advice: Advice, reader: Reader, width: number): string[] =>
-  advice.length === 0 ? [] : ['', ...sentenceRows(sentencesOf(advice, reader), '', width)];
+/** A section of a wide stack can have thousands of items, which its lines list anyway. */
+const maxItems = 25;
+const summarized: ReadonlySet<SectionName> = new Set(['overwrites', 'deletes', 'replaces']);
 
-function stopsHeading(report: RunReport): string {
-  if (report.stops?.every(({ waited }) => waited)) return 'Planned in stages';
-  return isReapproval(report)
-    ? 'Stopped because the approved plan was out of date'
-    : 'Stopped earlier in this run because the approved plan was out of date';
+const bullet = (text: string, width: number): string[] => wrap(`- ${text}`, '    ', width, '  ');
+
+function listRows(section: SectionOf<'list'>, { reader }: ReadReport, options: TerminalOptions): string[] {
+  const { name, title, items } = section;
+  const { width, columns = Number.POSITIVE_INFINITY } = options;
+  // The lines show their own notes.
+  if (name === 'notes') return [];
+  if (name === 'unmanaged' && !options.listsUnmanaged)
+    return [`${title}. List: \`${plain(commandOf({ verb: 'plan', flags: { unmanaged: true } }, reader))}\``];
+  if (places[name] === places.release)
+    return items.flatMap((item) => wrap(itemText(item, reader, plainText), '  ', columns));
+  if (title === undefined)
+    return items.flatMap(({ text, advice = [], line }) => [
+      ...(text === '' ? [] : wrap(text, '  ', width)),
+      ...sentenceRows(sentencesOf(advice, { ...reader, line }), '', width),
+    ]);
+  const shown = summarized.has(name) && !options.listsAll ? items.slice(0, maxItems) : items;
+  const more = shown.length < items.length ? [`…and ${countFrom(section, shown.length)} more.`] : [];
+  return [...shown.map((item) => itemText(item, reader, plainText)), ...more].flatMap((text) => bullet(text, width));
+}
+
+/** Commands are never wrapped. */
+function requestRows({ items, decisions }: SectionOf<'request'>, reader: Reader, width: number): string[] {
+  const start = (name: string): string => `  ${name.padEnd(9)} `;
+  const fact = (name: string, text: string): string[] => wrap(text, ' '.repeat(start(name).length), width, start(name));
+  const isTyped = decisions.every((step) => offersFor(step, { ...reader, form: undefined })[0]?.as === 'command');
+  return [
+    ...items.flatMap(({ name, text }) => fact(name, text)),
+    ...(isTyped
+      ? decisions.map((step) => `${start(capitalize(step.verb))}${plain(commandOf(step, reader))}`)
+      : fact('Decide', plain(howToDecide(decisions, reader)))),
+  ];
 }
 
 /** Whether the open approval request resulted from the latest stop. */
@@ -162,24 +170,6 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
   if (lines.length === 0 || status === 'complete' || status === 'partial' || status === 'awaiting') return [];
   return wrap(paint('bad', `${outcomeOf(report).title}.`), '', columns);
 }
-
-/** Renders manual steps. Instructions are not wrapped, because they can contain commands. */
-function todoTexts(report: ReadReport): string[] {
-  return report.lines.flatMap(({ id, manual }) => {
-    if (!manual) return [];
-    const undoing = manual.action === 'undo' ? 'Undo: ' : '';
-    const seen = manual.observable ? ' (unless detected automatically)' : '';
-    const then = acceptsConfirmation(report)
-      ? [`  When done${seen}, run: ${plain(commandOf({ verb: 'confirm', line: id }, report.reader))}`]
-      : [];
-    const heading = `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`;
-    return ['', heading, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
-  });
-}
-
-/** Run-level problems that no line already reports. */
-const ownProblems = ({ problem, lines }: RunReport): readonly Problem[] =>
-  problem ? everyProblem(problem).filter((one) => !lines.some((line) => isProblemOf(line, one))) : [];
 
 /** Plans and scans hold no lease, so they have no reliable resource count. */
 const managedText = ({ kind, managed }: RunReport): string =>
@@ -220,61 +210,3 @@ const noteTexts = ({ notes }: LineReport, width: number): string[] =>
   Object.entries(notes ?? {}).flatMap(([name, text]) =>
     wrap(`${plain(name)}: ${plain(text)}`, '      ', width, '    '),
   );
-
-/** Describes a recovery: its source receipt, each line's result and anything skipped. */
-function recoveryTexts({ recovery, reader }: ReadReport): string[] {
-  if (!recovery) return [];
-  const { from, skipped, lines, head, lease, dry } = recovery;
-  const verbs = {
-    restore: dry ? 'would be restored' : 'restored',
-    keep: 'unchanged',
-    lost: 'not restored (corrupt, and not in any receipt)',
-  } as const;
-  return [
-    `from the receipt of run ${from.run} (${formatUtc(from.at)}); later runs use a fence above ${from.fence}`,
-    ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${formatUtc(at)}): ${why}`),
-    ...(lease ? [`damaged lease ${dry ? 'would be replaced' : 'replaced'}`] : []),
-    ...(head === 'restore' ? [`scope head ${verbs.restore}`] : []),
-    ...lines.map(
-      ({ line, does, resources }) =>
-        `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`,
-    ),
-    ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
-    ...(dry && (lease || head === 'restore' || lines.some(({ does }) => does === 'restore'))
-      ? [say(reader, 'No changes were made.', { verb: 'recover', flags: { yes: true }, to: 'restore' })]
-      : []),
-  ];
-}
-
-const driftTexts = (drift: RunReport['drift'], reader: Reader): string[] =>
-  drift
-    .filter((item) => !isUnmanaged(item))
-    .map((item) => ({ ...item, message: driftMessage(item, reader) }))
-    .map((item) => {
-      const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
-      return whole === undefined
-        ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}`
-        : `${whole}${where}.`;
-    });
-
-/** Not wrapped, so that a terminal can link the addresses. */
-const previewRows = ({ previews = [] }: RunReport): string[] =>
-  previews.map(({ line, url }) => `Preview${previews.length > 1 ? ` (${plain(line)})` : ''}: ${plain(url)}`);
-
-function unmanagedCount({ drift, reader }: ReadReport): string[] {
-  const unmanaged = drift.filter(isUnmanaged);
-  const command = plain(`\`${commandOf({ verb: 'plan', flags: { unmanaged: true } }, reader)}\``);
-  return unmanaged.length === 0 ? [] : ['', `${unmanagedText(unmanaged)}. List: ${command}`];
-}
-
-function unmanagedList({ drift }: RunReport, width: number): string[] {
-  const unmanaged = drift.filter(isUnmanaged);
-  const names = unmanaged.map(({ resource }) => resource.label ?? resource.key);
-  return section(unmanagedText(unmanaged), names, width);
-}
-
-function section(title: string, entries: readonly string[], width: number): string[] {
-  return entries.length === 0
-    ? []
-    : ['', `${title}:`, ...entries.flatMap((entry) => wrap(`- ${plain(entry)}`, '    ', width, '  '))];
-}

@@ -27,7 +27,7 @@ const commands = {
   approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`,
   reject: `lockkeeper reject ${digest.slice(0, 12)} --sim`,
 };
-const terminal = (report: RunReport, width = 80) => renderTerminal(report, { colour: false, width, commands });
+const terminal = (report: RunReport, width = 80) => renderTerminal(report, { colour: false, width });
 
 describe('approval wording', () => {
   it.each<[Partial<PlanStale>, string]>([

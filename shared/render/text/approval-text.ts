@@ -1,5 +1,6 @@
 /** Approval wording shared by all renderers. These functions return plain text, which the caller must escape. */
 
+import { type Reader } from '../../advice/reader.ts';
 import { type Advice, type Step } from '../../errors/advice.ts';
 import type { CiReport } from '../../model/approval/decision.ts';
 import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
@@ -7,10 +8,10 @@ import { type Freeze } from '../../model/approval/freeze.ts';
 import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { PlanStale, ReportedApprovalRequest, ReportedDecision, RunReport } from '../../model/run/report.ts';
+import { capitalize } from '../../text/quoted.ts';
 import { hotfixTexts } from './hotfix-text.ts';
 import { formatUtc } from './labels.ts';
 import { placeText } from './review-text.ts';
-import { type ReadReport } from './shown-report.ts';
 import { sideText } from './side.ts';
 
 export const shortDigest = (digest: string): string => digest.slice(0, 12);
@@ -86,23 +87,16 @@ export const expiresDuringFreeze = ({
   approvalRequest !== undefined &&
   Date.parse(frozen.until) > Date.parse(approvalRequest.expiresAt);
 
-/** Explains how a freeze affects the approval request. Follows {@link freezeText}. */
-export function freezeAdvice({ frozen, approvalRequest, reader }: ReadReport): Advice {
-  if (!frozen) return [];
-  const byHand: Advice = modeOf(reader).hasTimers
-    ? []
-    : ['Nothing resumes the run by itself.', { verb: 'retry', when: 'When the wait is over' }];
-  if (frozen.window)
-    return [
-      windowConsequenceText(frozen),
-      ...byHand,
-      { verb: 'hotfix', when: 'In an emergency', through: approvalRequest?.channels },
-    ];
-  if (!expiresDuringFreeze({ frozen, ...(approvalRequest && { approvalRequest }) }))
-    return ['Approved changes wait until the freeze ends.', ...byHand];
+/** An installation resumes runs by itself. Local runs advance only while a command is running. */
+export function afterFreezeAdvice(reader: Reader, freeze: Freeze | undefined): Advice {
+  const when = freeze?.window ? 'once the window is open' : 'after the freeze';
+  const { hasTimers, runsInJobs } = modeOf(reader);
+  if (hasTimers) return [`The run resumes automatically ${when}.`];
+  if (!runsInJobs) return [`${capitalize(when)}, the next apply in this folder resumes the run.`];
+  const isRepeatable = reader.channel === 'job' && reader.command !== 'hotfix' && reader.command !== 'withdraw';
   return [
-    `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}.`,
-    ...outlastSteps(frozen),
+    'Nothing resumes the run by itself.',
+    isRepeatable ? `${capitalize(when)}, run this job again.` : { verb: 'retry', when },
   ];
 }
 

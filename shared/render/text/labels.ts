@@ -1,4 +1,3 @@
-import { type Step } from '../../errors/advice.ts';
 import { isImagePath, isReplicasPath } from '../../model/iac/workload-paths.ts';
 import type { DriftItem, DriftKind } from '../../model/ledger/drift.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
@@ -140,5 +139,3 @@ export const sentence = (message: string): string => (/[.!?…:]$/.test(message)
 
 /** `2 lines`, `1 line`. */
 export const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
-
-export const undoStep: Step = { verb: 'undo', to: 'remove the resources that this run created' };

@@ -224,14 +224,38 @@ function applyOutcome(report: RunReport): Outcome {
   if (report.status === 'partial')
     return {
       glyph: '⏳',
-      title: `${applied === 0 ? 'Nothing new' : count(applied, 'line')} applied, ${[awaited(report), ...leftOutCounts(report)].join(', ')}`,
+      title: `${applied === 0 ? 'Nothing new applied' : `Applied: ${appliedText(report)}`}, ${[awaited(report), ...leftOutCounts(report)].join(', ')}`,
     };
   if (report.rollback) return { glyph: '✅', title: rolledBackTitle(report) };
-  const before = report.lines.filter(({ status, earlier }) => status === 'unchanged' && earlier).length;
-  const unchanged = tally(report, 'unchanged') - before;
-  if (applied + before === 0) return { glyph: '✅', title: unchangedTitle(report) };
-  const title = `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}`;
-  return { glyph: '✅', title };
+  const done = appliedText(report);
+  return { glyph: '✅', title: done === undefined ? unchangedTitle(report) : `Applied: ${done}` };
+}
+
+const appliedWords: Readonly<Record<ChangeType, string>> = {
+  delete: 'deleted',
+  replace: 'replaced',
+  forget: 'forgotten',
+  adopt: 'adopted',
+  import: 'imported',
+  update: 'updated',
+  move: 'moved',
+  create: 'created',
+  run: 'run',
+  todo: 'confirmed',
+};
+
+/** Counts by resource, since one line can change many. Undefined if no line was applied. */
+function appliedText({ lines }: RunReport): string | undefined {
+  const applied = lines.filter(({ status }) => status === 'applied');
+  const earlier = lines.flatMap((line) => line.earlier ?? []).length;
+  // Such as a manual step, or a write that a crashed worker had finished.
+  const others = applied.filter((line) => lineChanges(line).length === 0).length;
+  const counts = [
+    ...countByChangeType(plannedChanges({ lines: applied })).map(([type, n]) => `${n} ${appliedWords[type]}`),
+    ...(others > 0 ? [`${count(others, 'line')} done`] : []),
+    ...(earlier > 0 ? [`${earlier} earlier in this run`] : []),
+  ];
+  return counts.join(', ') || undefined;
 }
 
 function destroyOutcome(report: RunReport): Outcome {

@@ -5,17 +5,11 @@ import { count, formatUtc } from './labels.ts';
 export const overwritesTitle = (total: number): string =>
   `Overwrites ${count(total, 'change')} made outside Lockkeeper`;
 
-/** One sentence for each of the first `most`, and one that counts the rest. */
-export function overwriteTexts(overwrites: readonly Overwrite[], most: number): string[] {
-  const more = overwrites.length - most;
-  return [...overwrites.slice(0, most).map(overwriteText), ...(more > 0 ? [`…and ${more} more.`] : [])];
-}
-
 const [maxPaths, maxNameLength] = [3, 100];
 
 const span = (name: string): string => `\`${name.replaceAll('`', '’')}\``;
 
-function overwriteText({ line, label, kind, action, paths, scannedAt, rechecked }: Overwrite): string {
+export function overwriteText({ line, label, kind, action, paths, scannedAt, rechecked }: Overwrite): string {
   // A Pulumi URN has the resource's name at its end.
   const name = label.length > maxNameLength ? `…${label.slice(-maxNameLength).toWellFormed()}` : label;
   const subject = `${span(name)} (line ${span(line)})`;

@@ -67,10 +67,19 @@ export const listedChanges = ({ lines }: Pick<RunReport, 'lines'>): PlannedChang
 const showsWorkload = ({ type, fields }: PlannedChange): boolean =>
   !isDestructive(type) && fields.some(isWorkloadField);
 
+/** A stack's outputs change with its resources, so they count only if nothing else does. */
+function withoutOutputs(planned: readonly PlannedChange[]): readonly PlannedChange[] {
+  const resources = planned.filter((change) => !isOutput(change));
+  return resources.length > 0 ? resources : planned;
+}
+
+/** Terraform's address of an output, which no resource can have. */
+export const isOutput = ({ label }: Pick<PlannedChange, 'label'>): boolean => label.startsWith('output.');
+
 /** Omits types with a count of zero. */
 export function countByChangeType(planned: readonly PlannedChange[]): [ChangeType, number][] {
   return changeTypes
-    .map((type): [ChangeType, number] => [type, countOf(planned.filter((one) => one.type === type))])
+    .map((type): [ChangeType, number] => [type, countOf(withoutOutputs(planned).filter((one) => one.type === type))])
     .filter(([, n]) => n > 0);
 }
 

@@ -12,30 +12,21 @@ import {
   withoutTimerAdvice,
 } from '../../store/promotion/waiting.ts';
 import { formatUtc } from '../../time/timestamps.ts';
-import { plain } from './escape.ts';
-import { rollbackAdvice } from './rollback-text.ts';
-import { selectionTexts } from './selection.ts';
 import { type ReadReport, type ShownReport } from './shown-report.ts';
 
 /** Escapes a name, or a whole sentence, for the reader's surface. */
 type Quote = (text: string) => string;
 
-/** What a run covers and its place in a chain of environments. A verification's selection is not a user's. */
-export const releaseTexts = (report: ReadReport, quote: Quote = plain, say: Quote = plain): string[] => [
-  ...rollbackAdvice(report).map((advice) => say(spell(report.reader, ...advice))),
-  ...(report.promotion?.verifies === undefined ? selectionTexts(report.selection, quote) : []),
-  ...promotionTexts(report, quote, say),
-];
+/** Says where the commit came from. */
+export const originTexts = ({ promotion }: ShownReport, quote: Quote): string[] =>
+  promotion?.from ? [originText(promotion.from, quote)] : [];
 
-/** Says where the commit came from, and what its outlook says of it. */
-export function promotionTexts(report: ReadReport, quote: Quote = plain, say: Quote = plain): string[] {
-  const { outlook, promotion } = report;
-  return [
-    ...(promotion?.from ? [originText(promotion.from, quote)] : []),
-    ...(outlook
-      ? [...hereTexts(report, outlook).map((text) => say(text)), ...nextTexts(report, outlook, quote, say)]
-      : []),
-  ];
+/** What the chain says of the commit now: here, and in each later environment. */
+export function outlookTexts(report: ReadReport, quote: Quote, say: Quote): string[] {
+  const { outlook } = report;
+  return outlook
+    ? [...hereTexts(report, outlook).map((text) => say(text)), ...nextTexts(report, outlook, quote, say)]
+    : [];
 }
 
 const names = (list: readonly string[], quote: Quote): string => list.map((name) => quote(name)).join(', ');

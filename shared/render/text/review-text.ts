@@ -1,9 +1,7 @@
 /** Wording for `approve_on_pull_request`. These functions return plain text, which the caller must escape. */
 
-import { say } from '../../advice/sentences.ts';
 import type { CarrySource } from '../../model/approval/review.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
-import { type ReadReport } from './shown-report.ts';
 
 /** `plan 3f2a9c81e4d0 on pull request #12`. */
 export const placeText = ({ digest, pullRequest }: Pick<CarrySource, 'digest' | 'pullRequest'>): string =>
@@ -42,22 +40,6 @@ export function objectionTexts(
 ): string[] {
   const anew = 'No earlier approval counts while a hold lasts. This plan needs approvals of its own.';
   return [...holdTexts(request), ...(request.cautions ?? []), ...(request.heldBy && of === 'release' ? [anew] : [])];
-}
-
-/** What stands against an open request, what it took over, and how it differs from an approved plan. */
-export function carriedTexts({ status, approvalRequest, reader }: ReadReport): string[] {
-  if (status !== 'awaiting' || !approvalRequest) return [];
-  const { difference, notes = [], digest } = approvalRequest;
-  const against = objectionTexts(approvalRequest, 'release');
-  if (!difference) return [...against, ...notes];
-  const whole = say(reader, { verb: 'show', digest, to: 'see the whole plan, which your decision covers' });
-  return [
-    ...against,
-    `Only the difference from the approved ${placeText(difference)} is shown. ${whole}`,
-    ...difference.reasons,
-    ...(difference.lines.length === 0 ? ['Every remaining change was part of that plan.'] : []),
-    ...notes,
-  ];
 }
 
 /**

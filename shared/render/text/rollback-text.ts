@@ -6,6 +6,7 @@ import { isWholeLine, type ReportedRollback, type Stay, type StayingLine, stayNo
 import { rollbackStep } from '../../model/run/run-steps.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
+import { isOutput } from './planned-changes.ts';
 import { isToolLine } from './values-hint.ts';
 
 const [maxLines, maxStays] = [10, 12];
@@ -70,7 +71,7 @@ function rollbackItems(report: RunReport): Advice {
   const due = open.filter(({ id }) => !later.has(id));
   const created = [...done, ...due]
     .filter((line) => isToolLine(line))
-    .flatMap(({ changes }) => changes.filter(({ kind, label }) => kind === 'create' && !label.startsWith('output.')))
+    .flatMap(({ changes }) => changes.filter((change) => change.kind === 'create' && !isOutput(change)))
     .map(({ label }) => label);
   return [
     [

@@ -34,7 +34,7 @@ export function shownRulings(report: RunReport, listsAll = false): ShownRuling[]
   const { ruling, draftRuling } = report;
   const shown = (heading: string, one: Ruling | undefined): ShownRuling[] =>
     one && one.effects.length > 0
-      ? [{ title: `${heading}: ${summaryOf(one)}`, rows: rowsOf(one.effects, listsAll) }]
+      ? [{ title: `${heading}: ${summaryOfRuling(one)}`, rows: rowsOf(one.effects, listsAll) }]
       : [];
   return [
     ...shown(draftRuling ? 'Rules of the default branch' : 'Rules', isUndecided(report) ? ruling : undefined),
@@ -42,7 +42,7 @@ export function shownRulings(report: RunReport, listsAll = false): ShownRuling[]
   ];
 }
 
-function summaryOf({ verdict, reviews }: Ruling): string {
+export function summaryOfRuling({ verdict, reviews }: Ruling): string {
   if (verdict !== 'review') return verdict === 'deny' ? 'the plan is denied' : 'the plan needs no approval';
   return ['the plan needs approval', ...reviews.filter(asksForMore).map(reviewText)].join('; ');
 }
@@ -68,14 +68,5 @@ function rowsOf(effects: readonly EffectVerdict[], listsAll: boolean): VerdictRo
 export const effectText = ({ action, resource, more }: VerdictRow, quote: (name: string) => string = String): string =>
   [action, resource && quote(resource), more > 0 ? `and ${more} more` : ''].filter(Boolean).join(' ');
 
-const verdictText = (row: VerdictRow): string =>
+export const verdictText = (row: VerdictRow): string =>
   `${[row.line, effectText(row)].filter(Boolean).join(', ') || 'The plan'}: ${row.reason}`;
-
-/** What approvers need to know of the rules: who is asked, and about which effects. */
-export function reviewTexts(report: RunReport, most: number): string[] {
-  const [shown] = report.status === 'awaiting' && report.ruling?.verdict === 'review' ? shownRulings(report) : [];
-  if (!shown) return [];
-  const rows = shown.rows.filter(({ verdict, action }) => verdict !== 'allow' && action !== 'redeploy');
-  const more = rows.length > most ? [`…and ${rows.length - most} more`] : [];
-  return [shown.title, ...rows.slice(0, most).map(verdictText), ...more];
-}

@@ -1,3 +1,5 @@
+import { count } from './labels.ts';
+
 /** A section that can be shortened item by item. `head` and `tail` appear only if an item does. */
 export interface Block {
   readonly head: string;
@@ -50,4 +52,9 @@ export function shorten(
       .filter(({ block, kept }) => kept.length < block.items.length)
       .map(({ block, kept }) => block.left(block.items.length - kept.length)),
   };
+}
+
+/** A list that counts its omitted items as `noun`. */
+export function listBlock(items: readonly string[], noun: string, rank = 0, head = '\n'): Block {
+  return { head, items, tail: '', left: (n) => count(n, noun), rank };
 }

@@ -19,6 +19,10 @@ export interface ShownReport extends RunReport {
   readonly outlook?: Outlook;
   /** The report of an approval request whose plan is now being applied. */
   readonly started?: true;
+  /** Lists every change and finding of a wide stack, instead of a summary. */
+  readonly listsAll?: boolean | undefined;
+  /** The dashboard has a checkbox that approves its request. */
+  readonly isOnDashboard?: true;
   /** Set by a command, which knows its user's flags. */
   readonly reader?: Reader;
 }
@@ -27,8 +31,8 @@ export interface ShownReport extends RunReport {
 export type ReadReport = ShownReport & { readonly reader: Reader };
 
 export function readIn(channel: Channel, report: ShownReport): ReadReport {
-  const { mode = 'installation', installation, amongPlans } = report;
+  const { mode = 'installation', installation, amongPlans, isOnDashboard } = report;
   const topic = topicOfReport(report, { amongPlans, isLocal: modeTraits[mode].readsCheckout });
-  const reader = report.reader ?? { ...topic, channel, mode, installation };
+  const reader = report.reader ?? { ...topic, channel, mode, installation, isOnDashboard };
   return { ...withStoredAdvice(report, reader), reader };
 }

@@ -33,6 +33,16 @@ export function sideText(side: Side, other?: Side, longest = 200): string {
   return quoted + note + typeNote(side, other);
 }
 
+/** Whether both sides would show the same placeholder. All that is known then is that the value changes. */
+export function isHiddenPair(before: Side, after: Side): boolean {
+  const [one, other] = [displaySide(before), displaySide(after)];
+  return 'mark' in one && 'mark' in other && one.mark === other.mark;
+}
+
+/** For example `"a" → "b"`, or `changed (not shown)`. @param show formats one side for the channel. */
+export const pairText = (before: Side, after: Side, show: (side: Side, other: Side) => string = sideText): string =>
+  isHiddenPair(before, after) ? `changed ${show(after, before)}` : `${show(before, after)} → ${show(after, before)}`;
+
 /** A channel's formatters for literals and placeholders. Both must escape their input. */
 export interface SideMarkup {
   readonly code: (text: string, longest: number) => string;

@@ -1,10 +1,8 @@
-import { say } from '../../advice/sentences.ts';
 import { type Advice, adviceFrom, type Step } from '../../errors/advice.ts';
 import { defaultToolOf } from '../../iac/stack-tools.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isLong } from './group-changes.ts';
-import { type ReadReport } from './shown-report.ts';
 
 /** Whether a line is a stack, which its own tool plans. */
 export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean => defaultToolOf(adapter) !== undefined;
@@ -38,10 +36,6 @@ export function summaryHint({ run, lines, drift }: RunReport): Advice {
   const text = 'Long lists are summarized, with deletions and replacements first.';
   return isSummary ? [text, { verb: 'receipt', run, to: 'list every resource' }] : [];
 }
-
-/** Formats each hint as one sentence for GitHub and Slack. */
-export const valuesHintSentences = (report: ReadReport): string[] =>
-  [summaryHint(report), valuesHint(report)].map((advice) => say(report.reader, ...advice)).filter(Boolean);
 
 const hidesValues = ({ fields, as }: ShownChange): boolean =>
   fields.length === 0 ? as === undefined : fields.some(({ before }) => before.state === 'unshown');

@@ -5,7 +5,7 @@ import type { Problem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { problemText } from '../../render/github/sections.ts';
+import { problemText } from '../../render/github/markdown-view.ts';
 import { prose } from '../../render/text/escape.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';

@@ -5,7 +5,7 @@ import { overwritesOf } from '../../model/run/overwrites.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { overwriteTexts } from '../../render/text/overwrite-text.ts';
+import { overwriteText } from '../../render/text/overwrite-text.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import {
   type Drift,
@@ -74,7 +74,9 @@ const maxOverwrites = 3;
 
 function overwriteWarning(run: Run, lines: readonly RunLine[]): Row['overwrites'] {
   const all = overwritesOf(lines);
-  return all.length === 0 ? undefined : { run: run.id, count: all.length, texts: overwriteTexts(all, maxOverwrites) };
+  const more = all.length > maxOverwrites ? [`…and ${all.length - maxOverwrites} more.`] : [];
+  const texts = [...all.slice(0, maxOverwrites).map(overwriteText), ...more];
+  return all.length === 0 ? undefined : { run: run.id, count: all.length, texts };
 }
 
 /** With `on_failure: continue`, a request can leave lines out. Their rows must not look up to date. */

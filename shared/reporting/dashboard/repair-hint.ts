@@ -11,15 +11,13 @@ export async function withRepairComment(objects: Objects, run: Run, problem: Pro
   const { purpose } = run.request;
   if (purpose.name !== 'dashboard-repair' || problem.code !== 'PROMOTION_PENDING') return problem;
   const lines = await findEffects(objects, purpose.request.digest);
-  const steps = lines
-    .slice(0, maxCommands)
-    .map(
-      ({ id }): Step => ({
-        verb: 'reconcile',
-        line: id,
-        to: `repair ${id} from the commit that ${run.environment} has now`,
-      }),
-    );
+  const steps = lines.slice(0, maxCommands).map(
+    ({ id }): Step => ({
+      verb: 'reconcile',
+      line: id,
+      to: `repair ${id} from the commit that ${run.environment} has now`,
+    }),
+  );
   const more = lines.length > maxCommands && 'The other lines can be repaired like these.';
   return withAdvice(problem, ...adviceOf(problem), more, ...steps);
 }

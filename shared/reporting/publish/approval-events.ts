@@ -11,6 +11,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { announce } from './announce.ts';
 import { type Notification, queueNotification, wantsNotification } from './notification.ts';
+import { withInstallationName } from './published.ts';
 import { ranOutOfTime } from './run-settled.ts';
 
 /** A run in an unprotected environment has a request only to wait for its window. */
@@ -71,7 +72,8 @@ async function notify(
   shown: RunReport | undefined,
 ): Promise<void> {
   if (!wantsNotification(ports, run, 'approval')) return;
-  const notice = shown && runNotice(ports.redactor.maskJson(shown), run.request.triggeredBy);
+  const notice =
+    shown && runNotice(withInstallationName(ports, run, ports.redactor.maskJson(shown)), run.request.triggeredBy);
   await queueNotification(ports, run, { ...about, topic: 'approval', notice });
 }
 

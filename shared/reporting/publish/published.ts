@@ -1,6 +1,7 @@
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -95,8 +96,16 @@ export const withChainState = async (ports: StatusPorts, run: Run, report: RunRe
   withCurrentProblem(await withOutlook(ports, run, report));
 
 /** Adds what messages need besides the report: the installation's name and other plans for commands, and its console for links. */
-export const withInstallationName = (
+export function withInstallationName(
   { mode, installation, consoleUrl }: Pick<Ports, 'mode' | 'installation' | 'consoleUrl'>,
-  { settings: { amongPlans } }: Run,
+  run: Run,
   report: RunReport,
-): ShownReport => ({ ...report, ...definedFields({ mode, installation, consoleUrl, amongPlans }) });
+): ShownReport {
+  const hasCheckbox = run.scan.onDashboard && hasPurpose(run, 'release', 'apply');
+  const { amongPlans } = run.settings;
+  return {
+    ...report,
+    ...definedFields({ mode, installation, consoleUrl, amongPlans }),
+    ...(hasCheckbox && { isOnDashboard: true }),
+  };
+}

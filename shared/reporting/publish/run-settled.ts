@@ -17,6 +17,7 @@ import { writtenByLine } from '../../store/ledger/written-by.ts';
 import { aboutRun, eventIdOf } from './announce.ts';
 import { type PublishedEvent, queueNotification, wantsNotification } from './notification.ts';
 import { loadNotifyPolicy } from './notify-policy.ts';
+import { withInstallationName } from './published.ts';
 
 function settledEvent(ports: Pick<Ports, 'consoleUrl'>, run: Run, report: RunReport): PublishedEvent {
   const { kind, status, selection } = report;
@@ -46,7 +47,7 @@ export async function notifyRunEnd(ports: Ports, run: Run, ended: RunReport): Pr
   if (isCancelled && !mayHaveChanged(report)) return;
   // A destroy that failed is repeated in later rounds, and then every night.
   const subject = report.kind === 'destroy' && run.pullRequest !== undefined ? [runScope(run), run.commit] : run.id;
-  const notice = runNotice(ports.redactor.maskJson(report), run.request.triggeredBy);
+  const notice = runNotice(withInstallationName(ports, run, ports.redactor.maskJson(report)), run.request.triggeredBy);
   await queueNotification(ports, run, {
     topic,
     event: settledEvent(ports, run, report),

@@ -5,7 +5,8 @@ import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import type { Run } from '../../model/run/run.ts';
 import { policyFrom } from '../../policy/read.ts';
 import { renderComment } from '../../render/github/comment.ts';
-import { promotionTexts } from '../../render/text/promotion.ts';
+import { outlookTexts } from '../../render/text/promotion.ts';
+import { readIn } from '../../render/text/shown-report.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { withOutlook } from './outlook.ts';
 import { readStatus } from './read-status.ts';
@@ -52,9 +53,9 @@ test('the last environment is told where the commit really is, two environments 
 test('the first environment names the last one only once a hotfix has reached it', async () => {
   const chain = await soakingInFirstOfThree();
   const soaking = expect.stringMatching(/^Soaking until .*, before it goes on to canary\.$/);
-  expect(promotionTexts(await shownReport(chain, 'staging'))).toEqual([soaking]);
+  expect(outlookTexts(readIn('comment', await shownReport(chain, 'staging')), String, String)).toEqual([soaking]);
   await hotfixProduction(chain, ['order', 'window']);
-  expect(promotionTexts(await shownReport(chain, 'staging'))).toEqual([
+  expect(outlookTexts(readIn('comment', await shownReport(chain, 'staging')), String, String)).toEqual([
     soaking,
     'This commit is already in production.',
   ]);
@@ -64,8 +65,13 @@ test('a job’s summary says that nothing resumes a run when the window opens', 
   const chain = await soakingInFirstOfThree();
   await hotfixProduction(chain, ['order']);
   const report = await shownReport(chain, 'production');
-  expect(renderComment({ ...report, state: {} }, { channel: 'summary' }).body).toContain(
-    `Nothing resumes the run by itself: when the wait is over, run \`lockkeeper run retry ${report.run.slice(0, 12)}\``,
+  expect(
+    renderComment({
+      ...report,
+      reader: { ...readIn('terminal', report).reader, mode: 'postgres', installation: undefined },
+    }).body,
+  ).toContain(
+    `Nothing resumes the run by itself. Once the window is open, run \`lockkeeper run retry ${report.run.slice(0, 12)}\``,
   );
   expect(renderComment(report).body).not.toContain('Nothing resumes');
 });

@@ -1,4 +1,5 @@
 /** Known drift and the approval of a Pulumi stack, whose plan reads no live resources. */
+import { readIn } from '../../render/text/shown-report.ts';
 import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { commitOf, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
@@ -92,7 +93,7 @@ test('one edit among many equal changes is named in every shortened list', async
   for (const shown of [
     renderCheck(report).summary,
     renderComment(report, { longest: 3000 }).body,
-    renderComment(report, { channel: 'summary' }).body,
+    renderComment(readIn('job', report)).body,
     JSON.stringify(openCard(report, { id: 'card', asked })),
     runNotice(report, undefined).rows.join('\n'),
   ])

@@ -5,6 +5,7 @@ import { expect } from 'vitest';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import { stateFolderWarnings } from '../../../functions/cli/state-init/warnings.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
+import { readIn } from '../../../shared/render/text/shown-report.ts';
 import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';
 import { digestOf, type JobOptions, onStateServer, planFile, planOf, startRunners, stateKey } from './runners.ts';
 
@@ -193,7 +194,7 @@ test('an older job that runs late neither undoes a newer one nor ends its reques
 });
 
 const markdownOf = ({ report }: CommandResult): string =>
-  report ? renderComment({ ...report, state: {} }, { channel: 'summary' }).body : '';
+  report ? renderComment(readIn('job', { ...report, mode: 'postgres' })).body : '';
 
 test('production’s runner leaves a last check that reads a provider to a runner of staging', async () => {
   const { push, run, root, expireClaims } = await startRunners(server());

@@ -1,4 +1,5 @@
 /** What each database role is told about the other's environments. */
+
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { expect } from 'vitest';
@@ -10,6 +11,7 @@ import type { ToolName } from '../../../functions/cli/mcp/tools.ts';
 import type { FrontEndContext } from '../../../functions/cli/model/context.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import type { Screen } from '../../../functions/cli/model/result.ts';
+import { anyReader } from '../../../shared/advice/reader.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import type { RoleSide } from '../../../shared/table/side.ts';
 import { uiClient } from '../../support/ui/client.ts';
@@ -35,6 +37,7 @@ async function released() {
   await as('production', `approve ${digestOf(request)}`);
   const printed: string[] = [];
   const contextOf = (side: RoleSide): FrontEndContext => ({
+    reader: anyReader,
     cwd: folder,
     environment: { PATH: process.env['PATH'], LOCKKEEPER_CTX_BRANCH: 'main', ...roles.secretsOf(side) },
     reporter: { note: () => undefined, progress: { show: () => undefined, clear: () => undefined } },

@@ -75,7 +75,18 @@ const rules = [
     ],
   },
   {
-    rule: 'no further code edits a finished message',
+    rule: 'commands are spelled in shared/advice',
+    pattern:
+      /^(?!\s*(\/?\*|\/\/)).*`\/?lockkeeper (plan|apply|destroy|approve|reject|status|show|rollback|run|drift|resource|env|state|aws|hold|retry)\b/,
+    refuses: [
+      "hint: 'Run `lockkeeper plan`.'",
+      'const command = `lockkeeper run retry ${id}`;',
+      '`/lockkeeper hold why`',
+    ],
+    except: [],
+  },
+  {
+    rule: 'no code edits a finished message',
     // Dropping the final period, so that a sentence can go on, does not depend on its words.
     pattern:
       /\b(message|hint|why|note)\)?\??\.(replace|replaceAll|split|indexOf|lastIndexOf|matchAll)\((?!\/\\\.\$\/, '')/,
@@ -91,18 +102,6 @@ const rules = [
       'functions/tool-job/terraform/events.ts',
       'shared/platform/github/commits.ts',
       'shared/reporting/publish/post-notification.ts',
-      // These edit Lockkeeper's own sentences, so a rewording can disable them. Add no file here.
-      'functions/cli/commands/state-init.ts',
-      'functions/cli/plugins/merged-files.ts',
-      'functions/tool-job/kubernetes/helm/rendering.ts',
-      'shared/engine/stacks/diagnostics.ts',
-      'shared/intake/requests/after-lift.ts',
-      'shared/plan/absorb/absorbable.ts',
-      'shared/render/terminal/terminal-problem.ts',
-      'shared/reporting/dashboard/repair-hint.ts',
-      'shared/reporting/report/joint-reconcile.ts',
-      'shared/reporting/report/recover-hint.ts',
-      'shared/workflows/promotion/gate.ts',
     ],
   },
 ];

@@ -37,7 +37,14 @@ const values: Record<string, string | true> = {
     exclude: 'web',
   },
   ...{ output: 'out', sha: 'abc1234', export: 'csv', 'new-password': 'preview', from: 'local', 'state-dir': 'state' },
-  ...{ repositories: 'acme/*', 'control-concurrency': '5', 'line-concurrency': '5', ci: 'github', 'database-variable': 'DB', plan: 'new.yaml' },
+  ...{
+    repositories: 'acme/*',
+    'control-concurrency': '5',
+    'line-concurrency': '5',
+    ci: 'github',
+    'database-variable': 'DB',
+    plan: 'new.yaml',
+  },
 };
 const switches = ['state-init replace', 'set-secret replace'];
 const names: Record<string, string> = { keys: 'reset', help: 'plan' };

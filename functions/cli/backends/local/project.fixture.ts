@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
-import { anyReader } from '../../../../shared/advice/reader.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { resolveProjectFolder } from '../../checkout/project-folder.ts';
 import { parseCommandLine } from '../../command-line.ts';
@@ -59,7 +58,6 @@ export async function localProject(files: Files, variables: Readonly<Record<stri
     return execute(invocation.command as CommandName, invocation, {
       cwd,
       environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key', ...variables },
-      reader: anyReader,
       reporter: { note: (text) => void notes.push(text), progress: { show, clear: () => undefined } },
       redactor: createRedactor(),
       signal: interrupt.signal,

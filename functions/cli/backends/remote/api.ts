@@ -9,7 +9,7 @@ import type {
 import { repeatUntil } from '../../../../shared/async/retry.ts';
 import type { Advice } from '../../../../shared/errors/advice.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
-import { codedError, LockkeeperError, type Problem, withHint } from '../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, type Problem, withHint, withAdvice, ownAdviceOf } from '../../../../shared/errors/error.ts';
 import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
@@ -26,7 +26,15 @@ export interface InstallationApi {
 export type Post = (route: CliRoute, body: string) => Promise<{ readonly statusCode: number; readonly body: string }>;
 
 const attempts = 5;
-const refusal = z.object({ problem: z.object({ code: z.string(), message: z.string(), hint: z.string().optional() }) });
+const refusal = z.object({
+  problem: z.object({
+    code: z.string(),
+    message: z.string(),
+    hint: z.string().optional(),
+    /** The same advice as data, so that its commands get the user's flags. */
+    advice: z.array(z.union([z.string(), z.looseObject({ verb: z.string() })])).optional(),
+  }),
+});
 
 /** Every request is idempotent, so throttling, server errors and lost responses are retried with the same body. */
 export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): InstallationApi {
@@ -86,9 +94,9 @@ function failure(
 }
 
 /** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */
-export const installationError = (problem: z.infer<typeof refusal>['problem']): LockkeeperError =>
+export const installationError = ({ advice, ...problem }: z.infer<typeof refusal>['problem']): LockkeeperError =>
   new LockkeeperError(
     Object.hasOwn(codes, problem.code)
-      ? (problem as Problem)
+      ? withAdvice(problem as Problem, ...((advice as Advice | undefined) ?? ownAdviceOf(problem as Problem)))
       : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` },
   );

@@ -1,4 +1,3 @@
-import { say } from '../../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import { resourceOf } from '../../../../shared/model/approval/differences.ts';
@@ -16,22 +15,24 @@ import {
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { type ChangeType, changeTypes } from '../../../../shared/render/text/planned-changes.ts';
 import { placeText } from '../../../../shared/render/text/review-text.ts';
-import { rollbackAdvice } from '../../../../shared/render/text/rollback-text.ts';
-import { reviewTexts } from '../../../../shared/render/text/ruling-text.ts';
+import { summaryOfRuling } from '../../../../shared/render/text/ruling-text.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
 import { readIn } from '../../../../shared/render/text/shown-report.ts';
-import { unreleasedText } from '../../../../shared/render/text/unreleased-text.ts';
 import { isToolLine } from '../../../../shared/render/text/values-hint.ts';
+import { type Rows } from '../../../../shared/render/view/fit.ts';
+import { plainRows } from '../../../../shared/render/view/plain-view.ts';
+import { type SectionName } from '../../../../shared/render/view/section.ts';
 import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { capitalize } from '../../../../shared/text/quoted.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
 import { readerOf } from '../../output/reader.ts';
 import { diffPlans, showPlan } from '../../queries/plans.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { ApprovalView, Badge, ChangeView, FieldView, Pair } from '../model/views.ts';
-import { objectionsTo, remainderTexts, requestTexts } from './approval-warnings.ts';
+import { objectionsTo, warningsOf } from './approval-warnings.ts';
 import {
   changeTone,
   fieldView,
@@ -60,7 +61,10 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const report = stored && readIn('console', { ...stored, reader: readerOf(flags, stored) });
   const pending = isOpen ? report?.approvalRequest : undefined;
   const changes = changesOf(plan);
-  const unreleased = unreleasedText(pending);
+  const rows = report ? plainRows(isOpen ? report : { ...report, status: 'complete' }) : [];
+  const rowsOf = (name: SectionName): readonly Rows[] => rows.filter(({ section }) => section.name === name);
+  const [commits] = rowsOf('commits');
+  const [rules] = rowsOf('rules');
   return {
     ...(run ? placeOfRun(run) : placeOf({ ...document, plan: document.plan.name })),
     digest,
@@ -83,23 +87,16 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
         'Started by': run && runSummary(run).by,
         Approvers: pending && (flags.installation === undefined ? 'You, as the local user' : approversText(pending)),
         Approvals: pending && approvalsText(pending),
-        'Carried over': pending?.notes?.join(' '),
-        Commits: unreleased && `${unreleased.summary}: ${unreleased.commits.join('; ')}`,
+        Commits: commits && `${commits.section.title}: ${commits.rows.join('; ')}`,
       }),
-      ...(pending && report ? reviewTexts(report, maxVerdicts) : []).map((value, at) => ({
-        name: at === 0 ? 'Rules' : `Review ${at}`,
-        value: value.replace(/^Rules: t/, 'T'),
-      })),
+      ...(rules && report?.ruling ? [{ name: 'Rules', value: capitalize(summaryOfRuling(report.ruling)) }] : []),
+      ...(rules?.rows ?? []).slice(0, maxVerdicts).map((value, at) => ({ name: `Review ${at + 1}`, value })),
       ...decisions.map(decisionPair),
     ],
-    objections: isOpen && report ? await objectionsTo(view, run, report) : [],
-    warnings: [
-      ...(report ? rollbackAdvice(report).map((advice) => say(report.reader, ...advice)) : []),
-      ...selectionTexts(report?.selection ?? document.selection),
-      ...(isOpen && report ? requestTexts(report) : []),
-      ...(report ? remainderTexts(report) : []),
-      ...(report?.warnings.map(({ message }) => message) ?? document.warnings ?? []),
-    ],
+    objections: isOpen && report ? await objectionsTo(view, run, rows) : [],
+    warnings: report
+      ? [...warningsOf(rows), ...(isOpen ? [] : report.warnings.map(({ message }) => message))]
+      : [...selectionTexts(document.selection), ...(document.warnings ?? [])],
     notes: notesOf(plan),
     changes,
     difference: differenceView(plan, pending?.difference),

@@ -14,19 +14,18 @@ import { isRemoval, type RunKind } from '../../../../shared/model/run/run-kind.t
 import type { RunLine } from '../../../../shared/model/run/run-line.ts';
 import { storedToolOutput } from '../../../../shared/model/run/run-line.ts';
 import { isLinkable } from '../../../../shared/plan/preview-address.ts';
-import { resourceLabelsOf, shortDigest, stopText } from '../../../../shared/render/text/approval-text.ts';
+import { shortDigest } from '../../../../shared/render/text/approval-text.ts';
 import { checkWaitText } from '../../../../shared/render/text/check-wait.ts';
 import { lineStyle, type StatusStyle, statusStyles } from '../../../../shared/render/text/labels.ts';
-import { leftOutText } from '../../../../shared/render/text/left-out.ts';
 import { isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { lineChanges } from '../../../../shared/render/text/planned-changes.ts';
-import { releaseTexts } from '../../../../shared/render/text/promotion.ts';
 import { rollbackOffer } from '../../../../shared/render/text/rollback-offer.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
 import { type ReadReport, readIn } from '../../../../shared/render/text/shown-report.ts';
 import { isUnmanaged, unmanagedText } from '../../../../shared/render/text/unmanaged.ts';
+import { plainRows } from '../../../../shared/render/view/plain-view.ts';
+import { type SectionName } from '../../../../shared/render/view/section.ts';
 import { findTakeover, takeoverText } from '../../../../shared/reporting/status/taken-over.ts';
-import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
 import { readLinesOfRound } from '../../../../shared/store/runs/run-store.ts';
@@ -36,6 +35,7 @@ import { readerOf, readerOfRun } from '../../output/reader.ts';
 import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { Badge, LineView, RunView } from '../model/views.ts';
+import { sentencesOfView } from './approval-warnings.ts';
 import { changeTone, fieldView, isRunning, leaseWaitOf, pairsOf, problemView, runSummary } from './display.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
@@ -178,16 +178,20 @@ function reportedLine(line: LineReport, report: ReadReport, stored: RunLine | un
 const withoutOutputStep = (problem: Problem): Problem =>
   problem.next ? { ...problem, next: problem.next.filter(({ verb }) => verb !== 'output') } : problem;
 
-const notesOf = (report: ReadReport): string[] => [
-  ...releaseTexts(report),
-  ...(report.frozen ? [freezeText(report.frozen)] : []),
-  ...(report.status === 'awaiting' ? [leftOutText(report) ?? []].flat() : []),
-  ...(report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
-  ...report.notUndone.map((label) => `Not rolled back: ${label}`),
-  ...[...report.kept, ...(report.stays ?? [])].map((label) => `Left in place: ${label}`),
-  ...(report.next ?? []).map((step) => say(report.reader, step)),
-  ...report.warnings.map(({ message }) => message),
-];
+/** The page has a place of its own for each of these. */
+const laidOut: ReadonlySet<SectionName> = new Set([
+  'previews',
+  'problems',
+  'manual',
+  'notes',
+  'deletes',
+  'replaces',
+  'values',
+  'unmanaged',
+]);
+
+const notesOf = (report: ReadReport): string[] =>
+  sentencesOfView(plainRows(report).filter(({ section }) => !laidOut.has(section.name)));
 
 /** Labels for the stored event names that do not explain themselves. */
 const eventBadges: Partial<Record<RunEvent['event'], Badge>> = {

@@ -2,6 +2,7 @@
  * The CLI's commands in this process, with the local backend, real git and whatever tools are on the path. Both repositories use one state
  * folder. In place of webhooks, CI jobs bring a branch's scopes up to date, one job at a time.
  */
+
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,6 +15,7 @@ import type { Context } from '../../../../functions/cli/model/context.ts';
 import type { Invocation } from '../../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../../functions/cli/model/result.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
+import { anyReader } from '../../../../shared/advice/reader.ts';
 import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
@@ -99,6 +101,7 @@ export async function openCli(
       progress: { show: () => undefined, clear: () => undefined },
     };
     return {
+      reader: anyReader,
       cwd,
       environment,
       reporter,

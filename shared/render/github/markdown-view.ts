@@ -1,0 +1,141 @@
+/** Lays out a run's view as GitHub Markdown. */
+
+import { hintOf } from '../../advice/problem.ts';
+import { type Reader } from '../../advice/reader.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { PreviewAddress } from '../../model/run/report.ts';
+import { isLinkable } from '../../plan/preview-address.ts';
+import { consolePage, pageLink, requestPage } from '../text/console-page.ts';
+import { code, message, preformatted, prose } from '../text/escape.ts';
+import { formatUtc, sentence } from '../text/labels.ts';
+import { onlyDifference } from '../text/review-text.ts';
+import { effectText, type VerdictRow } from '../text/ruling-text.ts';
+import type { Block } from '../text/shorten.ts';
+import { type ReadReport } from '../text/shown-report.ts';
+import { howToDecide } from '../view/decide.ts';
+import { countFrom, leftOutText } from '../view/fit.ts';
+import { viewOf } from '../view/run-view.ts';
+import {
+  type Importance,
+  itemText,
+  layOut,
+  type Markup,
+  type ProblemItem,
+  type Section,
+  type SectionName,
+  type SectionOf,
+} from '../view/section.ts';
+import { linesTable } from './lines-table.ts';
+
+/** Advice can hold three commands with their flags. */
+const maxMessageLength = 2000;
+
+const markdown: Markup = {
+  name: (text) => code(text),
+  message: (text) => message(text, maxMessageLength),
+  prose: (text) => prose(text),
+  time: formatUtc,
+};
+
+export interface SectionBlock extends Block {
+  readonly name: SectionName;
+}
+
+/** The blocks of the highest rank are the first to lose items. The table of lines can be long, so it gives way to the other important ones. */
+const ranks: Readonly<Record<Importance, number>> = { important: 1, normal: 3, detail: 4 };
+const ownRanks: { readonly [Name in SectionName]?: number } = { request: 0, previews: 0, lines: 2, unmanaged: 6 };
+
+/** One long section must leave room for the others. */
+const shareOf = ({ kind }: Section): number =>
+  kind === 'lines' || kind === 'request' ? 1 : kind === 'problems' || kind === 'manual' ? 1 / 2 : 1 / 5;
+
+export function markdownBlocks(report: ReadReport): SectionBlock[] {
+  const { reader } = report;
+  return viewOf(report, markdown).map((section) => {
+    const bullets = (rows: readonly string[]): Frame => ({
+      head: heading(section),
+      items: rows.map((row) => `- ${row}`),
+    });
+    const frame = layOut<Frame>(section, {
+      list: (list) => {
+        const rows = list.items.map((item) => `${itemText(item, reader, markdown)}${pageLink(item.page, ' ')}`);
+        if (list.name === 'unmanaged')
+          return {
+            ...bullets(rows),
+            head: `\n<details>\n<summary>${list.title}</summary>\n\n`,
+            tail: '\n\n</details>',
+          };
+        return bullets(list.title === undefined && list.glyph ? rows.map((row) => `${list.glyph} ${row}`) : rows);
+      },
+      problems: ({ items }) => bullets(items.map((item) => problemRow(item, report))),
+      manual: ({ items, glyph }) => ({
+        head: '',
+        items: items.map(
+          (item) =>
+            `\n${glyph} **${item.text}**\n\n${preformatted(item.instructions)}\n\n${itemText({ ...item, text: '' }, reader, markdown)}`,
+        ),
+      }),
+      ruling: ({ items }) => bullets(items.map(verdictRow)),
+      previews: ({ items }) => previewsFrame(items),
+      request: (request) => requestFrame(request, report),
+      lines: () => linesTable(onlyDifference(report)),
+    });
+    return {
+      tail: '',
+      left: (n) => leftOutText(section, countFrom(section, Math.max(0, section.items.length - n))),
+      ...frame,
+      name: section.name,
+      rank: ownRanks[section.name] ?? ranks[section.importance],
+      share: shareOf(section),
+    };
+  });
+}
+
+type Frame = Pick<Block, 'head' | 'items'> & Partial<Pick<Block, 'tail' | 'left'>>;
+
+const heading = ({ glyph, title }: Section): string =>
+  title === undefined ? '\n' : `\n${glyph ? `${glyph} ` : ''}**${title}**\n\n`;
+
+function requestFrame(section: SectionOf<'request'>, report: ReadReport): Frame {
+  const decide = howToDecide(section.decisions, report.reader);
+  const ifStale = section.decisions.length > 0 ? 'stops and requests a new approval' : 'plans again';
+  const promise = report.review
+    ? ''
+    : ` If the plan becomes out of date, the run ${ifStale}. Resources outside the plan are not checked.`;
+  const rows = [
+    pageLink(requestPage(report)),
+    decide && markdown.message(decide),
+    ...section.items.map(({ name, text }) => `${name}: ${text}`),
+  ];
+  return { head: `\n**${section.title}.**${promise}\n\n`, items: rows.filter(Boolean).map((row) => `- ${row}`) };
+}
+
+function problemRow({ problem, of, reader }: ProblemItem, report: ReadReport): string {
+  const text = problem && problemText(problem, reader);
+  if (!of) return text ?? '';
+  return `${code(of.line)} ${of.status}${text ? `: ${text}` : '.'}${pageLink(consolePage(report, report.run, of.line), ' ')}`;
+}
+
+/** Formats a problem with its next step. */
+export function problemText(problem: Problem, reader: Reader): string {
+  const { file, line, column } = problem.at ?? {};
+  const at = file === undefined ? '' : ` at ${code(`${file}:${line}:${column}`)}`;
+  return `**${problem.code}**${at}: ${message(sentence(problem.message))} **Next:** ${markdown.message(hintOf(problem, reader))}`;
+}
+
+const verdictGlyphs = { allow: '✅', review: '👀', deny: '⛔' } as const;
+
+function verdictRow(row: VerdictRow): string {
+  const what = [row.line && code(row.line), effectText(row, code)].filter(Boolean).join(' ');
+  return `${verdictGlyphs[row.verdict]} ${what || 'The plan'}: ${message(row.reason)}`;
+}
+
+/** Several addresses are listed with their lines. */
+function previewsFrame(previews: readonly PreviewAddress[]): Frame {
+  const links = previews.filter(({ url }) => isLinkable(url));
+  const link = ({ url, commitUrl }: PreviewAddress): string =>
+    `<${url}>${isLinkable(commitUrl) ? ` ([this commit](${commitUrl}))` : ''}`;
+  return links.length === 1
+    ? { head: '\n', items: links.map((preview) => `**Preview:** ${link(preview)}`) }
+    : { head: '\n**Previews**\n', items: links.map((preview) => `- ${code(preview.line)}: ${link(preview)}`) };
+}

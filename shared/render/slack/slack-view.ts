@@ -1,0 +1,111 @@
+/** Lays out a run's view as Slack blocks. */
+
+import { hintOf } from '../../advice/problem.ts';
+import { type Reader } from '../../advice/reader.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { ChatBlock } from '../../ports/chat.ts';
+import { offersChannel } from '../text/approval-text.ts';
+import { consolePage } from '../text/console-page.ts';
+import { verdictText } from '../text/ruling-text.ts';
+import { type ReadReport } from '../text/shown-report.ts';
+import { howToDecide } from '../view/decide.ts';
+import { countFrom, fit, leftOutText, type Rows } from '../view/fit.ts';
+import { viewOf } from '../view/run-view.ts';
+import { itemText, layOut, type Markup, type ProblemItem, type Section } from '../view/section.ts';
+import { context, sections } from './block-kit.ts';
+import { slackPageLink } from './console-links.ts';
+import type { CardContext } from './frame.ts';
+import { code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
+
+const slack: Markup = {
+  name: (text) => code(text, 100),
+  message: (text) => message(text, 1000),
+  prose: (text) => mrkdwn(text, 700),
+  time: (at) => slackDate(Date.parse(at)),
+};
+
+/** Slack accepts about 13,000 characters in a message. The rest is for headings, the header and the footer. */
+const room = 9000;
+const [maxItems, maxChanges] = [5, 10];
+const maxInstructionLength = 600;
+
+/** The rows of the changes, and how many resources each stands for. */
+export interface ChangeRows {
+  readonly rows: readonly string[];
+  readonly counts?: readonly number[];
+}
+
+/** Every important section, what fits of the normal ones, and a line on what is left out. */
+export function viewBlocks(report: ReadReport, changes: ChangeRows, { checkUrl }: CardContext): ChatBlock[] {
+  const all = viewOf(report, slack).map((section): Rows => ({ section, rows: rowsOf(section, report, changes) }));
+  const shown = fit(all, {
+    total: room,
+    cost: (row) => row.length + 3,
+    most: ({ kind }) => (kind === 'lines' ? maxChanges : maxItems),
+  });
+  const rest = `See ${link(checkUrl ?? '', 'the check run')}.`;
+  const omitted: string[] = [];
+  const blocks = shown.flatMap(({ section, rows }, at) => {
+    const total = all[at]?.rows.length ?? 0;
+    const left =
+      rows.length === total
+        ? 0
+        : section.kind === 'lines'
+          ? changesFrom(changes, rows.length)
+          : countFrom(section, rows.length);
+    if (rows.length === 0 && left > 0) omitted.push(leftOutText(section, left));
+    if (rows.length === 0) return [];
+    const { title, glyph, kind } = section;
+    const mark = title === undefined ? (glyph ? `${glyph} ` : '') : kind === 'request' ? '' : '• ';
+    return sections([
+      ...(title === undefined || kind === 'request' ? [] : [`${glyph ? `${glyph} ` : ''}*${title}*`]),
+      ...rows.map((row) => `${mark}${row}`),
+      ...(left > 0 ? [`…and ${left} more. ${rest}`] : []),
+    ]);
+  });
+  return [...blocks, ...(omitted.length > 0 ? [context(`Not shown here: ${omitted.join(', ')}. ${rest}`)] : [])];
+}
+
+const changesFrom = ({ rows, counts = [] }: ChangeRows, first: number): number =>
+  rows.slice(first).reduce((sum, _, at) => sum + (counts[first + at] ?? 1), 0);
+
+function rowsOf(section: Section, report: ReadReport, changes: ChangeRows): readonly string[] {
+  const { reader } = report;
+  return layOut<readonly string[]>(section, {
+    list: ({ items }) => items.map((item) => `${itemText(item, reader, slack)}${slackPageLink(item.page, ' ')}`),
+    problems: ({ items }) => items.map((item) => problemRow(item, report)),
+    manual: ({ items }) =>
+      items.map((item) =>
+        [
+          `*${item.text}*`,
+          code(item.instructions.join(' '), maxInstructionLength),
+          itemText({ ...item, text: '' }, reader, slack),
+        ]
+          .filter(Boolean)
+          .join('\n'),
+      ),
+    ruling: ({ items }) => items.map((row) => message(verdictText(row), 400)),
+    previews: ({ items }) => items.map(({ url }) => `Preview: ${link(url, url)}`),
+    // The card's buttons decide, if it has them. Its footer names the plan.
+    request: ({ items, decisions }) =>
+      [
+        [
+          ...items
+            .filter(({ name }) => name !== 'Plan' && name !== 'Digest')
+            .map(({ name, text }) => `*${name}:* ${text}.`),
+          ...(offersChannel(report, 'slack') || decisions.length === 0
+            ? []
+            : [slack.message(howToDecide(decisions, reader))]),
+        ].join('\n'),
+      ].filter(Boolean),
+    lines: () => changes.rows,
+  });
+}
+
+function problemRow({ problem, of, reader }: ProblemItem, report: ReadReport): string {
+  const text = problem ? problemText(problem, reader) : (of?.status ?? '');
+  return of ? `${code(of.line, 60)} ${text}${slackPageLink(consolePage(report, report.run, of.line), '\n')}` : text;
+}
+
+export const problemText = (problem: Problem, reader: Reader): string =>
+  `${code(problem.code)} ${message(problem.message, 400)}\n*Next:* ${slack.message(hintOf(problem, reader))}`;

@@ -1,0 +1,51 @@
+/** Shortens a view for a channel with little room. */
+
+import { count } from '../text/labels.ts';
+import type { Section } from './section.ts';
+
+/** A section as a channel has laid it out, one row for each item. */
+export interface Rows {
+  readonly section: Section;
+  readonly rows: readonly string[];
+}
+
+export interface Room {
+  /** For all rows together, as `cost` measures them. */
+  readonly total: number;
+  readonly cost: (row: string) => number;
+  /** The most rows of one section. */
+  readonly most: (section: Section) => number;
+}
+
+/**
+ * Gives each important section a row before any gets a second, so that a long one hides no other. Normal sections share what is left.
+ * @returns the leading rows of each section that fit.
+ */
+export function fit(all: readonly Rows[], { total, cost, most }: Room): Rows[] {
+  const kept = all.map((): string[] => []);
+  let left = total;
+  for (const importance of ['important', 'normal']) {
+    const deepest = Math.max(0, ...all.map(({ section }) => most(section)));
+    for (let depth = 0; depth < deepest; depth += 1)
+      for (const [at, { section, rows }] of all.entries()) {
+        const [row, own = []] = [rows[depth], kept[at]];
+        const isDue = section.importance === importance && own.length === depth && depth < most(section);
+        if (!isDue || row === undefined || cost(row) > left) continue;
+        left -= cost(row);
+        own.push(row);
+      }
+  }
+  return all.map(({ section }, at) => ({ section, rows: kept[at] ?? [] }));
+}
+
+/** How many things a section's items from this one on stand for. */
+export const countFrom = (section: Section, first: number): number =>
+  section.kind === 'list'
+    ? section.items.slice(first).reduce((sum, item) => sum + (item.count ?? 1), 0)
+    : section.items.length - first;
+
+/** For example `3 warnings`. */
+export function leftOutText({ noun }: Section, n: number): string {
+  const [, head = noun, rest = ''] = /^(.*?)( (?:of|on|not) .*)$/.exec(noun) ?? [];
+  return `${count(n, head, head.endsWith('x') ? `${head}es` : undefined)}${rest}`;
+}
