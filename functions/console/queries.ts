@@ -60,11 +60,12 @@ function guarded<Name extends RepositoryQuery>(name: Name): Query {
   };
 }
 
-function queriesOf({ ports, repository, policy }: Access): ReturnType<typeof createQueries> {
+function queriesOf({ ports, repository, policy, isOpen }: Access): ReturnType<typeof createQueries> {
   const source = {
     read: <T>(use: (state: { store: typeof ports; repository: typeof repository }) => Promise<T>) =>
       use({ store: ports, repository }),
     flags: ports.flags,
+    isOpen,
     remote: `${githubSiteUrl(ports.github.baseUrl)}/${repository.owner}/${repository.name}`,
     // The runs that an invalid policy failed must still be readable.
     policy: () =>

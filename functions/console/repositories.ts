@@ -1,13 +1,8 @@
 import { failedRequest } from '../../shared/errors/details.ts';
 import { problemOf } from '../../shared/errors/error.ts';
-import {
-  listOpenReviews,
-  listPendingApprovals,
-  type PendingApproval,
-} from '../../shared/store/approvals/find-request.ts';
+import { listWaitingRequests } from '../../shared/store/approvals/waiting-requests.ts';
 import { inBatches } from '../../shared/table/in-batches.ts';
 import type { RepositoryView } from '../cli/ui/model/hosted.ts';
-import { previewBadge } from '../cli/ui/queries/approval.ts';
 import { approvalSummary } from '../cli/ui/queries/overview.ts';
 import { isAwaited } from './offers.ts';
 import type { Access, Viewer } from './viewer.ts';
@@ -20,17 +15,20 @@ export async function repositoriesView(viewer: Viewer): Promise<RepositoryView[]
     return access.hasState ? { ...view, ...(await approvalsOf(access)) } : view;
   });
   const rank = ({ approvals, isUsed }: RepositoryView): number =>
-    approvals.some(({ isYours }) => isYours) ? 0 : approvals.length > 0 ? 1 : isUsed ? 2 : 3;
+    approvals.some(({ isYours }) => isYours) ? 0 : approvals.some(({ isApproved }) => !isApproved) ? 1 : isUsed ? 2 : 3;
   return views.sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
 }
 
 /** One repository's trouble must not hide the others. */
 async function approvalsOf(access: Access): Promise<Pick<RepositoryView, 'approvals' | 'problem'>> {
   try {
-    const approvals = await inBatches(await openRequests(access), async (one) => {
-      const summary = { ...approvalSummary(one), ...(one.run.approval.review && { badge: previewBadge }) };
-      return { ...summary, isYours: !summary.isApproved && (await isAwaited(access, one.run)) };
-    });
+    const approvals = await inBatches(
+      await listWaitingRequests(access.ports, access.repository.id, access.isOpen),
+      async (one) => {
+        const summary = approvalSummary(one);
+        return { ...summary, isYours: !summary.isApproved && (await isAwaited(access, one.run)) };
+      },
+    );
     return { approvals };
   } catch (error) {
     if (failedRequest(error).status === 401) throw error;
@@ -38,14 +36,4 @@ async function approvalsOf(access: Access): Promise<Pick<RepositoryView, 'approv
     access.ports.log.warn('could not list a repository’s approvals', { repository: access.repository.id, code });
     return { approvals: [], problem: 'Its approvals cannot be listed at the moment.' };
   }
-}
-
-async function openRequests({ ports, repository, isOpen }: Access): Promise<PendingApproval[]> {
-  const [pending, previews] = await Promise.all([
-    listPendingApprovals(ports, repository.id),
-    listOpenReviews(ports, repository.id, ports.clock.now()),
-  ]);
-  const open = await inBatches(previews, ({ run }) => isOpen(run.approval.review?.pullRequest ?? 0));
-  // The sweep ends an expired request up to a quarter of an hour later.
-  return [...pending.filter(({ expiresAt }) => expiresAt > ports.clock.now()), ...previews.filter((_, at) => open[at])];
 }

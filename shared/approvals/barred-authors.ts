@@ -1,9 +1,9 @@
+import { among } from '../model/approval/candidates.ts';
 import type { Hold } from '../model/approval/hold.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { environmentPolicy } from '../policy/policy.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';
-import { among } from './evaluate-decisions.ts';
 import { isReleased } from './gate/is-released.ts';
 
 /**

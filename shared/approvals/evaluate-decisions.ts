@@ -2,6 +2,7 @@ import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import type { Approvals } from '../model/approval/approvals.ts';
+import { among } from '../model/approval/candidates.ts';
 import { type Decision, isVerifiedByGitHub, type Person } from '../model/approval/decision.ts';
 import { type Mode, modeOf } from '../model/run/mode.ts';
 import type { Permission } from '../ports/code-host.ts';
@@ -68,10 +69,6 @@ const noAccess: ReadonlySet<Permission | undefined> = new Set(['none', undefined
 
 const notAPerson = (why: string): Eligibility => ({ allowed: false, code: 'APPROVER_NOT_A_PERSON', why });
 const notAllowed = (why: string): Eligibility => ({ allowed: false, code: 'NOT_AN_APPROVER', why });
-
-/** GitHub logins are case-insensitive. */
-export const among = (logins: readonly string[], login: string): boolean =>
-  logins.some((one) => one.toLowerCase() === login.toLowerCase());
 
 /**
  * Checks whether a user's decision counts. An installation requires a verified GitHub user who is an approver in every protected environment

@@ -1,5 +1,6 @@
 /** Finds the requests whose decisions a new request may take over. */
 
+import { among } from '../model/approval/candidates.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { UnreleasedCommit } from '../model/approval/unreleased.ts';
 import { hasEnded } from '../model/phase/phase.ts';
@@ -8,7 +9,6 @@ import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';
 import { markReviewTaken, readReview } from '../store/approvals/review.ts';
 import { readIntactRun } from '../store/runs/run-store.ts';
-import { among } from './evaluate-decisions.ts';
 import { isAsReviewed } from './review-refusal.ts';
 
 type Authorship = NonNullable<Decision['from']>['as'];

@@ -1,6 +1,7 @@
 /** Who may set a hold, and whose votes lift one. */
 
 import { codedError, type Problem } from '../errors/error.ts';
+import { among } from '../model/approval/candidates.ts';
 import type { Decision, Person } from '../model/approval/decision.ts';
 import type { Hold } from '../model/approval/hold.ts';
 import type { Policy } from '../model/config/policy.ts';
@@ -9,7 +10,7 @@ import { isProtected } from '../policy/policy.ts';
 import { hasWriteAccess, type Repository } from '../ports/code-host.ts';
 import { channelRefusal } from './channel-rules.ts';
 import { type ApproverPorts, loadEnvironmentApprovers } from './eligible-approvers.ts';
-import { among, checkEligibility, type EligibleApprovers, evaluateDecisions } from './evaluate-decisions.ts';
+import { checkEligibility, type EligibleApprovers, evaluateDecisions } from './evaluate-decisions.ts';
 import { reportedApproversIn } from './reported-approvers.ts';
 
 export interface HeldPlace {

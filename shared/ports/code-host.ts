@@ -85,6 +85,16 @@ export interface Prefetched {
   readonly files: readonly PrefetchedFile[];
 }
 
+/** A commit as its host has it, unmasked. */
+export interface DescribedCommit {
+  /** For a merged pull request that the host knows, its title. */
+  readonly message: string;
+  readonly author: string;
+  readonly pullRequest?: number;
+  /** The author of a merge commit's second parent. */
+  readonly mergedAuthor?: string | undefined;
+}
+
 /** How `commit` relates to `base`. */
 export type Ancestry = 'same' | 'ahead' | 'behind' | 'diverged' | 'unknown';
 
@@ -164,6 +174,8 @@ export interface CodeHost {
   inTeam(repository: Repository, team: string, login: string): Promise<boolean | 'hidden'>;
   /** Logins of a commit's author and committer, and of those who opened, queued or merged the pull requests merged with it. */
   authorsOf(repository: Repository, commit: string): Promise<readonly string[]>;
+  /** Undefined if the host does not have the commit. */
+  describeCommit?(repository: Repository, commit: string): Promise<DescribedCommit | undefined>;
   /** A commit's history, newest first. Undefined if `since` is unknown or unrelated. Absent on a code host without accounts. */
   commits?(repository: Repository, query: CommitQuery): Promise<readonly ListedCommit[] | undefined>;
   /** The commit whose files would result from merging this pull request head into the default branch. Absent without pull requests. */

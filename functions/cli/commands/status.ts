@@ -2,13 +2,15 @@ import { commandOf } from '../../../shared/advice/command.ts';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
+import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
+import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import type { StatusStyle } from '../../../shared/render/text/labels.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../shared/render/text/status-rows.ts';
 import { wrap } from '../../../shared/render/text/wrap.ts';
 import { damagedRuns } from '../../../shared/store/runs/latest-runs.ts';
 import { type CurrentPlans, currentPlansIn, removedPlanWarning } from '../backends/former-plans.ts';
-import { type CommitSummary, type DescribeCommits, withoutClone } from '../checkout/commit-summaries.ts';
+import { type DescribeCommits, withoutClone } from '../checkout/commit-summaries.ts';
 import { knownPolicy, knownPolicyProblems } from '../checkout/known-policy.ts';
 import { planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
@@ -17,7 +19,7 @@ import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { type HintFlags, readerOf } from '../output/reader.ts';
-import { selectEnvironments } from '../queries/environments.ts';
+import { describeStatuses, selectEnvironments } from '../queries/environments.ts';
 import { hiddenNotes } from '../queries/hidden-environments.ts';
 import { commitSources } from '../queries/release-history.ts';
 import type { View } from '../queries/view.ts';
@@ -70,7 +72,7 @@ export async function status(
 ): Promise<CommandResult> {
   const { store, repository, flags } = view;
   const { all, environments, hidden } = await selectEnvironments(view, policy, plan, plans);
-  const commits = await describe(environments.flatMap(statusRows).flatMap(({ commit }) => commit ?? []));
+  const commits = await describeStatuses(environments, describe);
   const others = hiddenNotes(hidden).map((text) => `${text}\n`);
   const damaged = await damagedRuns(store, repository.id);
   const result: CommandResult = {
@@ -123,8 +125,8 @@ function section(
   const lines = rows.flatMap(({ label, kind, commit = '', text, details }) => {
     const start = `  ${screen.paint(tones[kind], label.padEnd(width))}  ${commit.slice(0, 7).padEnd(7)}  `;
     const next = details ? [hang + commandOf(details, readerOf(flags))] : [];
-    const subject = commits.get(commit)?.subject;
-    const texts = [...(subject ? [`“${subject}”`] : []), text];
+    const summary = commits.get(commit);
+    const texts = [...(summary ? [summaryText(summary)] : []), text];
     const columns = screen.columns ?? Number.POSITIVE_INFINITY;
     return [...texts.flatMap((part, at) => wrap(part, hang, columns, at === 0 ? start : hang)), ...next];
   });

@@ -26,7 +26,7 @@ export function marksOf({ current, complete, status, hotfixes, rollsBack, takenB
   return marks.flatMap((mark) => mark || []);
 }
 
-export const subjectOf = ({ subject }: ListedRelease): string => plain(subject ?? '(not in this clone)', 200);
+export const subjectOf = ({ subject }: ListedRelease): string => plain(subject ?? '(no subject recorded)', 200);
 
 /** Plain sentences on who let the release out, and what was special about it. */
 export function detailsOf({
@@ -57,7 +57,7 @@ export const historyTitle = (
 ): string => plain(all.some((other) => other.plan !== plan) ? `${plan} in ${environment}` : environment);
 
 export const missingCommitNotes = (histories: readonly ReleaseHistory[]): string[] =>
-  histories.some(({ releases }) => releases.some(({ inClone }) => !inClone))
+  histories.some(({ releases }) => releases.some(({ inClone, subject }) => !inClone && subject === undefined))
     ? [
         'This clone lacks some of these commits. To get their details, run `git fetch`, with --unshallow in a shallow clone.',
       ]

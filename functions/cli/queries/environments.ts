@@ -1,12 +1,15 @@
 import { spellStatus } from '../../../shared/advice/status.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
-import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
+import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
+import { type EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { alwaysProtected } from '../../../shared/policy/policy.ts';
+import { statusRows } from '../../../shared/render/text/status-rows.ts';
 import { readStatus } from '../../../shared/reporting/status/read-status.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { type CurrentPlans, withFormerPlans } from '../backends/former-plans.ts';
+import { type DescribeCommits } from '../checkout/commit-summaries.ts';
 import { readerOf } from '../output/reader.ts';
 import { hiddenAmong } from './hidden-environments.ts';
 import type { View } from './view.ts';
@@ -56,4 +59,14 @@ function select(
   const preview =
     field === 'environment' && ({ verb: 'list-resources', when: 'For a pull request or another branch' } as const);
   throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, hint, preview);
+}
+
+/** The clone describes the commits that no run has. */
+export async function describeStatuses(
+  statuses: readonly EnvironmentStatus[],
+  describe: DescribeCommits,
+): Promise<ReadonlyMap<string, CommitSummary>> {
+  const stored = new Map(statuses.flatMap(({ commits = {} }) => Object.entries(commits)));
+  const others = statuses.flatMap(statusRows).flatMap(({ commit }) => (commit && !stored.has(commit) ? commit : []));
+  return new Map([...stored, ...(await describe(others))]);
 }

@@ -1,16 +1,12 @@
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import { leftChanges, type PastRelease, releasesOf } from '../../../shared/store/receipts/releases.ts';
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
-import {
-  type CommitSummary,
-  commitsInClone,
-  type DescribeCommits,
-  withoutClone,
-} from '../checkout/commit-summaries.ts';
+import { commitsInClone, type DescribeCommits, withoutClone } from '../checkout/commit-summaries.ts';
 import { mergedPullRequests } from '../checkout/merged-pull-requests.ts';
 import type { Context } from '../model/context.ts';
 import type { ListedRelease, ReleaseHistory } from '../model/release-history.ts';
@@ -63,15 +59,15 @@ export async function readHistories(
   });
 }
 
-/** A receipt has no subject. A run that asked for approval has, until it expires. */
+/** A receipt of 0.3.0 or earlier has no subject. A run that asked for approval has, until it expires. */
 async function withRecordedCommit({ table }: View['store'], release: ListedRelease): Promise<ListedRelease> {
-  if (release.inClone) return release;
+  if (release.subject !== undefined) return release;
   const run = await readIntactRun(table, release.run);
   const recorded = run?.approval.unreleased?.commits.find(({ sha }) => sha === release.commit);
   return { ...release, ...definedFields({ subject: recorded?.subject, author: recorded?.authors[0] }) };
 }
 
-/** A rollback stores no commit message, so its row copies the subject and author from another row of that commit. */
+/** Such a rollback stored no commit message, so its row copies the subject and author from another row of that commit. */
 function withKnownSubject(release: ListedRelease, all: readonly ListedRelease[]): ListedRelease {
   const known = all.find(({ commit, subject }) => commit === release.commit && subject !== undefined);
   return { ...definedFields({ subject: known?.subject, author: known?.author }), ...release };
@@ -96,14 +92,15 @@ const repeats = (later: PastRelease | undefined, earlier: PastRelease): boolean 
 
 function listedRelease(
   { receipt, isComplete, takenBackBy }: PastRelease,
-  summary: CommitSummary | undefined,
+  cloned: CommitSummary | undefined,
 ): Omit<ListedRelease, 'current'> {
   const { run, commit, status, approvalRequest, stops = [] } = receipt;
+  const summary = receipt.commits?.[commit] ?? cloned;
   const approvals = [...stops, receipt]
     .flatMap(({ decisions = [] }) => decisions)
     .filter(({ verdict }) => verdict === 'approve');
   return {
-    ...{ run, commit, at: receipt.finishedAt, status, complete: isComplete, inClone: summary !== undefined },
+    ...{ run, commit, at: receipt.finishedAt, status, complete: isComplete, inClone: cloned !== undefined },
     approvedBy: [...new Set(approvals.map(({ person }) => person))],
     allowedBy: [...new Set([...stops, approvalRequest].flatMap((one) => one?.allowedBy ?? []))],
     ...definedFields({

@@ -42,6 +42,7 @@ import { closeEarly } from '../finish/close-early.ts';
 import { resolveAccounts } from './accounts.ts';
 import { carryFailures } from './carry-failures.ts';
 import { keepDefaultNames } from './default-names.ts';
+import { describeRelease } from './describe-release.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { withVerification } from './order-verification.ts';
 import { withPlannedRollback } from './past-lines.ts';
@@ -156,6 +157,7 @@ export async function prepareLines(
       ...rollback,
       ...continues,
       ...coverage,
+      ...(appliesPlan(update.kind) && (await describeRelease(ports, run))),
       ...definedFields({ added: loaded.past?.added && ports.redactor.maskJson(loaded.past.added) }),
       ...protectedByPolicy(loaded.policy),
       ...(loaded.policy.plans.length > 1 && { amongPlans: true }),

@@ -10,7 +10,7 @@ export interface Approvals {
   readonly waitsFor?: readonly MissingApprovals[];
 }
 
-interface MissingApprovals {
+export interface MissingApprovals {
   /** Absent for the environment's own requirement. */
   readonly rule?: string;
   /** Logins, and teams as `team acme/security`. Absent: the environment's approvers. */

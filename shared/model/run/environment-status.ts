@@ -1,6 +1,7 @@
 /** What each environment runs and what its next commit waits for. `text` fields are plain and may hold user input. */
 
 import { type Advice } from '../../errors/advice.ts';
+import { type CommitSummaries } from './commit-summary.ts';
 import type { ReleaseHold } from './release-hold.ts';
 import type { RunKind } from './run-kind.ts';
 
@@ -21,6 +22,8 @@ export interface EnvironmentStatus {
   readonly releaseHolds?: readonly ReleaseHold[];
   /** Unfinished runs, oldest first, the newest release if it was stopped, and commits that promotion holds back. */
   readonly next: readonly NextRun[];
+  /** Describes the commits above, as far as runs have recorded them. */
+  readonly commits?: CommitSummaries;
 }
 
 export interface FormerPlan {
@@ -39,10 +42,27 @@ export interface AppliedCommit {
   readonly at: string;
 }
 
-export type CurrentRelease = { readonly text: string } & (
+export type CurrentRelease = {
+  readonly text: string;
+  /** The lines that serve another commit. Every other line serves this one. Absent if there is none. */
+  readonly differs?: readonly DifferingLine[];
+  /** The newest later release, if it has been undone. */
+  readonly undone?: AppliedCommit;
+} & (
   | ({ readonly state: 'released'; readonly rollback?: CurrentRollback } & AppliedCommit)
   | { readonly state: 'never' | 'destroyed' | 'unknown' }
 );
+
+export interface DifferingLine {
+  readonly line: string;
+  readonly commit: string;
+  /** The run that wrote it. */
+  readonly run: string;
+  /** The run wrote only some of the line's resources, or may have. */
+  readonly partly?: true;
+  /** Why the rollback left it, such as `db, which is excluded`. */
+  readonly stays?: string;
+}
 
 /** The current commit came back through a rollback. */
 interface CurrentRollback {

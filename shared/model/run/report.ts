@@ -15,6 +15,7 @@ import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
 import type { Side } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
+import { type CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { ReportedHotfix } from './reported-hotfixes.ts';
 import { type ReportedRollback, stayNote } from './rollback.ts';
@@ -202,6 +203,8 @@ export interface ReportedApprovalRequest extends Pick<Approvals, 'allowedBy' | '
   readonly required?: number;
   /** The commit's author and the user who started the run may also approve. */
   readonly allowSelf?: true;
+  /** Those who cannot approve, because they wrote what is released or started the run. Absent in older reports. */
+  readonly barred?: readonly string[];
   /** The channels that policy allowed when the plan was made, for display only. Absent: all. */
   readonly channels?: readonly ApprovalChannel[];
   /** The commits since the last release. */
@@ -249,6 +252,8 @@ export interface RunReport {
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;
+  /** Describes the commits that the report names. */
+  readonly commits?: CommitSummaries;
   /** Only without a pull request. Absent in older reports. */
   readonly branch?: string;
   readonly pullRequest?: number;

@@ -10,6 +10,8 @@ import type { Unreleased } from '../approval/unreleased.ts';
 export interface RunApproval {
   /** The commits that an approval would release, as found at planning time. Absent in local runs and removals. */
   readonly unreleased?: Unreleased;
+  /** Those who may not approve their own release, as of planning. For display only. */
+  readonly barred?: readonly string[];
   /** The latest request. Later rounds replace it, but never remove it. */
   readonly request?: RequestedApproval;
   /** Who has approved request `q` so far, as last evaluated. */

@@ -4,6 +4,7 @@ import type { NotifyTopic } from '../config/notify.ts';
 import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
 import type { WindowsByEnvironment } from '../config/release-window.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
+import { type CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { StayingLine } from './rollback.ts';
 import type { EncryptedArtifact } from './run-line.ts';
@@ -51,6 +52,8 @@ export interface RunSettings {
   readonly previewState?: PreviewState;
   /** Set once an apply has passed the promotion gate of an environment in a chain. */
   readonly promotion?: RunPromotion;
+  /** Releases of the default branch only: the run's commit, and the one that a rollback takes back. */
+  readonly commits?: CommitSummaries;
   /** Rollbacks only: what the scope has gained since the earlier release. */
   readonly added?: readonly StayingLine[];
   /** Partial runs only. */

@@ -5,10 +5,10 @@ import { followsBranch, isDashboardRun, kindOf, type Run } from './run.ts';
 import { isRemoval } from './run-kind.ts';
 import { isPartialRun, isVerification } from './selection.ts';
 
-/** Says what ended with a superseded run and does not pass to the later one. Empty if the later run does it all. */
+/** Says what ended with a superseded run and does not pass to the later one. If that does it all, leads to it. */
 export function supersededAdvice(run: Run, problem: Problem): Advice {
+  const { by } = detailsOf(problem, 'SUPERSEDED');
   if (run.approval.hotfixes?.length) {
-    const { by } = detailsOf(problem, 'SUPERSEDED');
     const when = 'If it cannot wait';
     return [
       'The hotfix ended with this run, so the later run waits like any other.',
@@ -23,5 +23,6 @@ export function supersededAdvice(run: Run, problem: Problem): Advice {
   const isOwnWork = isRemoval(kindOf(run))
     ? !followsBranch(run)
     : isLineCommand || (isPartialRun(run) && !isVerification(run));
-  return isOwnWork ? ['This run is not resumed. If its changes are still needed, repeat its command.'] : [];
+  if (isOwnWork) return ['This run is not resumed. If its changes are still needed, repeat its command.'];
+  return by === undefined ? [] : ['No action needed.', { verb: 'log', run: by, to: 'follow the later run' }];
 }

@@ -5,6 +5,7 @@ import type { Ancestry, CodeHost, FileContent, NewerQuery, TipQuery } from '../.
 import { withoutCredentials } from '../../redact/credentials.ts';
 import { archiveOf } from './archive.ts';
 import { defaultTip, fetchedTip, tipOf } from './default-tip.ts';
+import { describeCommits } from './describe-commits.ts';
 import { type Git, gitFailed, gitIn } from './git.ts';
 import { newerCommit } from './newer-commit.ts';
 import { isRealTip } from './real-tip.ts';
@@ -72,6 +73,7 @@ export function gitCodeHost(
     isPerson: async () => false,
     inTeam: async () => false,
     authorsOf: async () => [],
+    describeCommit: async (_repository, commit) => (await describeCommits(folder, [commit])).get(commit),
     mergeBase: async (_repository, commit, base) => git.line('merge-base', commit, base).catch(() => undefined),
     ancestry: (_repository, commit, base) => ancestryOf(git, commit, base),
   };

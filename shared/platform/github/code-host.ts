@@ -5,7 +5,7 @@ import { changedFiles } from './changed-files.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
 import { appReader, commitChecks, openSuites } from './commit-checks.ts';
-import { listCommits } from './commits.ts';
+import { describeCommit, listCommits } from './commits.ts';
 import { appDeliveries } from './deliveries.ts';
 import { githubDeployments } from './deployments.ts';
 import type { Author } from './identity.ts';
@@ -59,6 +59,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     mergeResult: (repository, head) => mergeResultOf(of(repository), repository, head),
     pullRequestRevision: (repository, number) => revisionOf(of(repository), number),
     treeId: (repository, commit) => treeIdOf(of(repository), commit),
+    describeCommit: (repository, commit) => describeCommit(of(repository), commit, repository.defaultBranch),
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
     commitChecks: (repository, commit) => commitChecks(of(repository), commit, appReader),
     openSuites: (repository, commit) => openSuites(of(repository), commit),

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
-import { type CommitQuery, type ListedCommit, maxListedCommits } from '../../ports/code-host.ts';
+import { type CommitQuery, type DescribedCommit, type ListedCommit, maxListedCommits } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
+import { describeByPullRequest } from './pull-requests.ts';
 import { commitAuthors, commitResponse } from './users.ts';
 
 const commitPage = z.array(
@@ -35,4 +36,19 @@ async function history(api: RepositoryApi, sha: string, path: string | undefined
     if (found.push(listedCommit(one)) === maxListedCommits) break;
   }
   return found;
+}
+
+const describedResponse = commitResponse.extend({
+  commit: z.object({ message: z.string(), author: z.object({ name: z.string().optional() }).nullish() }),
+});
+
+export async function describeCommit(
+  api: RepositoryApi,
+  commit: string,
+  branch: string,
+): Promise<DescribedCommit | undefined> {
+  const merged = await describeByPullRequest(api, commit, branch);
+  if (merged) return merged;
+  const found = await orAbsent(api.request('GET /commits/{commit}', { commit, per_page: 1 }, describedResponse));
+  return found && { message: found.commit.message, author: found.author?.login ?? found.commit.author?.name ?? '' };
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
-import type { PullRequest } from '../../ports/code-host.ts';
+import { type DescribedCommit, type PullRequest } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 
 const repositoryId = z.object({ id: z.int() });
@@ -10,6 +10,7 @@ const repositoryId = z.object({ id: z.int() });
 /** https://docs.github.com/en/rest/pulls/pulls#get-a-pull-request; `head.repo` is null when the fork was deleted. */
 const pullResponse = z.object({
   number: z.int().min(1),
+  title: z.string().optional(),
   state: z.enum(['open', 'closed']),
   head: z.object({ sha: z.string().min(1), ref: z.string().min(1), repo: repositoryId.nullable() }),
   base: z.object({ ref: z.string().min(1), repo: repositoryId }),
@@ -43,16 +44,32 @@ export async function pullRequestsWithHead(api: RepositoryApi, commit: string): 
  * Finds the pull request that merged this commit into `branch`. Prefers a matching `merge_commit_sha` (merge, squash or rebase), then the most
  * recent merge.
  */
-export async function pullRequestMergedAs(
+export const pullRequestMergedAs = async (
   api: RepositoryApi,
   commit: string,
   branch: string,
-): Promise<number | undefined> {
+): Promise<number | undefined> => (await findMerged(api, commit, branch))?.number;
+
+/** Describes a commit by the pull request that merged it, if there is one. */
+export async function describeByPullRequest(
+  api: RepositoryApi,
+  commit: string,
+  branch: string,
+): Promise<DescribedCommit | undefined> {
+  const { number, title, user } = (await findMerged(api, commit, branch)) ?? {};
+  return number !== undefined && title ? { message: title, author: user?.login ?? '', pullRequest: number } : undefined;
+}
+
+async function findMerged(
+  api: RepositoryApi,
+  commit: string,
+  branch: string,
+): Promise<z.infer<typeof pullResponse> | undefined> {
   const merged = (await pullRequestsContaining(api, commit)).filter(
     ({ merged_at, base }) => merged_at && base.ref === branch,
   );
   const exact = merged.find(({ merge_commit_sha }) => merge_commit_sha === commit);
-  return (exact ?? merged.toSorted((a, b) => String(a.merged_at).localeCompare(String(b.merged_at))).at(-1))?.number;
+  return exact ?? merged.toSorted((a, b) => String(a.merged_at).localeCompare(String(b.merged_at))).at(-1);
 }
 
 async function pullRequestsContaining(api: RepositoryApi, commit: string): Promise<z.infer<typeof pullResponse>[]> {

@@ -1,6 +1,7 @@
 import { commandOf } from '../../advice/command.ts';
 import { spellStatus } from '../../advice/status.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import { summaryText } from '../text/commit-text.ts';
 import { approvalPage, consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
@@ -45,8 +46,8 @@ export function environmentParts(statuses: readonly EnvironmentStatus[], at: Com
 }
 
 function tableRow(title: string, row: StatusRow, at: CommandTarget): string {
-  const { label, kind, commit, text, details: step, run, digest } = row;
+  const { label, kind, commit, summary, text, details: step, run, digest } = row;
   const page = digest ? approvalPage(at.console, digest) : run ? consolePage(at.console, run) : undefined;
   const details = step ? ` Details: ${code(commandOf(step, at))}` : '';
-  return `| ${title} | ${glyphs[kind]}&nbsp;${label} | ${commit ? commitLink(commit) : ''} | ${message(text)}${details}${pageLink(page, ' ')} |\n`;
+  return `| ${title} | ${glyphs[kind]}&nbsp;${label} | ${summary ? `${prose(summaryText(summary))} ` : ''}${commit ? commitLink(commit) : ''} | ${message(text)}${details}${pageLink(page, ' ')} |\n`;
 }

@@ -2,6 +2,13 @@
 
 import { type Reader } from '../../advice/reader.ts';
 import { type Advice, type Step } from '../../errors/advice.ts';
+import {
+  type AskedApprovals,
+  among,
+  candidatesOf,
+  lacksApprovers,
+  stillNeeded,
+} from '../../model/approval/candidates.ts';
 import type { CiReport } from '../../model/approval/decision.ts';
 import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
 import { type Freeze } from '../../model/approval/freeze.ts';
@@ -16,15 +23,40 @@ import { sideText } from './side.ts';
 
 export const shortDigest = (digest: string): string => digest.slice(0, 12);
 
-export function approversText({ approvers, allowSelf, channels, unreleased }: ReportedApprovalRequest): string {
+export function approversText(request: ReportedApprovalRequest): string {
+  const { approvers, barred, allowSelf, channels, unreleased } = request;
   if (approvers?.length === 0) return 'none configured in lockkeeper.yaml';
-  const people = approvers ? approvers.join(', ') : 'repository maintainers and admins';
-  const limit = unreleased?.changeAuthors.length
-    ? '. The newest commit and each plan change need approval from others than their authors. Whoever started the release counts as an author'
+  const candidates = candidatesOf(request);
+  const people = candidates ? candidates.join(', ') || 'nobody' : 'repository maintainers and admins';
+  const isOpenList = candidates?.some((name) => name.startsWith('team ')) ?? true;
+  const others = barred
+    ? isOpenList
+      ? `, except ${barred.join(', ')}`
+      : ''
     : ', except the commit author and the user who started the run';
-  const who = allowSelf ? people : `${people}${limit}`;
+  const perChange = unreleased?.changeAuthors.length
+    ? '. The newest commit and each plan change need approval from others than their authors. Whoever started the release counts as an author'
+    : '';
+  const who = allowSelf ? people : `${people}${barred || !perChange ? others : ''}${perChange}`;
   return channels ? `${who}; allowed channels: ${channels.join(', ') || 'none'}` : who;
 }
+
+/** Empty unless too few people are left to approve. The policy is read again for each decision, so the request can stay open. */
+export function shortageTexts(request: AskedApprovals, isRollback: boolean): string[] {
+  if (!lacksApprovers(request)) return [];
+  const { approvers = [], barred = [], approvedBy = [] } = request;
+  const own = approvers.filter((name) => among(barred, name));
+  const cause =
+    own.length > 0
+      ? `${conjunction.format(own)} wrote the commit or started the run, and too few other approvers are listed`
+      : 'lockkeeper.yaml lists too few approvers who did not write it';
+  return [
+    `Nobody ${approvedBy.length > 0 ? 'else ' : ''}can approve this plan: ${cause}.`,
+    `In lockkeeper.yaml on the default branch, add an approver or set \`${isRollback ? 'solo_rollback' : 'allow_self'}\`.`,
+  ];
+}
+
+const conjunction = new Intl.ListFormat('en');
 
 /** Whether to offer a channel's buttons or instructions. */
 export const offersChannel = (
@@ -55,10 +87,10 @@ export function approvalsText(request: ReportedApprovalRequest): string | undefi
 }
 
 /** For example `2 from team acme/security (rule "access")`. Undefined unless a review rule asks for particular approvals. */
-export function missingApprovalsText({ waitsFor = [] }: Pick<ReportedApprovalRequest, 'waitsFor'>): string | undefined {
-  const texts = waitsFor.map(
+export function missingApprovalsText(request: AskedApprovals): string | undefined {
+  const texts = (request.waitsFor ? stillNeeded(request) : []).map(
     ({ rule, approvers, missing }) =>
-      `${missing} from ${approvers?.join(' or ') ?? 'the environment’s approvers'}${rule === undefined ? '' : ` (${ruleNames([rule])})`}`,
+      `${missing} from ${approvers ? approvers.join(' or ') || 'nobody who is left' : 'the environment’s approvers'}${rule === undefined ? '' : ` (${ruleNames([rule])})`}`,
   );
   return texts.length === 0 ? undefined : texts.join(', and ');
 }

@@ -37,40 +37,48 @@ function startedOutcome(report: RunReport): Outcome {
   return { glyph: '⏳', title: `${doing}: ${[plannedText(report), ...leftOutCounts(report)].join(', ')}` };
 }
 
+/** How a run ended early, without what it had applied by then. */
+function earlyEnd(report: RunReport): Outcome | undefined {
+  const { status, problem } = report;
+  if (status === 'superseded') return { glyph: '⏭️', title: ofKind(report, 'Superseded') };
+  if (status === 'stale' && problem?.code === 'TICK_STALE')
+    return { glyph: '⏭️', title: 'Dashboard request out of date' };
+  if (status === 'stale') {
+    const { waiting, live } = detailsOf(problem, 'STALE');
+    const title = live ? 'Commit already live' : `Newer commit ${waiting ? 'is waiting' : 'already applied'}`;
+    return { glyph: '⏭️', title };
+  }
+  if (status === 'rejected') return { glyph: '⛔', title: ofKind(report, 'Rejected') };
+  if (status === 'cancelled') return { glyph: '⛔', title: ofKind(report, 'Cancelled') };
+  if (status === 'expired') return { glyph: '⏭️', title: ofKind(report, expiryTitle(report)) };
+  if (isDenied(report)) return { glyph: '⛔', title: ofKind(report, 'Denied by a rule') };
+  if (isStoppedByChecks(problem)) return { glyph: '⛔', title: 'Checks did not pass' };
+  return isUnapproved(report) ? { glyph: '⛔', title: 'Refused without approval' } : undefined;
+}
+
+const isDenied = ({ status, problem }: RunReport): boolean => status === 'failed' && problem?.code === 'RULE_DENIED';
+
+const failedTitle = (report: RunReport): string => `${labelOf(report) ?? 'Apply'} failed${cause(report)}`;
+
+/** A stopped run's title for later readers. It leaves out what the run left behind, which may be gone by now. */
+export function endingOf(report: RunReport): string {
+  const hasFailed = report.status === 'failed' && report.kind === 'apply' && report.promotion?.verifies === undefined;
+  const isHeldBack = report.problem?.code === 'PROMOTION_PENDING';
+  return earlyEnd(report)?.title ?? (hasFailed && !isHeldBack ? failedTitle(report) : outcomeOf(report).title);
+}
+
 function outcomeOfStatus(report: RunReport): Outcome {
   const { status, kind } = report;
-  if (status === 'superseded')
-    return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
   if (status === 'stale' && kind === 'plan') return { glyph: '⏭️', title: 'No merge result to plan' };
-  if (status === 'stale' && report.problem?.code === 'TICK_STALE')
-    return { glyph: '⏭️', title: `Dashboard request out of date, ${appliedSummary(report)}` };
-  if (status === 'stale') {
-    const { waiting, live } = detailsOf(report.problem, 'STALE');
-    const state = live ? 'Commit already live' : `Newer commit ${waiting ? 'is waiting' : 'already applied'}`;
-    return { glyph: '⏭️', title: `${state}, ${appliedSummary(report)}` };
-  }
+  if (isDenied(report) && kind === 'plan') return { glyph: '⛔', title: `Denied by a rule: ${plannedText(report)}` };
   if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
   if (status === 'awaiting')
     return {
       glyph: '⏳',
       title: `${waitingTitle(report)}: ${[plannedText(report), ...leftOutCounts(report)].join(', ')}`,
     };
-  if (status === 'rejected') return { glyph: '⛔', title: `${ofKind(report, 'Rejected')}, ${appliedSummary(report)}` };
-  if (status === 'cancelled')
-    return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${appliedSummary(report)}` };
-  if (status === 'expired')
-    return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
-  if (status === 'failed' && report.problem?.code === 'RULE_DENIED')
-    return {
-      glyph: '⛔',
-      title:
-        kind === 'plan'
-          ? `Denied by a rule: ${plannedText(report)}`
-          : `${ofKind(report, 'Denied by a rule')}, ${appliedSummary(report)}`,
-    };
-  if (isStoppedByChecks(report.problem))
-    return { glyph: '⛔', title: `Checks did not pass, ${appliedSummary(report)}` };
-  if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
+  const ended = earlyEnd(report);
+  if (ended) return { ...ended, title: `${ended.title}, ${appliedSummary(report)}` };
   if (isWithheld(report.previewState) && (status === 'skipped' || status === 'complete'))
     return {
       glyph: report.previewState.planError ? '❌' : report.previewState.state === 'queued' ? '⏳' : '⏭️',
@@ -219,8 +227,7 @@ function scanOutcome(report: RunReport): Outcome {
 
 function applyOutcome(report: RunReport): Outcome {
   const applied = tally(report, 'applied');
-  if (report.status === 'failed')
-    return { glyph: '❌', title: `${labelOf(report) ?? 'Apply'} failed${cause(report)}, ${failureSummary(report)}` };
+  if (report.status === 'failed') return { glyph: '❌', title: `${failedTitle(report)}, ${failureSummary(report)}` };
   if (report.status === 'partial')
     return {
       glyph: '⏳',

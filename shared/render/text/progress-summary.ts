@@ -29,7 +29,7 @@ function continuedSummary(report: RunReport): string {
 }
 
 /** Whether a replacement deleted the old resource but failed to create the new one. */
-const isHalfReplaced = ({ status, notes }: LineReport): boolean =>
+export const isHalfReplaced = ({ status, notes }: LineReport): boolean =>
   (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
 
 /** Summarizes what a run had applied before it ended early. */

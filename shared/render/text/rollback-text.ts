@@ -4,6 +4,7 @@ import { type Advice, type Step } from '../../errors/advice.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isWholeLine, type ReportedRollback, type Stay, type StayingLine, stayNote } from '../../model/run/rollback.ts';
 import { rollbackStep } from '../../model/run/run-steps.ts';
+import { commitName } from './commit-text.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
 import { isOutput } from './planned-changes.ts';
@@ -39,12 +40,17 @@ const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) 
     `the newer value of ${outputs}, which ${line} still uses. For the earlier one, include the line that gives it`,
 };
 
-function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine): string {
+/** For example `db, which is excluded`. */
+export const stayReason = ({ line, reason, subjects, more }: StayingLine): string =>
+  reasons[reason](plain(line), list(subjects, more));
+
+function stayText(stay: StayingLine): string {
+  const { loses, usedBy } = stay;
   const risk = loses ? ` Check that it works with the earlier ${lineList(loses)}.` : '';
   const build = usedBy
     ? ` If it builds what ${lineList(usedBy)} deploys, that code does not go back until you include it.`
     : '';
-  return `Stays: ${reasons[reason](plain(line), list(subjects, more))}.${risk}${build}`;
+  return `Stays: ${stayReason(stay)}.${risk}${build}`;
 }
 
 /** Empty for any other run. */
@@ -54,7 +60,7 @@ function rollbackItems(report: RunReport): Advice {
   const { rollback, environment, lines, status } = report;
   if (!rollback) return [];
   const { from, to, stays, include } = rollback;
-  const heading = `Rollback of ${environment} from ${from.commit.slice(0, 7)} to ${to.commit.slice(0, 7)}.`;
+  const heading = `Rollback of ${environment} from ${commitName(from.commit, report.commits)} to ${commitName(to.commit, report.commits)}.`;
   if (lines.length === 0) return [heading];
   const done = lines.filter((line) => line.status === 'applied' || line.earlier);
   const isOpen = status === 'awaiting' || status === 'partial';

@@ -2,12 +2,16 @@
 
 import { type Step } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { type CommitSummary } from '../../model/run/commit-summary.ts';
 import {
+  type DifferingLine,
   type EnvironmentStatus,
   type FormerPlan,
   type NextRun,
+  type PartialRelease,
   waitKinds,
 } from '../../model/run/environment-status.ts';
+import { listed } from '../../text/quoted.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
 
@@ -15,6 +19,7 @@ export interface StatusRow {
   readonly label: string;
   readonly kind: 'released' | 'none' | 'running' | 'waiting' | 'stopped';
   readonly commit?: string;
+  readonly summary?: CommitSummary;
   readonly run?: string;
   readonly digest?: string;
   /** Plain text. Escape it for Markdown. */
@@ -32,6 +37,7 @@ export function statusRows({
   holds,
   releaseHolds = [],
   next,
+  commits = {},
 }: EnvironmentStatus): StatusRow[] {
   const released = current.state === 'released' ? current.commit : undefined;
   const label = former ? 'Last' : 'Current';
@@ -40,7 +46,7 @@ export function statusRows({
     current.state === 'released'
       ? { label, kind: 'released', commit: current.commit, run: current.run, text: current.text }
       : { label, kind: current.state === 'unknown' ? 'stopped' : 'none', text: current.text },
-    ...partial.map(({ commit, run, text }): StatusRow => ({ label: 'Since then', kind: 'waiting', commit, run, text })),
+    ...differingRows(current.differs ?? [], partial),
     ...holds.map(({ reason, text }): StatusRow => ({ label: 'Held', kind: waitKinds[reason], text })),
     ...releaseHolds.map(
       ({ commit, run, live, text }): StatusRow => ({
@@ -52,7 +58,51 @@ export function statusRows({
     ),
     ...next.map(rowOfRun),
   ];
-  return rows.map((row) => ({ ...row, text: plain(row.text, maxTextLength) }));
+  return rows.map((row) => ({
+    ...row,
+    ...definedFields({ summary: commits[row.commit ?? ''] }),
+    text: plain(row.text, maxTextLength),
+  }));
+}
+
+/** One row for each run that has changed the environment since its release, or whose lines a rollback or an undo has left. */
+function differingRows(differs: readonly DifferingLine[], partial: readonly PartialRelease[]): StatusRow[] {
+  const byRun = Map.groupBy(differs, ({ run }) => run);
+  const since = partial.map(({ commit, run, text }): StatusRow => {
+    return {
+      label: 'Since then',
+      kind: 'waiting',
+      commit,
+      run,
+      text: [text, ...servedTexts(byRun.get(run))].join(' '),
+    };
+  });
+  const left = [...byRun].flatMap(([run, lines]): StatusRow[] =>
+    partial.some((one) => one.run === run)
+      ? []
+      : [
+          {
+            label: 'Differs',
+            kind: 'waiting',
+            ...definedFields({ commit: lines[0]?.commit }),
+            run,
+            text: servedTexts(lines).join(' '),
+          },
+        ],
+  );
+  return [...since, ...left];
+}
+
+const [maxNamedLines, maxReasons] = [5, 2];
+
+function servedTexts(lines: readonly DifferingLine[] = []): string[] {
+  function serving(isPartly: boolean): string[] {
+    const ids = lines.filter(({ partly = false }) => partly === isPartly).map(({ line }) => line);
+    const verb = isPartly ? 'may have some of' : ids.length === 1 ? 'has' : 'have';
+    return ids.length === 0 ? [] : [`${listed(ids, 'and', maxNamedLines)} ${verb} this commit’s changes.`];
+  }
+  const reasons = lines.flatMap(({ stays }) => (stays ? `The rollback left ${stays}.` : []));
+  return [...serving(false), ...serving(true), ...reasons.slice(0, maxReasons)];
 }
 
 function formerRow({ resources, renamedTo }: FormerPlan): StatusRow {

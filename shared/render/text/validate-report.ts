@@ -203,6 +203,9 @@ const report = z.looseObject({
   environment: text,
   scope: text,
   commit: text,
+  commits: z
+    .record(text, z.looseObject({ subject: text, author: text, pullRequest: z.number().optional() }))
+    .optional(),
   pullRequest: z.number().optional(),
   problem: problem.optional(),
   previews: z.array(z.looseObject({ line: text, url: text, commitUrl: text.optional() })).optional(),

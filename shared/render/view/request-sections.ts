@@ -2,6 +2,7 @@
 
 import type { Reader } from '../../advice/reader.ts';
 import { type Advice, adviceFrom, type Step } from '../../errors/advice.ts';
+import { candidatesOf } from '../../model/approval/candidates.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { ReportedApprovalRequest } from '../../model/run/report.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
@@ -15,6 +16,7 @@ import {
   needsNobody,
   orphanNames,
   outlastSteps,
+  shortageTexts,
   shortDigest,
   windowConsequenceText,
   windowTitle,
@@ -60,8 +62,13 @@ function riskSections(report: ReadReport, request: ReportedApprovalRequest, mark
   const { name, message, prose } = markup;
   const { frozen, done = [] } = report;
   const leftOut = leftOutText(report);
+  const shortage = shortageTexts(request, report.rollback !== undefined).join(' ');
   const earlier = name(shortDigest(request.earlier?.digest ?? ''));
   return [
+    listSection(
+      { name: 'shortage', importance, noun: 'note on the approvers', glyph: '⚠️' },
+      modeOf(report.reader).countsApprovals && shortage !== '' ? [message(shortage)] : [],
+    ),
     listSection({ name: 'objections', importance, noun: 'objection' }, objections(request, markup)),
     listSection(
       { name: 'left-out', importance, noun: 'note on lines left out', glyph: '❌', title: 'Some lines are left out' },
@@ -201,13 +208,13 @@ function endText(report: ReadReport): string {
 /** A run on a user's machine cannot verify identity, so the policy's approvers are shown but not enforced. */
 function whoDecides(request: ReportedApprovalRequest, reader: Reader): string {
   const { verifiesPeople, runsInJobs } = modeOf(reader);
-  const listed = request.approvers?.join(', ');
+  const listed = candidatesOf(request)?.join(', ');
   if (verifiesPeople) return approversText(request);
   if (!runsInJobs)
     return listed
       ? `${listed} by policy, but a local run needs only your approval`
       : 'you (a local run needs only your approval)';
-  const who = `${listed || 'whoever the CI host allows'}, through the approval job`;
+  const who = `${listed === undefined ? 'whoever the CI host allows' : listed || 'nobody'}, through the approval job`;
   return reader.channel === 'terminal' ? `${who}. Outside CI, your own approval is enough` : who;
 }
 

@@ -8,6 +8,7 @@ import { isWithheld } from '../../model/run/preview-state.ts';
 import { clusterNotes, type ManualTodo, setupNote } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { decisionTexts, expirySteps, resourceLabelsOf, stopText } from '../text/approval-text.ts';
+import { commitName } from '../text/commit-text.ts';
 import { diffPage } from '../text/console-page.ts';
 import { groupDrift } from '../text/group-changes.ts';
 import { driftLabels, standaloneDriftMessage, statusStyles } from '../text/labels.ts';
@@ -29,13 +30,14 @@ const importance = 'important';
 const adviceItem = (advice: Advice): Item => ({ text: '', advice });
 
 /** Comes first, so that nobody takes a rollback or a partial release for a whole one. A verification's selection is not a user's. */
-export function contextSections(report: ReadReport, { name, message }: Markup): Section[] {
-  const { previews = [], previewState, promotion, selection, reader } = report;
+export function contextSections(report: ReadReport, { name, message, prose }: Markup): Section[] {
+  const { previews = [], previewState, promotion, selection, reader, commit, commits, rollback } = report;
   const state = previewState
     ? previewText(previewState, reader.channel === 'terminal' || reader.channel === 'job' ? 'cli' : 'github')
     : '';
   return [
     listSection({ name: 'release', importance, noun: 'note on the release' }, [
+      ...(commits?.[commit] && !rollback ? [prose(`Release of ${commitName(commit, commits)}.`)] : []),
       ...rollbackAdvice(report).map(adviceItem),
       ...(promotion?.verifies === undefined ? selectionTexts(selection, name) : []),
       ...originTexts(report, name),
@@ -70,7 +72,7 @@ export function resultSections(report: ReadReport, markup: Markup): Section[] {
         name: 'not-undone',
         importance,
         noun: 'update not undone',
-        title: rollback ? 'Written before the failure' : 'Not undone (these updates remain in effect)',
+        title: rollback ? 'Written before the failure' : 'Not undone by this run',
       },
       texts(notUndone),
     ),

@@ -89,6 +89,7 @@ export type SectionName =
   | 'preview-state'
   | 'review'
   | 'overwrites'
+  | 'shortage'
   | 'objections'
   | 'left-out'
   | 'deletes'

@@ -219,6 +219,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     environment: run.environment,
     scope: run.scope,
     commit: run.commit,
+    ...definedFields({ commits: run.settings.commits }),
     ...(run.pullRequest === undefined ? { branch: run.branch } : { pullRequest: run.pullRequest }),
     startedAt: run.request.startedAt,
     finishedAt: input.finishedAt,

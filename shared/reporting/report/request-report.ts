@@ -63,6 +63,7 @@ export function reportedRequest(
   { settings, approval }: Run,
   { q, digest, expiresAt }: RequestedApproval,
 ): ReportedApprovalRequest {
+  const barred = approval.barred ?? (settings.allowSelf ? [] : approval.review?.authors);
   return {
     digest,
     q,
@@ -70,6 +71,7 @@ export function reportedRequest(
     ...(settings.approvers && { approvers: settings.approvers }),
     ...(settings.required !== undefined && settings.required > 1 && { required: settings.required }),
     ...(settings.allowSelf && { allowSelf: settings.allowSelf }),
+    ...(barred?.length && { barred }),
     ...(settings.channels && { channels: settings.channels }),
     ...(approval.unreleased && { unreleased: approval.unreleased }),
     ...reportedFindings(approval.gate?.q === q ? approval.gate : undefined),

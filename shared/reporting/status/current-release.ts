@@ -1,22 +1,30 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { AppliedCommit, EnvironmentStatus, PartialRelease } from '../../model/run/environment-status.ts';
+import { type CommitSummaries } from '../../model/run/commit-summary.ts';
+import {
+  type AppliedCommit,
+  type DifferingLine,
+  type EnvironmentStatus,
+  type PartialRelease,
+} from '../../model/run/environment-status.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
+import { commitName } from '../../render/text/commit-text.ts';
 import { count, formatUtc } from '../../render/text/labels.ts';
-import { appliedSummary, failureSummary } from '../../render/text/progress-summary.ts';
+import { stayReason } from '../../render/text/rollback-text.ts';
 import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { type Head, liveCommitsOf } from '../../store/ledger/head.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
-import { leftChanges } from '../../store/receipts/releases.ts';
+import { mayHaveWritten, releasesSomething } from '../../store/receipts/releases.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
 import { listed } from '../../text/quoted.ts';
+import { differingLines, isCompleteRelease } from './served-lines.ts';
 
-type Contents = Pick<EnvironmentStatus, 'current' | 'partial'>;
+type Contents = Pick<EnvironmentStatus, 'current' | 'partial' | 'commits'>;
 
 const maxReceiptsRead = 25;
 const maxPartialListed = 3;
@@ -38,43 +46,80 @@ export async function readCurrentRelease(
   head: Head | undefined,
   runs: readonly Run[],
 ): Promise<Contents> {
-  const never = { state: 'never', text: 'Never released.' } as const;
-  if (!head?.settled) return { current: never, partial: [] };
+  if (!head?.settled) return { current: neverReleased, partial: [] };
   const last = runs.find(({ id }) => id === head.settled?.run);
   const applied = head.history.at(-1);
-  if (last?.outcome === 'complete' && isWholeRelease(last) && applied?.sha === last.commit)
-    return { current: released({ commit: last.commit, run: last.id, at: applied.at }), partial: [] };
-
-  const later: Receipt[] = [];
-  let back: Receipt | undefined;
-  const ending = (current: Contents['current'], release?: Receipt): Contents => ({
-    current: back ? rolledBack(back, head, release) : current,
-    partial: partialReleases(later, back ?? release),
-  });
-  const unreadable = unknownRelease('the latest receipt cannot be read');
-  let read = 0;
-  for await (const receipt of receiptsOf(objects, scopePath(at))) {
-    if (read === 0 && receipt.fence < head.settled.fence) return ending(unreadable);
-    if (++read > maxReceiptsRead)
-      return ending(unknownRelease(`none of the last ${maxReceiptsRead} runs was a release`));
-    const { commit, run, finishedAt, kind, status } = receipt;
-    if (status === 'complete' && kind === 'destroy')
-      return ending({ state: 'destroyed', text: `Destroyed at ${formatUtc(finishedAt)}.` });
-    if (status === 'complete' && receipt.rollback) back ??= receipt;
-    else if (
-      status === 'complete' &&
-      appliesPlan(kind) &&
-      !(receipt.selection ?? receipt.dashboardRequest ?? receipt.repairs)
-    ) {
-      const since = receipt.history.findLast(({ sha }) => sha === commit)?.at ?? finishedAt;
-      return ending(released({ commit, run, at: since }), receipt);
-    }
-    if (!back) later.push(receipt);
+  if (last?.outcome === 'complete' && isWholeRelease(last) && applied?.sha === last.commit) {
+    const current = released({ commit: last.commit, run: last.id, at: applied.at });
+    return { current, partial: [], ...definedFields({ commits: last.settings.commits }) };
   }
-  return ending(read === 0 ? unreadable : never);
+  return contentsOf(await readSinceRelease(objects, at, head.settled.fence), head);
 }
 
-/** The last complete release, unless it has been undone. */
+const neverReleased = { state: 'never', text: 'Never released.' } as const;
+
+/** A scope's receipts, newest first, back to its last complete release that is neither a rollback nor undone. */
+interface SinceRelease {
+  readonly receipts: readonly Receipt[];
+  readonly undone: ReadonlySet<string>;
+  /** That release, which is the last of the receipts, or why there is none. */
+  readonly base: { readonly release: Receipt } | Contents['current'];
+}
+
+/** @param fence that of the scope's last finalized run. */
+async function readSinceRelease(objects: Objects, at: ScopeAddress, fence: number): Promise<SinceRelease> {
+  const receipts: Receipt[] = [];
+  const undone = new Set<string>();
+  const until = (base: SinceRelease['base']): SinceRelease => ({ receipts, undone, base });
+  for await (const receipt of receiptsOf(objects, scopePath(at))) {
+    if (receipts.length === 0 && receipt.fence < fence) break;
+    if (receipts.length === maxReceiptsRead)
+      return until(unknownRelease(`none of the last ${maxReceiptsRead} runs was a release`));
+    const { run, finishedAt, kind, status, undoes, rollback } = receipt;
+    if (status === 'complete' && kind === 'destroy')
+      return until({ state: 'destroyed', text: `Destroyed at ${formatUtc(finishedAt)}.` });
+    receipts.push(receipt);
+    if (status === 'complete' && undoes !== undefined && !wroteNothing(receipt)) undone.add(undoes);
+    if (isCompleteRelease(receipt) && !rollback && !undone.has(run)) return until({ release: receipt });
+  }
+  return until(receipts.length === 0 ? unknownRelease('the latest receipt cannot be read') : neverReleased);
+}
+
+function contentsOf({ receipts, undone, base }: SinceRelease, head: Head): Contents {
+  const complete = receipts.filter(isCompleteRelease);
+  const newest = complete.find(({ run }) => !undone.has(run));
+  const later = newest ? receipts.slice(0, receipts.indexOf(newest)) : receipts;
+  const takenBack = later.find(isCompleteRelease);
+  const found = newest?.rollback
+    ? rolledBack(
+        newest,
+        head,
+        complete.find(({ rollback }) => !rollback),
+      )
+    : 'release' in base
+      ? released(appliedBy(base.release))
+      : base.state === 'never' && takenBack
+        ? { ...base, text: 'No release is in effect.' }
+        : base;
+  const differs = (found.state === 'unknown' ? [] : differingLines(receipts, newest?.commit, undone)).map((line) => {
+    const stay = newest?.rollback?.stays.find((one) => one.line === line.line);
+    return stay && !later.some(({ run }) => run === line.run) ? { ...line, stays: stayReason(stay) } : line;
+  });
+  const commits: CommitSummaries = Object.assign({}, ...receipts.map((receipt) => receipt.commits));
+  return {
+    current: { ...found, ...(differs.length > 0 && { differs }), ...(takenBack && { undone: appliedBy(takenBack) }) },
+    partial: partialReleases(later, newest, found.state === 'unknown' ? undefined : differs),
+    ...(Object.keys(commits).length > 0 && { commits }),
+  };
+}
+
+const appliedBy = ({ commit, run, history, finishedAt }: Receipt): AppliedCommit => ({
+  commit,
+  run,
+  at: history.findLast(({ sha }) => sha === commit)?.at ?? finishedAt,
+});
+
+/** The last complete release, unless an undo has begun to take it back. */
 export const liveRelease = ({ current, partial }: Contents): AppliedCommit | undefined =>
   current.state === 'released' && !partial.some(({ undoes }) => undoes === current.run) ? current : undefined;
 
@@ -87,34 +132,39 @@ const released = (applied: AppliedCommit): Contents['current'] => ({
 const maxNamedLines = 5;
 
 function rolledBack(
-  { commit, run, finishedAt: at, rollback, warnings }: Receipt,
+  { commit, commits, run, finishedAt: at, rollback, warnings }: Receipt,
   head: Head,
   release?: Receipt,
 ): Contents['current'] {
   const live = liveCommitsOf(head);
   const lines = live?.commit === commit ? live.lines : {};
-  const others = [...Map.groupBy(Object.keys(lines), (id) => lines[id])].map(
-    ([other, ids]) => ` At ${other?.slice(0, 7)}: ${listed(ids, 'and', maxNamedLines)}.`,
-  );
   const unpromoted = warnings.some(({ code }) => code === 'NOT_PROMOTED')
     ? ' A deployment was not promoted, so check what its host serves.'
     : '';
   const early = rollback?.ranFirst
     ? ` Ran before a dependency went back: ${listed(rollback.ranFirst, 'and', maxNamedLines)}.`
     : '';
-  const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}${early}${unpromoted}`;
+  const text = `Rolled back from ${commitName(rollback?.from.commit ?? '', commits)} at ${formatUtc(at)}.${early}${unpromoted}`;
   return { state: 'released', commit, run, at, text, rollback: { ...definedFields({ from: release?.commit }), lines } };
 }
 
-/** How far promotion has brought the environment. A rollback does not make newer commits wait for their turn again. */
+/** How far promotion has brought the environment. A rollback or an undo does not make newer commits wait for their turn again. */
 export const promotedCommit = (current: Contents['current']): string | undefined =>
-  current.state === 'released' ? (current.rollback?.from ?? current.commit) : undefined;
+  current.undone?.commit ?? (current.state === 'released' ? (current.rollback?.from ?? current.commit) : undefined);
 
-/** @param receipts those since the release, newest first. A run has one for each round. */
-function partialReleases(receipts: readonly Receipt[], release: Receipt | undefined): PartialRelease[] {
+/**
+ * @param receipts those since the release, newest first. A run has one for each round.
+ * @param differs if known, an apply is listed only while a line still has what it wrote.
+ */
+function partialReleases(
+  receipts: readonly Receipt[],
+  release: Receipt | undefined,
+  differs: readonly DifferingLine[] | undefined,
+): PartialRelease[] {
   const partial: PartialRelease[] = [];
   for (const [index, receipt] of receipts.entries()) {
     const { commit, run, finishedAt: at, undoes } = receipt;
+    if (differs && releasesSomething(receipt) && !differs.some((line) => line.run === run)) continue;
     const isPruned = release && prunedPartOf(release, receipts[index + 1] ?? release, receipt);
     const text = isPruned ? `Resources of this release were pruned at ${formatUtc(at)}.` : partialText(receipt);
     if (text && !partial.some((one) => one.run === run))
@@ -125,16 +175,15 @@ function partialReleases(receipts: readonly Receipt[], release: Receipt | undefi
 
 /** Undefined if the run left the environment as the last release made it. */
 function partialText(receipt: Receipt): string | undefined {
-  const { kind, status, selection, dashboardRequest, undoes, finishedAt } = receipt;
+  const { kind, status, selection, undoes, finishedAt } = receipt;
   const at = formatUtc(finishedAt);
   if (undoes !== undefined) return wroteNothing(receipt) ? undefined : undoText(receipt, undoes.slice(0, 12));
   if (kind === 'destroy') return wroteNothing(receipt) ? undefined : `Destroyed in part at ${at}.`;
-  if (receipt.promotion?.verifies !== undefined) return undefined;
-  if (!appliesPlan(kind) || dashboardRequest?.box === 'repair' || receipt.repairs || !leftChanges(receipt))
-    return undefined;
-  if (status !== 'complete')
-    return `${receipt.rollback ? 'A rollback to it stopped' : 'Applied in part'} at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
-  return `Applied in part at ${at}: ${selection ? `only ${selection.only.join(', ')}` : 'one row of the dashboard'}.`;
+  if (!releasesSomething(receipt) || isCompleteRelease(receipt) || !mayHaveWritten(receipt)) return undefined;
+  if (status === 'complete')
+    return `Applied in part at ${at}: ${selection ? `only ${selection.only.join(', ')}` : 'one row of the dashboard'}.`;
+  const end = status === 'failed' ? 'failed' : status === 'partial' || status === 'awaiting' ? 'has waited' : 'stopped';
+  return `${receipt.rollback ? 'A rollback to it' : 'Applied in part by a run that'} ${end} ${end === 'has waited' ? 'since' : 'at'} ${at}.`;
 }
 
 function undoText({ status, notUndone, restores, finishedAt }: Receipt, run: string): string {

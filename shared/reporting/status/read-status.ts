@@ -2,6 +2,7 @@ import { together } from '../../async/together.ts';
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { type CommitSummaries } from '../../model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
@@ -10,6 +11,7 @@ import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isLeftToHost } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
+import { statusRows } from '../../render/text/status-rows.ts';
 import { readFreeze } from '../../store/freezes/freeze.ts';
 import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -62,7 +64,7 @@ export async function readStatus(ports: StatusPorts, repository: string, policy:
   const statuses = await inBatches(scopes, async (at) => {
     const own = await statusOfScope(ports, at, policy, runsByScope.get(scopeKey(at)) ?? []);
     const liftsAlone = !countsApprovals || (runsInJobs && isLeftToHost(policy, at.environment));
-    const status = withReleaseHolds(own, holds, policy, liftsAlone);
+    const status = withCommits(withReleaseHolds(own, holds, policy, liftsAlone), runs);
     return isWanted.has(scopeKey(at)) || (await isInUse(ports.table, at, status, policy)) ? [status] : [];
   });
   return statuses.flat();
@@ -105,6 +107,14 @@ async function statusOfScope(
   }
 }
 
+/** A commit that has no run here yet is described by its run in another environment. */
+function withCommits({ commits, ...status }: EnvironmentStatus, runs: readonly Run[]): EnvironmentStatus {
+  const known: CommitSummaries = Object.assign({}, ...runs.map(({ settings }) => settings.commits), commits);
+  const named = new Set(statusRows(status).map(({ commit }) => commit));
+  const described = Object.entries(known).filter(([commit]) => named.has(commit));
+  return described.length === 0 ? status : { ...status, commits: Object.fromEntries(described) };
+}
+
 /** Oldest first. The index may lag, and a run that has waited for long may no longer be among the recent ones. */
 async function upToDate(table: Table, listed: readonly Run[], openRuns: readonly string[]): Promise<Run[]> {
   const ended = listed.filter(hasEnded);
@@ -119,6 +129,6 @@ async function isInUse(table: Table, at: ScopeAddress, status: EnvironmentStatus
   const { current, partial, next } = status;
   if (current.state === 'unknown' || next.some(({ label }) => label !== 'Stopped')) return true;
   if (policy.plans.some(({ name }) => name === at.plan))
-    return current.state === 'released' || partial.length + next.length > 0;
+    return current.state === 'released' || (current.differs?.length ?? 0) + partial.length + next.length > 0;
   return (await readLedger(table, scopeKey(at))).some(({ entries }) => entries.length > 0);
 }

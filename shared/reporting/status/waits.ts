@@ -3,28 +3,32 @@
 import { type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasCode } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
+import { stillNeeded } from '../../model/approval/candidates.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
 import type { Wait, WaitReason } from '../../model/run/environment-status.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
-import { ruleNames } from '../../render/text/approval-text.ts';
+import { ruleNames, shortageTexts } from '../../render/text/approval-text.ts';
 import { checkWaitText } from '../../render/text/check-wait.ts';
 import { count, sentence } from '../../render/text/labels.ts';
 import { runAhead } from '../../render/text/lock-waits.ts';
-import { failedLines, outcomeOf } from '../../render/text/outcome.ts';
+import { endingOf, failedLines } from '../../render/text/outcome.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.ts';
 import { noEnd } from '../../store/freezes/freeze.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
+import { reportedRequest } from '../report/request-report.ts';
 
 export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock' | 'mode'>;
 
 export async function waitsOf(ports: StatusPorts, run: Run): Promise<Wait[]> {
-  if (hasEnded(run)) return [stoppedWait(run, await findReport(ports, run))];
+  if (hasEnded(run)) return [await whyEnded(ports, run)];
   if (isAwaitingApproval(run)) return approvalWaits(run, await findActiveFreeze(ports, run), ports);
   if (isWaitingForEvent(run)) return [eventWait(await findReport(ports, run))];
   const checks = checkWaitOf(run);
@@ -42,11 +46,8 @@ export const freezeWait = (freeze: Freeze): Wait => ({
   ...(freeze.until !== noEnd && { until: freeze.until }),
 });
 
-function approvalWaits(
-  { id, environment, approval, settings }: RunWithRequest,
-  freeze: Freeze | undefined,
-  ports: StatusPorts,
-): Wait[] {
+function approvalWaits(run: RunWithRequest, freeze: Freeze | undefined, ports: StatusPorts): Wait[] {
+  const { id, environment, approval, settings } = run;
   const { hasTimers, runsInJobs, countsApprovals } = modeOf(ports);
   const evaluated = approval.partial?.q === approval.request.q ? approval.partial : undefined;
   const { by, required, allowedBy, waitsFor }: Approvals = evaluated ?? { by: [], required: settings.required ?? 1 };
@@ -65,24 +66,23 @@ function approvalWaits(
     const text = [frozen?.text, given.trim(), resumes].filter(Boolean).join(' ');
     return [{ reason: 'applying', ...frozen, text, ...(!hasTimers && { advice: [retry] }) }];
   }
-  const needs = (waitsFor ?? [{ missing: required - by.length }]).map(({ missing, approvers, rule }) => {
+  const asked = { ...reportedRequest(run, approval.request), required, approvedBy: by, ...definedFields({ waitsFor }) };
+  const needs = stillNeeded(asked).map(({ missing, approvers, rule }) => {
     const approvals = count(missing, by.length > 0 ? 'more approval' : 'approval');
     const cause = rule === undefined ? '' : ` (${ruleNames([rule])})`;
-    const listed = approvers ?? settings.approvers;
-    return `${approvals} from ${runsInJobs && !listed ? 'whoever the CI host allows' : approversText(listed)}${cause}`;
+    return `${approvals} from ${runsInJobs && !approvers ? 'whoever the CI host allows' : approversText(approvers)}${cause}`;
   });
+  const shortage = shortageTexts(asked, hasPurpose(run, 'rollback')).join(' ');
   const text = countsApprovals
-    ? `Needs ${needs.join(', and ')}.${given}`
+    ? `${shortage || `Needs ${needs.join(', and ')}.`}${given}`
     : 'Needs approval. In a local run, yours is enough.';
   return [{ reason: 'approval', text }, ...(frozen ? [frozen] : [])];
 }
 
 const alternatives = new Intl.ListFormat('en', { type: 'disjunction' });
 
-function approversText(approvers: readonly string[] | undefined): string {
-  if (approvers === undefined) return 'repository maintainers';
-  return approvers.length === 0 ? 'an approver, but lockkeeper.yaml lists none' : alternatives.format(approvers);
-}
+const approversText = (approvers: readonly string[] | undefined): string =>
+  approvers ? alternatives.format(approvers) : 'repository maintainers';
 
 function eventWait(report: RunReport | undefined): Wait {
   const events = (report?.lines ?? []).flatMap(({ id, status, manual, waitingFor }) => {
@@ -93,22 +93,26 @@ function eventWait(report: RunReport | undefined): Wait {
   return { reason: 'event', text: `Waits for ${events.join(', ') || 'an event'}.` };
 }
 
-function stoppedWait(run: Run, report: RunReport | undefined): Wait {
+/** Says nothing of what the run left, since that may have been replaced. */
+export async function whyEnded(ports: StatusPorts, run: Run): Promise<Wait> {
+  const report = await findReport(ports, run);
   const problem = run.progress.problem ?? (report && failedLines(report)[0]?.problem);
   const rejections = (report?.decisions ?? []).filter(({ verdict }) => verdict === 'reject');
   const details = [
     ...rejections.map(({ person, reason }) => `${person} rejected it${reason ? `: ${reason}` : ''}`),
     ...(problem ? [pastText(problem)] : []),
   ];
-  const title = report ? outcomeOf(report).title : `The run ended as ${run.outcome}`;
-  return { reason: stopReason(run), text: [title, ...details].map(sentence).join(' ') };
+  const title = report ? endingOf(report) : `The run ended as ${run.outcome}`;
+  const text = [title, ...details].map(sentence).join(' ');
+  const isFrozen = problem?.code === 'FROZEN';
+  if (!isFrozen && run.outcome !== 'expired' && run.outcome !== 'cancelled') return { reason: stopReason(run), text };
+  const retry: Step = { verb: 'retry', run: run.id, when: isFrozen ? 'After that' : undefined, to: 'plan it again' };
+  return { reason: stopReason(run), text, advice: [retry] };
 }
 
 /** The freeze may have ended since, or the branch moved on. */
-function pastText({ code, message }: Problem): string {
-  if (code === 'FROZEN') return `At that time: ${message} The run needs a retry after that`;
-  return code === 'SUPERSEDED' ? `At that time: ${message}` : message;
-}
+const pastText = ({ code, message }: Problem): string =>
+  code === 'FROZEN' || code === 'SUPERSEDED' ? `At that time: ${message}` : message;
 
 function stopReason({ outcome, progress }: Run): WaitReason {
   if (progress.problem?.code === 'RULE_DENIED') return 'denied';

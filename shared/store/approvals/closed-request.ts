@@ -5,6 +5,7 @@ import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
+import { laterRunOf } from './later-run.ts';
 import { readStaleRecords } from './stale-plans.ts';
 
 type Reads = Pick<BasePorts, 'table'>;
@@ -20,7 +21,9 @@ export async function explainClosedRequest(
   for (const run of await latestRuns(store, repository)) {
     const message = await explainClosedRequestInRun(store, run, prefix);
     if (message === undefined) continue;
-    return { message, ...advised(...(run.approval.review ? closedPreviewAdvice : closedRequestAdvice(run))) };
+    if (run.approval.review) return { message, ...advised(...closedPreviewAdvice) };
+    const later = await laterRunOf(store.table, run);
+    return { message, ...advised(...(later ? [laterStep(later)] : closedRequestAdvice(run))) };
   }
   return undefined;
 }
@@ -43,6 +46,11 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
     stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? phaseLabels[run.phase]}.`;
 }
+
+const laterStep = (later: Run): Step =>
+  isAwaitingApproval(later) && later.approval.request
+    ? { verb: 'show', digest: later.approval.request.digest, to: 'see the plan that waits in its place' }
+    : { verb: 'log', run: later.id, to: 'see the run that followed' };
 
 const listPending: Step = { verb: 'list-runs', to: 'list pending approvals' };
 

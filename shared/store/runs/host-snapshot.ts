@@ -26,13 +26,13 @@ type HostSnapshot = z.infer<typeof hostSnapshot>;
  * secrets are rejected earlier.
  */
 export async function storeHostSnapshot(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'mode'>,
+  ports: Pick<Ports, 'objects' | 'mode'>,
   run: Run,
   source: Pick<HostSnapshot, 'plan' | 'policy'>,
+  authors: readonly string[],
 ): Promise<Pick<RunApproval, 'snapshot'>> {
   if (modeOf(ports).readsCheckout || run.plan.object !== undefined) return {};
-  const authors = [...(await ports.codeHost.authorsOf(run.repository, run.commit))];
-  const body = JSON.stringify({ format: 1, ...source, authors } satisfies HostSnapshot);
+  const body = JSON.stringify({ format: 1, ...source, authors: [...authors] } satisfies HostSnapshot);
   const object = `runs/${run.id}/seen-${run.round}-${run.progress.step?.attempt ?? 0}.json`;
   await ports.objects.put(object, body, { ifAbsent: true });
   const stored = await ports.objects.get(object);

@@ -1,3 +1,4 @@
+import { barredApprovers, commitAuthorsOf } from '../../approvals/barred-approvers.ts';
 import { findUnreleased } from '../../approvals/find-unreleased.ts';
 import type { Guard } from '../../approvals/gate/holds-of-run.ts';
 import { planInputsOf } from '../../approvals/plan-inputs.ts';
@@ -63,16 +64,19 @@ export async function planForApproval(
   const unreleased = loaded.past
     ? undefined
     : ((await knownUnreleased(ports, run)) ?? (await findUnreleased(ports, run, planInputsOf(ports, loaded))));
+  const settings = await approvalSettings(ports, loaded.policy, protects, run);
+  const authors = await commitAuthorsOf(ports, run);
   await prepareLines(ports, run, loaded, {
     kind: 'apply',
     warnings: loaded.warnings,
 
     ...(requestedEffects ? { approved: requestedEffects } : {}),
-    settings: await approvalSettings(ports, loaded.policy, protects, run),
+    settings,
     approval: {
       knownScans: await knownScansNow(ports, run),
       ...(unreleased && { unreleased }),
-      ...(await storeHostSnapshot(ports, run, loaded.source)),
+      ...barredApprovers(ports, run, settings, authors, unreleased),
+      ...(await storeHostSnapshot(ports, run, loaded.source, authors)),
     },
   });
 }

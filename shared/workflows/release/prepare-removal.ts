@@ -1,3 +1,4 @@
+import { barredApprovers, commitAuthorsOf } from '../../approvals/barred-approvers.ts';
 import type { ProtectedRemoval } from '../../approvals/removal-gate.ts';
 import { hasRestored, withRestoreRedeploys } from '../../engine/restore/redeploy.ts';
 import { restoredByUndo } from '../../engine/restore/selection.ts';
@@ -93,18 +94,20 @@ export async function planRemoval(
   const removal = await removalLines(ports, changedRun(run, { settings: gate }), ledger, selected, { policy });
   const passing = keepsResources(run) ? [] : await findHeirs(ports, run, selected);
   const lines = withPassedTeardowns(run, removal.lines, passing).map(({ spec }) => ({ spec, after: [] }));
-  const approval = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
-    skipSnapshotIfCommitGone,
-  );
+  const authors = await commitAuthorsOf(ports, run).catch(unlessCommitGone);
+  const approval = {
+    ...barredApprovers(ports, run, gate, authors ?? []),
+    ...(authors && (await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }, authors))),
+  };
   const settings = { ...gate, ...removal.sources };
   const entered = await enterPhase(ports, run, { phase: 'planning', lines, change: { settings, approval }, fence: 0 });
   if (entered) await logEvent(ports, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
 }
 
 /** If GitHub no longer has the commit, approval is still requested but break-glass is unavailable. */
-function skipSnapshotIfCommitGone(error: unknown): Record<string, never> {
+function unlessCommitGone(error: unknown): undefined {
   if (!['CODE_HOST', 'PROVIDER_NOT_FOUND'].includes(problemOf(error).code)) throw error;
-  return {};
+  return undefined;
 }
 
 type ApprovedEffects = ReadonlyMap<string, readonly Effect[]>;

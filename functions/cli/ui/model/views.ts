@@ -53,6 +53,8 @@ export interface RunSummary extends Place {
   readonly run: string;
   readonly kind: string;
   readonly commit: string;
+  /** The commit's subject, pull request and author. */
+  readonly release?: string | undefined;
   readonly startedAt: string;
   readonly by: string | undefined;
   readonly badge: Badge;
@@ -217,6 +219,8 @@ export interface ApprovalView extends Place {
   readonly refusals?: { readonly approve?: string; readonly reject?: string };
   /** The digest of the plan that replaced this one. */
   readonly replacedBy: string | undefined;
+  /** Why its run has ended without applying all of it, and the run that followed. */
+  readonly ending?: { readonly text: string; readonly laterRun: string | undefined } | undefined;
   readonly previous: { readonly digest: string; readonly reason: string; readonly comparison: string } | undefined;
   readonly details: readonly Pair[];
   /** What speaks against approving it, such as a hold or a revert. */

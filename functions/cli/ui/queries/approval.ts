@@ -1,9 +1,12 @@
+import { readerAt } from '../../../../shared/advice/reader.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import { resourceOf } from '../../../../shared/model/approval/differences.ts';
 import { actionsOf, type Effect, isWrite } from '../../../../shared/model/approval/effect.ts';
 import type { ApprovedDifference } from '../../../../shared/model/approval/review.ts';
 import type { ShownChange } from '../../../../shared/model/op/resource.ts';
+import { hasEnded, isAwaitingApproval } from '../../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { effectStyle, inPlanOrder, lineNotes, pathText } from '../../../../shared/render/terminal/plan-text.ts';
 import {
@@ -22,8 +25,10 @@ import { isToolLine } from '../../../../shared/render/text/values-hint.ts';
 import { type Rows } from '../../../../shared/render/view/fit.ts';
 import { plainRows } from '../../../../shared/render/view/plain-view.ts';
 import { type SectionName } from '../../../../shared/render/view/section.ts';
+import { whyEnded } from '../../../../shared/reporting/status/waits.ts';
 import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
+import { laterRunOf } from '../../../../shared/store/approvals/later-run.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { capitalize } from '../../../../shared/text/quoted.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
@@ -57,6 +62,8 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const isPreview = run?.approval.review !== undefined;
   const isAsking = isPreview ? request?.takenBy === undefined : run?.phase === 'awaiting';
   const isOpen = request?.state === 'open' && run !== undefined && isAsking && replacedBy === undefined;
+  const hasStopped = run !== undefined && !isPreview && !replacedBy && hasEnded(run) && run.outcome !== 'complete';
+  const [ending, later] = hasStopped ? await Promise.all([whyEnded(store, run), laterRunOf(store.table, run)]) : [];
   const stored = isOpen ? await loadRunReport(store, run) : plan.shown;
   const report = stored && readIn('console', { ...stored, reader: readerOf(flags, stored) });
   const pending = isOpen ? report?.approvalRequest : undefined;
@@ -80,7 +87,11 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     isPreview,
     expiresAt: isOpen ? isoTime(request.expiresAt) : undefined,
     q: request?.q,
-    replacedBy,
+    replacedBy: replacedBy ?? (later && isAwaitingApproval(later) ? later.approval.request?.digest : undefined),
+    ending: ending && {
+      text: say(readerAt(readerOf(flags), 'console'), ending.text, ...(later ? [] : (ending.advice ?? []))),
+      laterRun: later?.id,
+    },
     previous: report && (await previousPlan(view, digest, report)),
     details: [
       ...pairsOf({

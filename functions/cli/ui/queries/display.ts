@@ -12,6 +12,7 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { runAddress } from '../../../../shared/model/run/run-scope.ts';
 import { scopeOwner } from '../../../../shared/plan/scope.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { summaryText } from '../../../../shared/render/text/commit-text.ts';
 import { type ChangeType, isDestructive } from '../../../../shared/render/text/planned-changes.ts';
 import { sideText } from '../../../../shared/render/text/side.ts';
 import type { Screen } from '../../model/result.ts';
@@ -72,11 +73,17 @@ export function kindText(run: Run): string {
   return run.kind === undefined ? traitsOf(run).word : runKindOf(run);
 }
 
+function releaseText({ commit, settings }: Run): string | undefined {
+  const summary = settings.commits?.[commit];
+  return summary && summaryText(summary);
+}
+
 export const runSummary = (run: Run): RunSummary => ({
   ...placeOfRun(run),
   run: run.id,
   kind: kindText(run),
   commit: run.commit,
+  release: releaseText(run),
   startedAt: run.request.startedAt,
   by: dashboardRequestOf(run)?.by ?? run.request.triggeredBy ?? run.request.options.localUser,
   badge: runBadge(run),

@@ -1,7 +1,8 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { scopeOwner } from '../../../../shared/plan/scope.ts';
 import { policyOf } from '../../../../shared/policy/policy.ts';
-import { listPendingApprovals, type PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
+import { type PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
+import { listWaitingRequests } from '../../../../shared/store/approvals/waiting-requests.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import type { State } from '../../backends/backend.ts';
@@ -12,6 +13,7 @@ import { listFreezes } from '../../output/freeze-list.ts';
 import type { CommitSources } from '../../queries/release-history.ts';
 import type { View } from '../../queries/view.ts';
 import type { OverviewView, PendingView } from '../model/views.ts';
+import { previewBadge } from './approval.ts';
 import { runSummary } from './display.ts';
 import { listScans } from './drift.ts';
 import { listReleases } from './releases.ts';
@@ -26,19 +28,21 @@ export interface Project extends CommitSources {
   readonly remote?: string | undefined;
   /** Reads the default branch's policy, which orders the releases. */
   readonly policy?: (repository: State['repository']) => Promise<Policy>;
+  /** Whether a pull request is open. */
+  readonly isOpen?: (pullRequest: number) => Promise<boolean>;
   /** Tells which plans were removed or renamed. */
   readonly plans?: (repository: State['repository']) => Promise<CurrentPlans | undefined>;
 }
 
 export async function overview(
   state: View,
-  { environments = [], remote = '', policy = async () => policyOf(), plans, describe }: Project,
+  { environments = [], remote = '', policy = async () => policyOf(), plans, describe, isOpen }: Project,
   cache: SummaryCache,
 ): Promise<OverviewView> {
   const { store, repository } = state;
   const [runs, pending, scopes, scans, releases] = await Promise.all([
     latestRuns(store, repository.id),
-    listPendingApprovals(store, repository.id),
+    listWaitingRequests(store, repository.id, isOpen),
     listLiveScopes(state, cache),
     listScans(state, cache),
     policy(repository).then(async (known) => listReleases(state, known, describe, await plans?.(repository))),
@@ -82,6 +86,6 @@ export function approvalSummary(pending: PendingApproval): PendingView {
     digest,
     expiresAt,
     isApproved: Boolean(approved),
-    badge: { text, tone: 'warn' },
+    badge: pending.run.approval.review ? previewBadge : { text, tone: 'warn' },
   };
 }

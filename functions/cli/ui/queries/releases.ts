@@ -2,7 +2,7 @@ import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
 import type { CurrentPlans } from '../../backends/former-plans.ts';
 import { type DescribeCommits, withoutClone } from '../../checkout/commit-summaries.ts';
-import { selectEnvironments } from '../../queries/environments.ts';
+import { describeStatuses, selectEnvironments } from '../../queries/environments.ts';
 import type { View } from '../../queries/view.ts';
 import type { ReleaseView, Tone } from '../model/views.ts';
 
@@ -22,7 +22,7 @@ export async function listReleases(
 ): Promise<ReleaseView[]> {
   const { env: _env, ...flags } = view.flags;
   const { all } = await selectEnvironments({ ...view, flags }, policy, undefined, plans);
-  const commits = await describe(all.flatMap(statusRows).flatMap(({ commit }) => commit ?? []));
+  const commits = await describeStatuses(all, describe);
   return all.map((status) => ({
     title: statusTitle(status, all),
     rows: statusRows(status).map(({ label, kind, commit, run, digest, text }) => ({

@@ -36,17 +36,22 @@ export function createStatusOracle(repository: Repository, count: (what: string)
     };
     const isOwn = (actor: Actor | undefined): actor is Actor =>
       actor?.plan === plan && actor.environment === environment && actor.scope === 'main';
-    const isListed = ({ run }: Actor): boolean =>
-      partial.length >= maxListed || [...partial, ...next].some((one) => one.run === run);
+    const { differs = [] } = current;
+    // An apply must show in the lines that differ. Removals are only listed.
+    const isListed = ({ run, does }: Actor): boolean =>
+      does === 'apply'
+        ? differs.some((one) => one.run === run && one.partly)
+        : partial.length >= maxListed || [...partial, ...next].some((one) => one.run === run);
     const release = current.state === 'released' ? runs.get(current.run) : undefined;
     if (current.state === 'released' && release?.sha !== current.commit) fail('no such run has ended');
-    const others = (current.state === 'released' && current.rollback?.lines) || {};
+    const others = Object.fromEntries(differs.map(({ line, commit }) => [line, commit]));
+    const partly = new Set(differs.filter((one) => one.partly).map(({ line }) => line));
     const declaredAt = (commit: Commit | undefined): Declared[] => declaredIn(repository, commit, plan, environment);
     const declared = [
       ...declaredAt(release?.commit).filter(({ line }) => !(line in others)),
       ...Object.entries(others).flatMap(([id, sha]) => declaredAt(commits.get(sha)).filter(({ line }) => line === id)),
     ];
-    for (const one of declared.filter((each) => !isLiveIn(live, each))) {
+    for (const one of declared.filter((each) => !partly.has(each.line) && !isLiveIn(live, each))) {
       const write = writes.get(one.key);
       // Status does not read the providers, so it cannot know of an edit or of another scope's write.
       if (write && (!isOwn(write.actor) || isListed(write.actor))) continue;

@@ -5,6 +5,9 @@ import { Age, Commit, capitalize, placeText, Status, short } from './text.tsx';
 type PendingProps = { approval: PendingView; repository?: { id: string; name: string } };
 
 /** A row of a list. `repository` is set on a page that shows several. */
+/** A request is pending until it has all its approvals. */
+export const isPending = ({ isApproved }: PendingView): boolean => !isApproved;
+
 export const PendingApproval = ({ approval, repository }: PendingProps): VNode => (
   <li class="inline">
     <div class="grow">
@@ -13,6 +16,7 @@ export const PendingApproval = ({ approval, repository }: PendingProps): VNode =
         {capitalize(approval.kind)} {placeText(approval)}
       </strong>
       <div class="meta">
+        {approval.release && <span>{approval.release}</span>}
         <span>
           Plan <code>{short(approval.digest)}</code>
         </span>

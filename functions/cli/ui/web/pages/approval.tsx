@@ -28,7 +28,7 @@ export function ApprovalPage({ id }: { id: string }): VNode {
 }
 
 function Approval(plan: ApprovalView): VNode {
-  const { digest, run, replacedBy, previous, notes } = plan;
+  const { digest, run, replacedBy, ending, previous, notes } = plan;
   const action = (
     <>
       {run && plan.hotfix && <HotfixButton run={run} skips={plan.hotfix} />}
@@ -54,12 +54,20 @@ function Approval(plan: ApprovalView): VNode {
           </span>
         )}
       </PageHeader>
-      {replacedBy && (
+      {(replacedBy || ending) && (
         <div class="notice warn">
-          <p>This plan is out of date and can no longer be approved.</p>
-          <a class="button" href={`#/approvals/${replacedBy}`}>
-            Open the new plan
-          </a>
+          <p>{ending?.text ?? 'This plan is out of date and can no longer be approved.'}</p>
+          {replacedBy ? (
+            <a class="button" href={`#/approvals/${replacedBy}`}>
+              Open the new plan
+            </a>
+          ) : (
+            ending?.laterRun && (
+              <a class="button" href={`#/runs/${ending.laterRun}`}>
+                Open the later run
+              </a>
+            )
+          )}
         </div>
       )}
       <Objections {...plan} />

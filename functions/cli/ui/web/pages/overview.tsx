@@ -5,7 +5,7 @@ import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { Holds } from '../components/holds.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { PendingApproval } from '../components/pending-approval.tsx';
+import { isPending, PendingApproval } from '../components/pending-approval.tsx';
 import { Releases } from '../components/releases.tsx';
 import {
   Age,
@@ -75,7 +75,7 @@ function Overview(view: OverviewView): VNode {
     <>
       <PageHeader title="Overview">{repository}</PageHeader>
       <dl class="figures">
-        <Figure name="Pending approvals" value={approvals.length} tone="warn" />
+        <Figure name="Pending approvals" value={approvals.filter(isPending).length} tone="warn" />
         <Figure name="Live previews" value={previews.length} tone="info" />
         <Figure name="Drifted at last scan" value={scans.length === 0 ? undefined : drifted.size} tone="bad" />
         <Figure name="Freezes" value={freezes.length} tone="warn" />
@@ -104,7 +104,9 @@ const Figure = ({ name, value, tone }: { name: string; value: number | undefined
 );
 
 const Approvals = ({ approvals }: OverviewView): VNode => (
-  <Panel title="Pending approvals">
+  <Panel
+    title={approvals.length === 0 || approvals.some(isPending) ? 'Pending approvals' : 'Approved, not applied yet'}
+  >
     {approvals.length === 0 && <Empty title="No plans are waiting for approval" />}
     <ul class="rows">
       {approvals.map((approval) => (

@@ -4,7 +4,7 @@ import type { Badge } from '../../model/views.ts';
 import { Empty, Loaded } from '../components/feedback.tsx';
 import { PageHeader, Panel } from '../components/layout.tsx';
 import { Filtered } from '../components/lists.tsx';
-import { PendingApproval } from '../components/pending-approval.tsx';
+import { isPending, PendingApproval } from '../components/pending-approval.tsx';
 import { count, Status } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 
@@ -38,7 +38,8 @@ export const RepositoriesPage = (): VNode => (
 
 function badgeOf({ problem, approvals, isUsed }: RepositoryView): Badge {
   if (problem) return { text: 'cannot be read', tone: 'bad', meaning: problem };
-  if (approvals.length > 0) return { text: count(approvals.length, 'pending approval'), tone: 'warn' };
+  const pending = approvals.filter(isPending).length;
+  if (pending > 0) return { text: count(pending, 'pending approval'), tone: 'warn' };
   return { text: isUsed ? 'no pending approvals' : 'no runs yet', tone: 'neutral' };
 }
 

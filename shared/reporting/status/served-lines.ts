@@ -1,0 +1,57 @@
+/** Works out from a scope's receipts which lines do not serve its current commit. Pure. */
+
+import { isOrphan } from '../../model/ledger/entry.ts';
+import type { DifferingLine } from '../../model/run/environment-status.ts';
+import type { LineReport } from '../../model/run/report.ts';
+import { stayNote } from '../../model/run/rollback.ts';
+import { isHalfReplaced } from '../../render/text/progress-summary.ts';
+import { writerOf } from '../../store/ledger/written-by.ts';
+import type { Receipt } from '../../store/receipts/receipt.ts';
+import { releasesSomething } from '../../store/receipts/releases.ts';
+
+export const isCompleteRelease = (receipt: Receipt): boolean =>
+  receipt.status === 'complete' && releasesSomething(receipt) && !receipt.selection && !receipt.dashboardRequest;
+
+/**
+ * The newest ledger says which run last wrote each resource. A write counts until a later run has applied its whole line.
+ * @param receipts newest first, back to the last complete release that is neither undone nor a rollback.
+ * @param current the commit that the scope is at, if any.
+ * @param undone the runs that an undo has taken back.
+ */
+export function differingLines(
+  receipts: readonly Receipt[],
+  current: string | undefined,
+  undone: ReadonlySet<string>,
+): DifferingLine[] {
+  const ledger = new Map(receipts[0]?.ledger.map(({ line, entries }) => [line, entries]));
+  const releases = receipts.filter(releasesSomething);
+  const ids = new Set([...ledger.keys(), ...releases.flatMap(({ lines }) => lines.filter(isHalfReplaced).map(idOf))]);
+  return [...ids].flatMap((id) => {
+    const entries = ledger.get(id) ?? [];
+    const writers = new Set(entries.map(writerOf));
+    const lostResources = new Set(
+      receipts
+        .filter(({ lines }) => lines.some((line) => line.id === id && isRemoved(line)))
+        .map(({ undoes }) => undoes),
+    );
+    for (const receipt of releases) {
+      const { run, commit, lines } = receipt;
+      const line = lines.find((one) => one.id === id);
+      if (!line) continue;
+      const isWhole =
+        isCompleteRelease(receipt) && !undone.has(run)
+          ? line.notes?.[stayNote] === undefined
+          : writers.has(run) && isApplied(line) && !lostResources.has(run);
+      if (isWhole) return commit === current || entries.every(isOrphan) ? [] : { line: id, commit, run };
+      if (writers.has(run) || isHalfReplaced(line)) return { line: id, commit, run, partly: true as const };
+    }
+    return [];
+  });
+}
+
+const idOf = ({ id }: LineReport): string => id;
+
+const isApplied = ({ status, earlier }: LineReport): boolean =>
+  status === 'applied' || (status === 'unchanged' && earlier !== undefined);
+
+const isRemoved = ({ status }: LineReport): boolean => status === 'destroyed' || status === 'destroy_failed';
