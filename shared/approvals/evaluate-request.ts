@@ -24,7 +24,7 @@ import { decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
 import { type DecisionOutcome, type EligibleApprovers, evaluateDecisions } from './evaluate-decisions.ts';
 import { bindingHolds, holdsOfRun } from './gate/holds-of-run.ts';
 import { judgePlan, matchedReviews } from './judge-plan.ts';
-import { reportedApprovers } from './reported-approvers.ts';
+import { reportedApprovers, vouchedBy } from './reported-approvers.ts';
 import { evaluateUnprotected } from './window-gate.ts';
 
 /** A denied removal has no commit to revert. */
@@ -47,7 +47,7 @@ export async function evaluateApprovalRequest(
   const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
   const people = decisions.map(({ person }) => person);
   // Local decisions do not depend on policy.
-  const isByCi = !modeOf(ports).verifiesPeople && people.some(({ ci }) => ci);
+  const isByCi = vouchedBy(ports, people) === 'ci';
   const needsPolicy =
     run.settings.ruled || run.settings.heldOnly || isByCi || people.some(({ through }) => through !== 'machine');
   const isAwaitedLocally = !modeOf(ports).hasTimers && (decisions.length > 0 || run.approval.partial?.required === 0);
@@ -94,14 +94,15 @@ export async function approversOfRequest(
   reviews?: readonly RequiredReview[],
 ): Promise<EligibleApprovers> {
   const people = decisions.map(({ person }) => person);
-  const isByCi = !modeOf(ports).verifiesPeople && people.some(({ ci }) => ci);
+  const voucher = vouchedBy(ports, people);
   // Locally nobody is verified, so a review rule asks for the local user's approval like any other plan.
-  const target = { ...decidedRun(run), reviews: !modeOf(ports).verifiesPeople && !isByCi ? [] : reviews };
+  const target = { ...decidedRun(run), reviews: voucher === 'nobody' ? [] : reviews };
   const known = withCarriedApprovals(await loadEligibleApprovers(ports, policy, target, people), decisions);
-  const locally = isByCi
-    ? reportedApprovers(known, policy, run, people)
-    : { ...known, required: (modeOf(ports).countsApprovals && run.settings.required) || 1 };
-  const eligible = modeOf(ports).verifiesPeople ? known : locally;
+  const eligible = {
+    github: () => known,
+    ci: () => reportedApprovers(known, policy, run, people),
+    nobody: () => ({ ...known, required: (modeOf(ports).countsApprovals && run.settings.required) || 1 }),
+  }[voucher]();
   const held = findingsOf(run.approval)?.heldAuthors ?? [];
   const advice = hasPurpose(run, 'undo', 'rollback') && { ownAdvice: restartAdvice(run) };
   return { ...eligible, ...advice, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...held] };

@@ -2,11 +2,10 @@ import { among } from '../model/approval/candidates.ts';
 import type { Person } from '../model/approval/decision.ts';
 import type { Hotfix, HotfixGate } from '../model/approval/hotfix.ts';
 import type { Policy } from '../model/config/policy.ts';
-import { modeOf } from '../model/run/mode.ts';
 import type { Run } from '../model/run/run.ts';
 import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
 import { checkEligibility, type Eligibility } from './evaluate-decisions.ts';
-import { reportedApprovers } from './reported-approvers.ts';
+import { reportedApprovers, vouchedBy } from './reported-approvers.ts';
 
 /**
  * The hotfix that lets the run skip a gate, if its approver is still eligible. Makes no request for a run without one.
@@ -38,7 +37,7 @@ export async function hotfixEligibility(
   const protects = run.settings.protects?.length ? run.settings.protects : undefined;
   const target = { ...decidedRun(run), protects, unreleased: undefined };
   const known = await loadEligibleApprovers(ports, policy, target, [person]);
-  const eligible = !modeOf(ports).verifiesPeople && person.ci ? reportedApprovers(known, policy, run, [person]) : known;
+  const eligible = vouchedBy(ports, [person]) === 'ci' ? reportedApprovers(known, policy, run, [person]) : known;
   // A CI host has no review for a hotfix, so it counts as declared by whoever started the job.
   const declarer: Person = person.ci ? { ...person, ci: { ...person.ci, role: 'starter' } } : person;
   const eligibility = checkEligibility(declarer, 'approve', eligible);

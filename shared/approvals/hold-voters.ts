@@ -5,13 +5,12 @@ import { among } from '../model/approval/candidates.ts';
 import type { Decision, Person } from '../model/approval/decision.ts';
 import type { Hold } from '../model/approval/hold.ts';
 import type { Policy } from '../model/config/policy.ts';
-import { modeOf } from '../model/run/mode.ts';
 import { isProtected } from '../policy/policy.ts';
 import { hasWriteAccess, type Repository } from '../ports/code-host.ts';
 import { channelRefusal } from './channel-rules.ts';
 import { type ApproverPorts, loadEnvironmentApprovers } from './eligible-approvers.ts';
 import { checkEligibility, type EligibleApprovers, evaluateDecisions } from './evaluate-decisions.ts';
-import { reportedApproversIn } from './reported-approvers.ts';
+import { reportedApproversIn, vouchedBy } from './reported-approvers.ts';
 
 export interface HeldPlace {
   readonly repository: Repository;
@@ -30,8 +29,7 @@ export async function loadVoters(
     own: [],
     channelRefusal: (person, verdict) => channelRefusal(policy, [environment], person, verdict),
   };
-  const isByCi = !modeOf(ports).verifiesPeople && people.some(({ ci }) => ci);
-  return isByCi ? reportedApproversIn(eligible, policy, [environment], people) : eligible;
+  return vouchedBy(ports, people) === 'ci' ? reportedApproversIn(eligible, policy, [environment], people) : eligible;
 }
 
 /**

@@ -1,8 +1,16 @@
 import type { Person } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { modeOf } from '../model/run/mode.ts';
 import type { Run } from '../model/run/run.ts';
 import { channelsOf, environmentPolicy } from '../policy/policy.ts';
+import { type BasePorts } from '../runtime/ports.ts';
 import type { EligibleApprovers } from './evaluate-decisions.ts';
+
+/** Who vouches for these people. With PostgreSQL, a laptop decides as well as a CI job. */
+export function vouchedBy(ports: Pick<BasePorts, 'mode'>, people: readonly Person[]): 'github' | 'ci' | 'nobody' {
+  if (modeOf(ports).verifiesPeople) return 'github';
+  return people.some(({ ci }) => ci) ? 'ci' : 'nobody';
+}
 
 /**
  * Who may approve through a CI job. The host's protection of that job stands in for the maintain role. If the policy

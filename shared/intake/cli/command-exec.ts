@@ -2,6 +2,7 @@ import type { CommandRecord } from '../../../events/command-record.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { purposeOfCommand } from '../../model/run/command-purpose.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { authorizeExec } from '../../policy/exec-rules.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -37,6 +38,6 @@ export async function startCommandExec(
       'Select an open pull request with --pr, and wait for its preview.',
     );
   const exec = { ...request, program: ports.redactor.mask(request.program), principal: person.principal };
-  const purpose = { name: 'exec', request: exec } as const;
+  const purpose = purposeOfCommand('plan', { exec });
   return createRun(ports, command.id, { ...where, purpose, commit, options: { busy: 'fail' } });
 }

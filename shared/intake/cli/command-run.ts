@@ -73,7 +73,7 @@ export async function buildCommandRun(
   if (given.intent !== 'plan' || !(await plansDefaultScope(ports, policy, run, plan.name, 'installation'))) return run;
   return {
     ...inDefaultScope(run),
-    purpose: { name: 'branch-plan', branch: run.branch, ...definedFields({ selection }) },
+    purpose: purposeOfCommand('plan', { hostBranch: run.branch, ...definedFields({ selection }) }),
   };
 }
 

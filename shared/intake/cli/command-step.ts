@@ -1,6 +1,5 @@
 import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
 import type { HoldAnswer } from '../../../events/hold-command.ts';
-import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { TestedReceiver } from '../../../events/notify-test.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { spellProblem } from '../../advice/problem.ts';
@@ -33,7 +32,7 @@ import { write } from '../../table/write.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
 import { recordHotfix } from '../requests/record-hotfix.ts';
-import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { authorizeLineCommand, startLineCommand } from '../requests/record-line-command.ts';
 import { startRollback } from '../requests/start-rollback.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { startCommandExec } from './command-exec.ts';
@@ -126,7 +125,10 @@ async function start(
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
     if (isRemoval(purposeTraits[run.purpose.name].intent))
       await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
-    return createRun(ports, command.id, lineCommand ? await withLineCommand(ports, command, run, lineCommand) : run);
+    if (!lineCommand) return createRun(ports, command.id, run);
+    const origin = { by: actorOf(command.person), start: command.id, at: command.receivedAt };
+    await authorizeLineCommand(ports, run, lineCommand, origin);
+    return startLineCommand(ports, run, lineCommand, origin);
   }
   return actOnRun(ports, repository, policy, command);
 }
@@ -200,17 +202,6 @@ const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({
   through: 'aws',
   principal,
 });
-
-/** Records the line command before the run that uses it is created. */
-async function withLineCommand(
-  ports: Ports,
-  { id, person, receivedAt }: CommandRecord,
-  run: NewRun,
-  lineCommand: LineCommandRequest,
-): Promise<NewRun> {
-  await recordLineCommand(ports, run, lineCommand, actorOf(person), id, receivedAt);
-  return { ...run, options: optionsForLineCommand(run.options, lineCommand) };
-}
 
 /** Other errors are reported immediately, because the user is waiting. */
 const retryableCodes: ReadonlySet<string> = new Set([

@@ -28,7 +28,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
-import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { authorizeLineCommand } from '../requests/record-line-command.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { attempt } from './comment-request.ts';
 
@@ -120,7 +120,7 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
         { ...by, via: 'check' },
       );
     for (const line of lines)
-      await recordLineCommand(ports, run, { verb: 'reconcile', line }, by, start, event.receivedAt);
+      await authorizeLineCommand(ports, run, { verb: 'reconcile', line }, { by, start, at: event.receivedAt });
   });
   if (problem) return problem;
   const fixed = {
@@ -136,11 +136,7 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
     branch,
     triggeredBy: event.sender.login,
   };
-  const options = {
-    ...optionsForLineCommand({ busy: 'wait' }, { verb: 'reconcile', line: '' }),
-    reconcile: lines,
-    ...promotionToRepeat(run),
-  };
+  const options = { busy: 'wait', reconcile: lines, ...promotionToRepeat(run) } as const;
   await createRun(ports, start, { ...fixed, options, retryOf: run.id, ...definedFields({ pullRequest }) });
   return undefined;
 }

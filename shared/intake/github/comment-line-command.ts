@@ -4,9 +4,9 @@ import { type Problem, usageError } from '../../errors/error.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { type NewRun } from '../../store/runs/create-run.ts';
 import { confirmLine, findStep } from '../requests/confirm-line.ts';
-import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { authorizeLineCommand, startLineCommand } from '../requests/record-line-command.ts';
 import { atCurrentCommit } from './comment-promotion.ts';
 import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 import {
@@ -100,7 +100,8 @@ async function applyToScope(
 ): Promise<string> {
   const { sender, receivedAt } = request.event;
   const [start, by] = [startOf(request, run), { name: sender.login, through: 'github' } as const];
-  if (command.verb === 'confirm') return confirmLine(ports, runScope(run), command.line, { by, start, at: receivedAt });
-  await recordLineCommand(ports, run, command, by, start, receivedAt);
-  return createRun(ports, start, { ...run, options: optionsForLineCommand(run.options, command) });
+  const origin = { by, start, at: receivedAt };
+  if (command.verb === 'confirm') return confirmLine(ports, runScope(run), command.line, origin);
+  await authorizeLineCommand(ports, run, command, origin);
+  return startLineCommand(ports, run, command, origin);
 }

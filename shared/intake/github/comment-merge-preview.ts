@@ -1,6 +1,7 @@
 /** How comments on an open pull request reach its merge previews. */
 
 import { usageError } from '../../errors/error.ts';
+import { purposeOfCommand } from '../../model/run/command-purpose.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { canPlanBeforeMerge, mergeRuns } from '../../policy/after-merge.ts';
 import { isExcludedBot, runsFor } from '../../policy/policy.ts';
@@ -34,7 +35,7 @@ export async function openScopes(
     if (!(await planFileAt(ports.codeHost, repository, each.path, sha))) continue;
     const run = buildDefaultBranchRun(triggerOf(event), repository, each, sha);
     // mutation-point: selection.merge-preview
-    const purpose = { name: 'branch-plan', branch } as const;
+    const purpose = purposeOfCommand('plan', { hostBranch: branch });
     scopes.push({ ...run, purpose });
   }
   const env = event.comment.only?.env;

@@ -10,26 +10,31 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { recordOverrideForRun } from '../../store/overrides/adoption.ts';
 import { assertLineExists, overrideForLineCommand } from '../../store/overrides/line-command.ts';
 import type { Actor } from '../../store/overrides/override.ts';
-import { runIdOf } from '../../store/runs/create-run.ts';
+import { createRun, type NewRun, runIdOf } from '../../store/runs/create-run.ts';
+
+interface LineOrigin {
+  readonly by: Actor;
+  /** The id of the event or command. */
+  readonly start: string;
+  /** When the command was given, ISO 8601. */
+  readonly at: string;
+}
 
 /**
- * Validates and authorizes a line command, then stores its override. The caller creates the run. Safe to repeat with the same `start`.
- * @param start id of the event or command.
- * @param at when the command was given (ISO 8601).
+ * Checks a line command that reaches an installation.
  * @throws LockkeeperError USAGE for an unknown line or invalid acceptance, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a plan file or code host
  * error.
  */
-export async function recordLineCommand(
+export async function authorizeLineCommand(
   ports: Ports,
   run: PlanLocation,
   command: LineCommandRequest,
-  by: Actor,
-  start: string,
-  at: string,
+  origin: LineOrigin,
 ): Promise<void> {
+  const { by, at } = origin;
   for (const line of command.verb === 'recreate' ? (command.others ?? []) : [])
-    await recordLineCommand(ports, run, { verb: 'recreate', line }, by, start, at);
-  const override = overrideForLineCommand(command, by, at);
+    await authorizeLineCommand(ports, run, { verb: 'recreate', line }, origin);
+  overrideForLineCommand(command, by, at);
   const { lines, policy } = await loadPlan(ports, run);
   const ids = lines.map(({ id }) => id);
   assertLineExists(command.line, ids);
@@ -43,11 +48,24 @@ export async function recordLineCommand(
     policy,
     environments: environmentsOf(run, { ...(writes === undefined ? {} : { writes }), wrote }),
   });
-  if (!override) return;
-  const masked =
-    override.reason === undefined ? override : { ...override, reason: ports.redactor.mask(override.reason) };
-  await recordOverrideForRun(ports, scope, start, runIdOf(start, run), masked);
-  ports.log.info('override recorded', { scope, line: command.line, kind: override.kind, through: by.through });
+}
+
+/** Stores the command's override, if it has one, and then starts the run that uses it. Safe to repeat with the same `start`. */
+export async function startLineCommand(
+  ports: Pick<Ports, 'table' | 'ids' | 'queues' | 'clock' | 'log' | 'redactor'>,
+  run: NewRun,
+  command: LineCommandRequest,
+  { by, start, at }: LineOrigin,
+): Promise<string> {
+  const override = overrideForLineCommand(command, by, at);
+  if (override) {
+    const scope = runScope(run);
+    const masked =
+      override.reason === undefined ? override : { ...override, reason: ports.redactor.mask(override.reason) };
+    await recordOverrideForRun(ports, scope, start, runIdOf(start, run), masked);
+    ports.log.info('override recorded', { scope, line: command.line, kind: override.kind, through: by.through });
+  }
+  return createRun(ports, start, { ...run, options: optionsForLineCommand(run.options, command) });
 }
 
 export function optionsForLineCommand(

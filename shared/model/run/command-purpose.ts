@@ -1,5 +1,6 @@
 /** Turns the verb and flags of a command, as the CLI or a comment gives them, into a purpose. */
 
+import { type ExecRequest } from '../../../events/exec-request.ts';
 import type { Selection } from '../../../events/selection.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { MoveTarget, Purpose, Selected } from './purpose.ts';
@@ -16,11 +17,20 @@ export interface CommandOptions {
   readonly orphans?: true;
   /** Without it, a prune or recovery only lists what it would do. */
   readonly confirmed?: true;
+  /** Makes a plan read outputs for a program. */
+  readonly exec?: ExecRequest & { readonly principal?: string };
+  /** The branch whose files a plan compares with the default branch's scope, as the code host or a checkout has it. */
+  readonly hostBranch?: string;
+  readonly checkoutBranch?: string;
 }
 
 /** Ignores the options that the verb does not take. @param to where a `move` transfers to. */
 export function purposeOfCommand(verb: Verb, options: CommandOptions, to?: MoveTarget): Purpose {
-  const { selection, only, orphans, confirmed } = options;
+  const { selection, only, orphans, confirmed, exec, hostBranch, checkoutBranch } = options;
+  if (exec) return { name: 'exec', request: exec };
+  if (hostBranch !== undefined) return { name: 'branch-plan', branch: hostBranch, ...definedFields({ selection }) };
+  if (checkoutBranch !== undefined)
+    return { name: 'local-branch-plan', branch: checkoutBranch, ...definedFields({ selection }) };
   if (verb === 'plan') return { name: 'plan', ...definedFields({ selection }) };
   if (verb === 'apply' || verb === 'follow') return applyPurpose(verb, selection && { selection });
   if (verb === 'destroy') return { name: 'destroy' };

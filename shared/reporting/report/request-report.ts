@@ -1,3 +1,4 @@
+import { among } from '../../model/approval/candidates.ts';
 import { reportedFindings } from '../../model/approval/gate-findings.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import { reportJson } from '../../model/run/report-codec.ts';
@@ -63,7 +64,10 @@ export function reportedRequest(
   { settings, approval }: Run,
   { q, digest, expiresAt }: RequestedApproval,
 ): ReportedApprovalRequest {
-  const barred = approval.barred ?? (settings.allowSelf ? [] : approval.review?.authors);
+  const own = approval.barred ?? (settings.allowSelf ? [] : approval.review?.authors);
+  // Whoever wrote the commit may still approve a colleague's held change.
+  const held = approval.gate?.heldAuthors ?? [];
+  const barred = own?.filter((name) => held.every((authors) => among(authors, name)));
   return {
     digest,
     q,

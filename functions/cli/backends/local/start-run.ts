@@ -2,13 +2,12 @@ import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Reader } from '../../../../shared/advice/reader.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
-import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
+import { startLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { lineTraitsOf } from '../../../../shared/model/op/line-kind.ts';
 import { purposeOfCommand } from '../../../../shared/model/run/command-purpose.ts';
 import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
-import type { MoveTarget, Purpose } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
@@ -20,9 +19,9 @@ import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { hasHead } from '../../../../shared/store/ledger/head.ts';
 import { assertNotMoved } from '../../../../shared/store/moves/move-mark.ts';
-import { recordOverrideForRun } from '../../../../shared/store/overrides/adoption.ts';
 import { assertLineExists, overrideForLineCommand } from '../../../../shared/store/overrides/line-command.ts';
-import { createRun, type NewRun, runIdOf } from '../../../../shared/store/runs/create-run.ts';
+import { createRun, type NewRun } from '../../../../shared/store/runs/create-run.ts';
+import { startScan } from '../../../../shared/store/scans/start-scan.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
@@ -132,11 +131,13 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       const pending = await listPendingApprovals(store, release.repository.id);
       const run: NewRun = {
         ...(await runSource(store, release, plan, file)),
-        purpose: localPurpose(request, fromBranch, moveTo),
-        options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
+        purpose: purposeOfCommand(
+          intent,
+          { ...request.options, ...(fromBranch !== undefined && { checkoutBranch: fromBranch }) },
+          moveTo,
+        ),
+        options,
       };
-      const override =
-        lineCommand && overrideForLineCommand(lineCommand, actingUser(sessions, context), isoNow(store.clock));
       const limited = { ...polling, ...leaseTimeout(request) };
       if (intent === 'apply' && sessions.current().runner) {
         const { runUpstreamCheck } = await import('./soak/upstream-check.ts');
@@ -145,9 +146,12 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       async function start(): Promise<Run> {
         const { store } = sessions.current();
         const key = store.ids.fresh();
-        if (override) await recordOverrideForRun(store, scope, key, runIdOf(key, run), override);
         throwIfInterrupted(polling.signal);
-        return followRun(sessions, await createRun(store, key, run), limited);
+        const origin = { by: actingUser(sessions, context), start: key, at: isoNow(store.clock) };
+        const id = await (lineCommand
+          ? startLineCommand({ ...store, redactor: context.redactor }, run, lineCommand, origin)
+          : createRun(store, key, run));
+        return followRun(sessions, id, limited);
       }
 
       // A second run must not recreate a resource again, or repeat a user's instruction for a line.
@@ -191,13 +195,6 @@ function runsFiles({ adapter, op }: ActiveLine): boolean {
   return found !== undefined && lineTraitsOf(found).runsFiles;
 }
 
-function localPurpose({ intent, options }: StartRequest, branch?: string, moveTo?: MoveTarget): Purpose {
-  const { exec, selection } = options;
-  if (exec) return { name: 'exec', request: exec };
-  if (branch !== undefined) return { name: 'local-branch-plan', branch, ...definedFields({ selection }) };
-  return purposeOfCommand(intent, options, moveTo);
-}
-
 /** A destroy without `--plan` covers only the default plan. */
 function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, reader: Reader): string[] {
   return plansWithState(known)
@@ -223,13 +220,12 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
     const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });
     const plan = selectPlan(known, request.plan);
     const scan = { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } as const;
-    const options: RunOptions = {
+    const options = {
       ...(await storePlans(store, known, [plan])),
       ...worktreeOption(release, context.target),
-      busy: 'fail',
     };
     const source = await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file);
-    const id = await createRun(store, slot, { ...source, purpose: { name: 'scan', scan }, options });
+    const id = await startScan(store, { ...source, scan, options });
     const run = await followRun(sessions, id, polling);
     return { run, findings: await readFindings(sessions.current().store, run) };
   });
