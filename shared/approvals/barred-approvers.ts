@@ -23,7 +23,7 @@ export function barredApprovers(
 ): Pick<RunApproval, 'barred'> {
   const { verifiesPeople, countsApprovals } = modeOf(ports);
   // In CI, the host alone decides unless the policy says who approves.
-  if (allowSelf || !countsApprovals || (!verifiesPeople && !approvers)) return { barred: [] };
+  if (allowSelf || !countsApprovals || (!verifiesPeople && !approvers)) return {};
   const starter = verifiesPeople ? request.triggeredBy : request.options.localUser;
   const own = new Set([...authors, ...(starter === undefined ? [] : [starter])]);
   const earlier = unreleased?.changeAuthors ?? [];

@@ -5,7 +5,7 @@ import type { RunReport } from '../model/run/report.ts';
 import { type DriftNotice, driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
-import { outcomeOf } from './text/outcome.ts';
+import { outcomeOf, releasedText } from './text/outcome.ts';
 import { type ReadReport, readIn, type ShownReport } from './text/shown-report.ts';
 import { countFrom, fit, leftOutText } from './view/fit.ts';
 import { plainRows } from './view/plain-view.ts';
@@ -50,7 +50,7 @@ export function runNotice(report: ShownReport, by: string | undefined): Notice {
   return noticeOf(
     glyph,
     { ...report, plan: report.plan.name },
-    [isReleased ? `Released: ${title}` : title, ...rows],
+    [isReleased ? `Released: ${releasedText(report)}` : title, ...rows],
     by,
   );
 }

@@ -155,7 +155,7 @@ describe('a release to production from a terminal', () => {
     expect(thawed).toMatchObject({
       exit: 0,
       stderr: notice,
-      document: { frozen: null, runs: [{ run, outcome: '2 lines applied' }] },
+      document: { frozen: null, runs: [{ run, outcome: 'Applied: 2 created' }] },
     });
     expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
   });

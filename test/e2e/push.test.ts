@@ -80,7 +80,7 @@ describe('a merge to the default branch', () => {
     expect((await decide(asked, 'approve')).outcome).toBe('complete');
     const written = providerWrites(harness, since).length;
     expect(written).toBeGreaterThan(0);
-    expect(commentsOn(number)).toEqual([expect.stringContaining('1 line applied')]);
+    expect(commentsOn(number)).toEqual([expect.stringContaining('Applied: 1 created')]);
     expect(checksOf(sha)).toMatchObject([{ conclusion: 'success' }]);
 
     // A redelivery and a late close event must not change production.

@@ -173,7 +173,8 @@ export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | u
   };
 }
 
-export const textOfLine = ({ problem }: LineReport): string => (problem ? problemSentences(problem, anyReader) : '');
+export const textOfLine = ({ id, problem }: LineReport): string =>
+  problem ? problemSentences(problem, { ...anyReader, line: id, run: '<run>' }) : '';
 
 /** The newest card, the number of cards, thread replies, the newest notice of a hold or soak, and the last ephemeral message. */
 export function slackOutput({ house }: ScenarioFixture) {

@@ -46,9 +46,9 @@ it('offers only next steps that work without an installation, on the same state'
   expect(approval.text + step.text + expired.text).not.toMatch(/\/lockkeeper |button/);
 });
 
-it('offers the check’s buttons with --installation', async () => {
+it('offers the installation’s commands with --installation', async () => {
   expect((await run('apply --format markdown --installation Releases', awaiting)).text).toMatch(
-    /buttons.*--installation Releases/,
+    /lockkeeper approve \w+ --installation Releases/,
   );
 });
 

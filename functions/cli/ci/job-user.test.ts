@@ -33,7 +33,7 @@ it('names GitHub’s actor only if the token may not read the reviews, and says 
     expect(await ask().catch((error: Error) => error.message)).toBe('Nobody reviewed this job for production.');
     await expect(
       approvingUser({ environment: 'production' }, { ...context, reviewedCommand: 'env freeze production' }),
-    ).rejects.toMatchObject({ problem: { hint: expect.stringContaining('`lockkeeper env freeze production`') } });
+    ).rejects.toMatchObject({ problem: { hint: expect.stringContaining('run the command yourself') } });
     github.reviews = undefined;
     expect(await ask()).toMatchObject({ name: 'kim', ci: { role: 'actor' } });
     expect(notes.join()).toContain('actions: read');

@@ -19,6 +19,7 @@ import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
+import { readerOf } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 
 /**
@@ -83,5 +84,5 @@ async function read(
     return backend.readScope(input, ({ store }, scope) => documentOfLedger(store, scope, plan, request, version));
   }
   const scan: ScanRequest = { ...input, line: request.line, checkLines: (lines) => assertKnownLine(request, lines) };
-  return documentOfScan(await backend.scan(scan), request, version);
+  return documentOfScan(await backend.scan(scan), request, version, readerOf(input));
 }

@@ -18,7 +18,7 @@ import type { CommandResult, Screen } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { approvalSections } from '../output/approval-list.ts';
 import { freezeRows } from '../output/freeze-list.ts';
-import type { HintFlags } from '../output/reader.ts';
+import { type HintFlags, readerOf } from '../output/reader.ts';
 import { showPlan } from '../queries/plans.ts';
 import { previewRows, previewStatus } from '../queries/previews.ts';
 import { lockOf } from '../runs/outcome.ts';
@@ -107,7 +107,7 @@ export async function show(
           `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
           ...(resources.length > 0 ? ['', ...managedTexts(resources, screen)] : []),
           '',
-          ...previewRows(previewState),
+          ...previewRows(previewState, readerOf(flags)),
           ...approvalSections(approvalRequests, screen, flags),
           ...freezeRows(frozen ? [frozen] : [], screen),
           ...waits,

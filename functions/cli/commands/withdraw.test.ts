@@ -32,5 +32,5 @@ it('keeps other users’ approvals', () => {
     approvedBy: ['Kim', 'ada'],
   };
   const { text } = withdrawalResult(reportOf({ status: 'awaiting', approvalRequest }), flags, 'kim');
-  expect(text(screen)).toContain('Approved 1 of 2 (ada)');
+  expect(text(screen)).toContain('Approved  1 of 2 (ada)');
 });

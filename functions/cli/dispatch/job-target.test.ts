@@ -37,7 +37,9 @@ it('creates a preview only for a pull request', () => {
 });
 
 it('points status of a preview to show', () => {
-  const problem = expect.objectContaining({ hint: expect.stringContaining('lockkeeper show --pr 7') });
+  const problem = expect.objectContaining({
+    next: [expect.objectContaining({ verb: 'list-resources', scope: { environment: 'preview', pullRequest: 7 } })],
+  });
   expect(check('preview', 'status --pr 7')).toThrow(expect.objectContaining({ problem }));
   expect(check('production', 'status')()).toBeUndefined();
 });

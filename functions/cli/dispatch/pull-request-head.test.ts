@@ -14,6 +14,6 @@ it('allows only a removal for a pull request that the host no longer has', async
 
   for (const command of ['destroy', 'forget']) expect(await select(command)).toEqual({ pr: 99 });
   await expect(select('apply')).rejects.toMatchObject({
-    problem: { code: 'CODE_HOST', hint: expect.stringContaining('lockkeeper destroy --pr 99') },
+    problem: { code: 'CODE_HOST', next: [{ verb: 'destroy', scope: { pullRequest: 99 } }] },
   });
 });

@@ -64,9 +64,9 @@ it('does not advise --help, which the host cannot run', () => {
 
 it.each([
   ['hold production --env qa --reason down', 'Name one environment'],
-  ['absorb db', 'edit the plan file'],
-  ['show abc --full', 'drift.show'],
-  ['state init', 'administrator'],
+  ['absorb db', 'edits the plan file'],
+  ['show abc --full', 'print secrets'],
+  ['state init', 'the database’s owner'],
 ])('gives %j a hint of its own', (text, hint) => {
   const problem = expect.objectContaining({ hint: expect.stringContaining(hint) });
   expect(() => read(text)).toThrow(expect.objectContaining({ problem }));

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { hintOf } from '../../../shared/advice/problem.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { driftFound } from './found-problem.ts';
 
@@ -7,7 +8,7 @@ test('a missing resource gets advice to recreate it, because absorb and accept r
     counts: { drifted: 0, missing: 1, unclaimed: 0 },
     records: [{ engine: 'lockkeeper', status: 'missing' }],
   };
-  expect(driftFound(document as unknown as ReadDocument).hint).toContain('recreating what is missing');
+  expect(hintOf(driftFound(document as unknown as ReadDocument))).toContain('lockkeeper drift reconcile');
 });
 
 test.each([
@@ -16,5 +17,5 @@ test.each([
   ['tofu', 'pending import'],
 ])('an unclaimed resource of %s gets advice that its line accepts', (engine, advice) => {
   const document = { counts: { drifted: 0, missing: 0, unclaimed: 1 }, records: [{ engine, status: 'unclaimed' }] };
-  expect(driftFound(document as unknown as ReadDocument).hint).toContain(advice);
+  expect(hintOf(driftFound(document as unknown as ReadDocument))).toContain(advice);
 });

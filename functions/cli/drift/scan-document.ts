@@ -1,3 +1,6 @@
+import { problemSentences } from '../../../shared/advice/problem.ts';
+import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
+import { topicOfRun } from '../../../shared/advice/topic.ts';
 import { driftDocument } from '../../../shared/drift/format/document.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
@@ -14,7 +17,12 @@ import type { ReadRequest } from './read-request.ts';
 import { ReadRefused } from './refused-read.ts';
 
 /** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing; ReadRefused for an unknown line. */
-export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequest, version: string): ReadDocument {
+export function documentOfScan(
+  { run, findings }: ScanOutcome,
+  request: ReadRequest,
+  version: string,
+  reader: Reader = anyReader,
+): ReadDocument {
   const problem = findings?.problem ?? (findings ? undefined : run.progress.problem);
   if (problem) throw new LockkeeperError(problem);
   if (!findings)
@@ -22,7 +30,7 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
       'NOT_FOUND',
       `Run ${run.id.slice(0, 12)} is ${run.outcome ?? phaseLabels[run.phase]} and has no scan results.`,
     );
-  const document = withNotes(scanDocument(findings, version), run, findings);
+  const document = withNotes(scanDocument(findings, version), run, findings, { ...reader, ...topicOfRun(run) });
   const records = filterRecords(document.records, request, { member: findings.plan, observedAt: findings.endedAt });
   // An installation reads the plan of the default branch, so its lines are known only now.
   const isLine = request.line === undefined || findings.lines.some(({ id }) => id === request.line);
@@ -39,10 +47,11 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
 }
 
 /** After a failed plan, a stack's records come from its state, and none of them has the error. */
-function fallbackNote({ id, looked, failed, stack }: LineFinding): string[] {
+function fallbackNote({ id, looked, failed, stack }: LineFinding, reader: Reader): string[] {
   if (looked !== 'failed' || !failed || !stack?.toolScan?.records.length) return [];
-  const { message, hint = '' } = failed.problem;
-  return [`The scan of stack ${quoted(id)} failed, so its drift is unknown: ${message} ${hint}`.trim()];
+  return [
+    `The scan of stack ${quoted(id)} failed, so its drift is unknown: ${problemSentences(failed.problem, { ...reader, line: id })}`,
+  ];
 }
 
 /** Adds notes about unchecked stacks, policy settings that had no effect, and a rollback. */
@@ -50,6 +59,7 @@ function withNotes(
   document: ReadDocument,
   { progress: { warnings = [] } }: Run,
   { lines, unmatched = [] }: Findings,
+  reader: Reader,
 ): ReadDocument {
   const policyNotes = warnings
     .filter((one) => one.code === 'ROLLED_BACK' || (one.code === 'POLICY_DOUBTFUL' && !isGuardWarning(one)))
@@ -58,6 +68,6 @@ function withNotes(
     (name) =>
       `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`,
   );
-  const notes = [...lines.flatMap(fallbackNote), ...policyNotes, ...unmatchedNotes];
+  const notes = [...lines.flatMap((line) => fallbackNote(line, reader)), ...policyNotes, ...unmatchedNotes];
   return notes.length === 0 ? document : { ...document, ...{ notes } };
 }

@@ -1,5 +1,6 @@
 import { hintOf, spellProblem } from '../../../shared/advice/problem.ts';
 import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
+import { listedProblems } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -49,9 +50,13 @@ export const failureEnvelope = (command: string | null, problem: Problem, reader
   error: errorOf(problem, reader),
 });
 
+/** A report's problems were spelled for a reader who knew their scope and line. */
+const spellOnce = (problem: Problem, reader: Reader): Problem =>
+  problem.next || problem.hint === undefined || listedProblems(problem) ? spellProblem(problem, reader) : problem;
+
 /** Details cannot overwrite the code, message or hint. */
 function errorOf(problem: Problem, reader: Reader) {
-  const { code, message, at, details } = spellProblem(problem, reader);
+  const { code, message, at, details } = spellOnce(problem, reader);
   return { ...details, ...(at ? { at } : {}), code, message, hint: hintOf(problem, reader) };
 }
 
@@ -63,7 +68,7 @@ function spelled(value: unknown, reader: Reader): unknown {
   if (Array.isArray(value)) return value.map((item) => spelled(item, reader));
   if (!isPlainMap(value)) return value;
   if (typeof value['code'] === 'string' && typeof value['message'] === 'string')
-    return spellProblem(value as unknown as Problem, reader);
+    return spellOnce(value as unknown as Problem, reader);
   const found = Object.entries(value).filter(([name]) => problemFields.has(name));
   return { ...value, ...Object.fromEntries(found.map(([name, inner]) => [name, spelled(inner, reader)])) };
 }

@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
+import { spellProblem } from '../../../shared/advice/problem.ts';
+import { type RunReport } from '../../../shared/model/run/report.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
+import { type HintFlags, readerOf } from './reader.ts';
 
 const param = { code: 'PARAM_INVALID', message: 'm' } as const;
 
@@ -48,15 +51,18 @@ it('reports the run’s problem, or else that of the failed line rather than a b
   expect(problemOfReport(reportOf({ status: 'failed', lines: [] }))).toMatchObject({ code: 'INTERNAL' });
 });
 
+const told = (report: RunReport, flags: HintFlags = here) =>
+  spellProblem(problemOfReport(report, flags), readerOf(flags, report));
+
 const here = { sim: true, local: false, stateDir: '.lockkeeper' };
 
 const approvalRequest = { digest: '3f2a9c81e4d0b6a7'.repeat(4), expiresAt: '2026-03-02T09:30:00.000Z' };
 
 it('an awaiting run suggests approve and reject', () => {
-  expect(problemOfReport(reportOf({ status: 'awaiting', approvalRequest }), here)).toEqual({
+  expect(told(reportOf({ status: 'awaiting', approvalRequest }), here)).toEqual({
     code: 'ENV_NOT_APPROVED',
     message: 'Plan 3f2a9c81e4d0 is waiting for approval.',
-    hint: 'Run `lockkeeper approve 3f2a9c81e4d0 --sim` or `lockkeeper reject 3f2a9c81e4d0 --sim`.',
+    hint: 'To go on, run `lockkeeper approve 3f2a9c81e4d0 --sim`. To end the run, run `lockkeeper reject 3f2a9c81e4d0 --sim`.',
   });
 });
 
@@ -69,15 +75,15 @@ it('an approved but frozen run explains how it resumes', () => {
   });
   const message =
     'Plan 3f2a9c81e4d0 is approved, but production is frozen until 2026-03-02 08:00 UTC by ada: year end.';
-  const ends = 'To end the freeze early, run `lockkeeper env unfreeze production`.';
+  const ends = (flags: string) => `To end the freeze early, run \`lockkeeper env unfreeze production ${flags}\`.`;
   const next = 'After the freeze, the next apply in this folder resumes the run.';
-  expect(problemOfReport(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends}` });
-  expect(problemOfReport(kept, { ...here, sim: false, installation: 'lockkeeper' })).toEqual({
+  expect(told(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends('--sim')}` });
+  expect(told(kept, { ...here, sim: false, installation: 'lockkeeper' })).toEqual({
     code: 'FROZEN',
     message,
-    hint: `The run resumes automatically after the freeze. ${ends}`,
+    hint: `The run resumes automatically after the freeze. ${ends('--installation lockkeeper')}`,
   });
-  expect(problemOfReport(reportOf({ status: 'awaiting', frozen, approvalRequest }), here)).toMatchObject({
+  expect(told(reportOf({ status: 'awaiting', frozen, approvalRequest }), here)).toMatchObject({
     code: 'ENV_NOT_APPROVED',
   });
 });
@@ -87,12 +93,12 @@ it('rejected and expired runs give the reason and suggest retry', () => {
     { verdict: 'reject', person: 'kim', verification: 'verified', at: '2026-03-01T10:00:00.000Z' },
   ] as const;
   const hint = expect.stringContaining('lockkeeper run retry 5d41402abc4b');
-  expect(problemOfReport(reportOf({ status: 'rejected', approvalRequest, decisions }))).toEqual({
+  expect(told(reportOf({ status: 'rejected', approvalRequest, decisions }))).toEqual({
     code: 'REJECTED',
     message: 'kim rejected plan 3f2a9c81e4d0.',
     hint,
   });
-  expect(problemOfReport(reportOf({ status: 'expired', approvalRequest }))).toEqual({
+  expect(told(reportOf({ status: 'expired', approvalRequest }))).toEqual({
     code: 'EXPIRED',
     message: 'Plan 3f2a9c81e4d0 expired without approval.',
     hint,

@@ -1,3 +1,4 @@
+import { type Reader } from '../../../shared/advice/reader.ts';
 import type { PreviewState } from '../../../shared/model/run/preview-state.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { previewText } from '../../../shared/render/text/preview-state.ts';
@@ -24,8 +25,8 @@ export async function previewStatus(
   return position === 0 ? preview : { ...preview, position };
 }
 
-export function previewRows(status: PreviewStatus | undefined): string[] {
-  const text = status ? plain(previewText(status, 'cli')) : '';
+export function previewRows(status: PreviewStatus | undefined, reader: Reader): string[] {
+  const text = status ? plain(previewText(status, reader)) : '';
   if (!status || text === '') return [];
   const place = status.position === undefined ? '' : `, number ${status.position} in line`;
   return [`Preview: ${status.state}${place}. ${text}`, ''];

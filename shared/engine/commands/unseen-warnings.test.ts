@@ -7,7 +7,7 @@ import { readUnseen, unseenWarnings, withWarned } from './unseen-warnings.ts';
 const noon = Date.parse('2026-03-01T12:00:00Z');
 const jobOf = (id: string, startedAt = '') =>
   ({
-    ports: { clock: { now: () => noon }, table: { get: async () => undefined } },
+    ports: { mode: 'folder', clock: { now: () => noon }, table: { get: async () => undefined } },
     line: { spec: {} },
     run: { id, request: { startedAt } },
   }) as unknown as CommandContext;

@@ -517,7 +517,7 @@ test.each(['restored', 'forgotten'])('a close fails on its check until its lost 
   const { id, outcome } = await harness.close(7, 'c0');
   expect([outcome, entries().length]).toEqual(['failed', 1]);
   expect([...harness.code.checks.values()].at(-1)).toMatchObject({ conclusion: 'failure' });
-  expect(JSON.stringify([...harness.code.comments.values()])).toContain('lockkeeper resource forget net --pr 7');
+  expect(JSON.stringify([...harness.code.comments.values()])).toContain('/lockkeeper forget net');
   if (repair === 'restored') self.states.set(workspace, backup);
   else await command(forget(false));
   harness.clock.advance(3_600_000);

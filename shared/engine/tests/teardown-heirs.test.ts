@@ -68,7 +68,7 @@ test('a prune of one line waits for an orphaned command that depends on it', asy
   const { harness, push, prune, removals, heads } = open();
   await push(1, [db(), seed('t')]);
   const { drift } = await push(1, []);
-  expect(drift.find(({ line }) => line === 'db')?.message).toContain('Prune `seed` first');
+  expect(drift.find(({ line }) => line === 'db')?.next).toMatchObject([{ verb: 'prune', first: 'prune `seed`' }]);
   const options = { ...confirmed, only: 'db' };
   const early = await reportOf(harness, { intent: 'prune', commit: heads.get(1) ?? '', ...ofPull(1), options });
   expect(early.lines).toMatchObject([{ problem: { code: 'RESOURCE_IN_USE' } }]);
@@ -430,7 +430,9 @@ describe('the target of a pruned command', () => {
     const { push, prune } = open({ harness, commands });
     await push(1, [line('app', './remove $APP --in $R', { APP: 'shop', R: 'eu' })]);
     const { drift } = await push(1, [stackLine('web', variables)]);
-    expect(drift).toMatchObject([{ message: expect.stringContaining('If line web has taken it over') }]);
+    expect(drift).toMatchObject([
+      { next: [{ verb: 'prune' }, { verb: 'forget', when: 'If line web has taken it over' }] },
+    ]);
     await prune(1);
     expect(commands.ran().filter((one) => one.startsWith('./remove'))).toHaveLength(times);
   });

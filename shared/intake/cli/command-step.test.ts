@@ -243,6 +243,6 @@ test('GitHub failures are retried, and a dead-lettered command gets a result', a
   await harness.quiet();
   expect(await readCommand(id)).toMatchObject({
     status: 'died',
-    problem: { code: 'INTERRUPTED', hint: expect.stringContaining('run the command again') },
+    problem: { code: 'INTERRUPTED', hint: expect.stringContaining('repeat the command') },
   });
 });

@@ -223,7 +223,7 @@ describe('a pushed commit’s approval request', () => {
     const asked = await pushed(harness, 'one');
     expect(commentOn(harness, 7)).toContain('Waiting for approval');
     await decide(harness, asked);
-    expect(commentOn(harness, 7)).toContain('1 line applied');
+    expect(commentOn(harness, 7)).toContain('Applied: 1 created');
     expect(harness.code.comments.size).toBe(1);
   });
 

@@ -151,7 +151,7 @@ describe('expiry', () => {
     harness.code.commit(commitOf('pr1'), 'api.yaml', 'nonsense');
     await opened(harness, 1);
     await sweepAll(harness, day - 60);
-    expect(commentsOf(harness)).toMatch(/`main` \| 1 line applied · ⚠️ \*\*expires soon/);
+    expect(commentsOf(harness)).toMatch(/`main` \| Applied: 1 created · ⚠️ \*\*expires soon/);
     await commentRetry(harness, 1);
     await harness.quiet();
     await sweepAll(harness, 120);

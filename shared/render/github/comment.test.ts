@@ -9,8 +9,13 @@ const golden = `<!-- lockkeeper: main/preview -->
 
 - \`database-url\` blocked: **DRIFT_CHANGED**: DATABASE_URL was edited outside since the last run. **Next:** Run again with --reconcile.
 
-**Not undone.** These updates remain in effect:
+**Not undone by this run**
+
 - flags: FEATURE_X stays at "on"
+
+⚠️ **Warnings**
+
+- **SECRET_SHORT**: PIN has fewer than four characters. **Next:** Use a longer value.
 
 | | Line | Op | Status | Details |
 |---|---|---|---|---|
@@ -20,10 +25,8 @@ const golden = `<!-- lockkeeper: main/preview -->
 | ▫️ | \`flags\` | \`vercel.env\` | unchanged |  |
 
 **Drift**
-- \`DATABASE_URL\` changed outside Lockkeeper (line \`database-url\`): edited by somebody
 
-**Warnings**
-- **SECRET_SHORT**: PIN has fewer than four characters. **Next:** Use a longer value.
+- \`DATABASE_URL\` changed outside Lockkeeper (line \`database-url\`): edited by somebody
 
 <details>
 <summary><code>preview-db</code>: 1 resource</summary>
@@ -105,7 +108,7 @@ describe('the comment', () => {
     expect(body).toContain('(plan `billing`)');
     expect(body).toContain('took over the lease of run `aaaa`');
     expect(body).toContain(
-      '**Kept**, but no longer managed here:\n- the branch main (existed before Lockkeeper managed it)',
+      '**Kept, but no longer managed here**\n\n- the branch main (existed before Lockkeeper managed it)',
     );
   });
 
@@ -134,9 +137,7 @@ describe('the comment', () => {
       installation: 'releases',
     });
     expect(body).toContain('edited at 2026-11-30 17:05 UTC; line `vars` would write over it.');
-    expect(body).toContain(
-      '`lockkeeper drift reconcile vars --pr 42 --installation releases`, or the comment `/lockkeeper reconcile vars`.',
-    );
+    expect(body).toContain('`lockkeeper drift reconcile vars --pr 42 --installation releases`.');
   });
 
   it('counts mixed changes and names every adopted resource', () => {

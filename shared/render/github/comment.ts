@@ -50,7 +50,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     detailsSection(onlyDifference(report)),
   ];
   // The sweep replaces this note, so it has a fixed place.
-  const state = previewNote(report.previewState, report.reader.channel === 'comment' ? 'github' : 'cli');
+  const state = previewNote(report.previewState, report.reader);
   const [above, below] = isWithheld(report.previewState) ? [state, ''] : ['', state];
   const [head, foot] = [
     `${marker}\n${headline(shown)}\n${above}${options.note ? `\n${options.note}\n` : ''}`,

@@ -1,5 +1,5 @@
 /** Neutral checks for commits that start no run. */
-import { previewText } from '../text/preview-state.ts';
+import { skippedText } from '../text/preview-state.ts';
 import { type Check, checkName } from './check.ts';
 
 export const renderNothingToDo = (): Check => ({
@@ -34,7 +34,7 @@ export const renderExcludedBot = (name: string): Check => ({
 export const renderUnconcerned = (name: string): Check => ({
   name,
   title: 'Not planned: none of the plan’s paths changed',
-  summary: previewText({ state: 'skipped', reason: 'paths' }, 'github'),
+  summary: skippedText({ state: 'skipped', reason: 'paths' }),
   text: '',
   conclusion: 'neutral',
 });

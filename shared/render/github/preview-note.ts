@@ -1,17 +1,18 @@
 /** The paragraph about a preview's state. In a comment it is marked, so that the sweep can replace it. */
+import { type Reader } from '../../advice/reader.ts';
 import type { ActivePreview, PreviewState } from '../../model/run/preview-state.ts';
 import { message } from '../text/escape.ts';
-import { type PreviewReader, previewText, removalText } from '../text/preview-state.ts';
+import { previewText, removalText } from '../text/preview-state.ts';
 
 const marker = '<!-- lockkeeper preview -->';
 
 const paragraph = (text: string, lead = ''): string => (text === '' ? '' : `\n${lead}${message(text)} ${marker}\n`);
 
-export const previewNote = (preview: PreviewState | undefined, reader: PreviewReader = 'github'): string =>
+export const previewNote = (preview: PreviewState | undefined, reader: Reader): string =>
   paragraph(preview ? previewText(preview, reader) : '');
 
-export const expiryWarning = (preview: ActivePreview): string =>
-  paragraph(removalText(preview, 'github'), '⚠️ **Expires soon.** ');
+export const expiryWarning = (preview: ActivePreview, reader: Reader): string =>
+  paragraph(removalText(preview, reader), '⚠️ **Expires soon.** ');
 
 /** Replaces the note in a plan's comment. `top` is below the marker and the headline, `bottom` above the footer. */
 export function withPreviewNote(body: string, note: string, place: 'top' | 'bottom'): string {

@@ -57,13 +57,13 @@ describe('an open approval card', () => {
     const warnings = Array.from({ length: 12 }, (_, at) => ({ code, message: `<!here> client ${at}` }));
     const text = rows(open({ ...mixed, warnings }));
     expect(text.match(/client \d/g)).toHaveLength(5);
-    expect(text).toContain('…and more.');
+    expect(text).toContain('…and 7 more.');
     expect(text).not.toContain('<!here>');
   });
 
   it('shows the setup command of a stack', () => {
     const lines = [lineOf('web', { status: 'create', notes: { setup: 'npx cdktf synth' } })];
-    expect(rows(open(plan({ lines })))).toContain('Setup of line `web`: `npx cdktf synth`');
+    expect(rows(open(plan({ lines })))).toContain('Line `web`, setup: `npx cdktf synth`');
   });
 
   it('shows the environment, requester, destructive changes, other changes and expiry in order', () => {
@@ -77,7 +77,8 @@ describe('an open approval card', () => {
         '      `value`: `old` → `new`',
         '➕ create `STRIPE`',
         '      `value`: _(none)_ → _(secret)_',
-        '*0 of 1* approved. Expires <!date^1772443800^{date_short_pretty} {time}|2026-03-02 09:30 UTC>. Without approval, the run ends and nothing is applied. Approvers: robin, alex, except the commit author and the user who started the run.',
+        '*Approvers:* robin, alex, except the commit author and the user who started the run.',
+        '*Expires:* <!date^1772443800^{date_short_pretty} {time}|2026-03-02 09:30 UTC>. Without approval, the run ends and nothing is applied.',
         'Plan `3f2a9c81e4d0` · run `5d41402abc4b` · <https://github.com/acme/storefront/runs/77|check run>',
         'Approve',
         'Delete 1 resource?',
@@ -104,9 +105,11 @@ describe('an open approval card', () => {
           earlier: { digest: 'e'.repeat(64), literals: Array.from({ length: n }, (_, at) => moved(at)) },
         },
       });
-    expect(rows(open(since(1)))).toContain('Changed since the previous plan: site, NAME 0, value: "old", now "new"');
-    expect(rows(open(since(1)))).not.toContain('more changed');
-    expect(rows(open(since(20)))).toContain('…and 15 more changed.');
+    expect(rows(open(since(1)))).toContain(
+      '*Changed since plan `eeeeeeeeeeee`*\n• site, NAME 0, value: "old", now "new"',
+    );
+    expect(rows(open(since(1)))).not.toContain('more.');
+    expect(rows(open(since(20)))).toContain('…and 15 more.');
     expect(validateBlocks(open(since(20)).blocks)).toEqual([]);
     expect(rows(open(mixed))).not.toContain('Changed since');
   });
@@ -159,7 +162,7 @@ describe('an open approval card', () => {
     expect(longer).not.toContain('wait until the freeze ends');
   });
 
-  it('shows the approval count and that applied changes remain', () => {
+  it('shows the approval count, and why the approved plan was not applied', () => {
     const stop: PlanStale = {
       round: 1,
       step: 'guard',
@@ -171,10 +174,9 @@ describe('an open approval card', () => {
     const text = rows(
       open(plan({ approvalRequest: { ...approvalRequest, required: 2, approvedBy: ['robin'] }, stops: [stop] })),
     );
-    expect(text).toContain('*1 of 2* approved (robin)');
-    expect(text).toContain('applied changes remain');
+    expect(text).toContain('*Approved:* 1 of 2 (robin)');
     expect(text).toContain(
-      '⚠️ Approved plan `aaaaaaaaaaaa` is out of date: the ledger has changed. Nothing was applied. A new approval is required.',
+      '*Stopped because the approved plan was out of date*\n• The ledger changed after plan aaaaaaaaaaaa was approved.',
     );
   });
 

@@ -47,3 +47,9 @@ export const mentionGroup = (id: string): string =>
 export function link(url: string, label: string): string {
   return /^https?:\/\/[^\s|<>"]+$/.test(url) ? `<${url.replaceAll('&', '&amp;')}|${escaped(label)}>` : escaped(label);
 }
+
+/** Cuts escaped text, but not within an entity, a link or a character. */
+export const clipEscaped = (escaped: string, longest: number): string =>
+  escaped.length <= longest
+    ? escaped
+    : `${escaped.slice(0, longest - 1).replace(/<[^>]*$|&\w*$|[\uD800-\uDBFF]$/, '')}…`;

@@ -15,7 +15,7 @@ import { itemText, layOut, type Markup, type ProblemItem, type Section } from '.
 import { context, sections } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
 import type { CardContext } from './frame.ts';
-import { code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
+import { clipEscaped, code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
 
 const slack: Markup = {
   name: (text) => code(text, 100),
@@ -27,6 +27,7 @@ const slack: Markup = {
 /** Slack accepts about 13,000 characters in a message. The rest is for headings, the header and the footer. */
 const room = 9000;
 const [maxItems, maxChanges] = [5, 10];
+const maxRowLength = 2900;
 const maxInstructionLength = 600;
 
 /** The rows of the changes, and how many resources each stands for. */
@@ -37,8 +38,17 @@ export interface ChangeRows {
 
 /** Every important section, what fits of the normal ones, and a line on what is left out. */
 export function viewBlocks(report: ReadReport, changes: ChangeRows, { checkUrl }: CardContext): ChatBlock[] {
-  const all = viewOf(report, slack).map((section): Rows => ({ section, rows: rowsOf(section, report, changes) }));
-  const shown = fit(all, {
+  const all = viewOf(report, slack)
+    // The rows of the changes begin with these.
+    .filter(({ name }) => name !== 'deletes' && name !== 'replaces')
+    .toSorted((a, b) => Number(a.name === 'request') - Number(b.name === 'request'))
+    .map((section): Rows => ({ section, rows: rowsOf(section, report, changes) }));
+  const important = all.filter(({ section }) => section.importance === 'important');
+  const isCrowded = important.reduce((sum, { rows }) => sum + (rows[0]?.length ?? 0) + 3, 0) > room;
+  // Each important section must get a row.
+  const longest = Math.min(maxRowLength, isCrowded ? Math.floor(room / important.length) - 3 : room);
+  const clipped = all.map(({ section, rows }) => ({ section, rows: rows.map((row) => clipEscaped(row, longest)) }));
+  const shown = fit(clipped, {
     total: room,
     cost: (row) => row.length + 3,
     most: ({ kind }) => (kind === 'lines' ? maxChanges : maxItems),
@@ -87,17 +97,14 @@ function rowsOf(section: Section, report: ReadReport, changes: ChangeRows): read
     ruling: ({ items }) => items.map((row) => message(verdictText(row), 400)),
     previews: ({ items }) => items.map(({ url }) => `Preview: ${link(url, url)}`),
     // The card's buttons decide, if it has them. Its footer names the plan.
-    request: ({ items, decisions }) =>
-      [
-        [
-          ...items
-            .filter(({ name }) => name !== 'Plan' && name !== 'Digest')
-            .map(({ name, text }) => `*${name}:* ${text}.`),
-          ...(offersChannel(report, 'slack') || decisions.length === 0
-            ? []
-            : [slack.message(howToDecide(decisions, reader))]),
-        ].join('\n'),
-      ].filter(Boolean),
+    request: ({ items, decisions }) => [
+      ...items
+        .filter(({ name }) => name !== 'Plan' && name !== 'Digest')
+        .map(({ name, text }) => `*${name}:* ${text}.`),
+      ...(offersChannel(report, 'slack') || decisions.length === 0
+        ? []
+        : [slack.message(howToDecide(decisions, reader))]),
+    ],
     lines: () => changes.rows,
   });
 }

@@ -24,15 +24,15 @@ Apply failed at database-url (DRIFT_CHANGED), 1 update not undone.
 ? auth          clerk.redirect_allow  skipped, waiting for line database-url
 = flags         vercel.env  unchanged
 
-Drift:
-  - DATABASE_URL changed outside Lockkeeper (line database-url): edited by
-    somebody
-
-Not undone (these updates remain in effect):
+Not undone by this run:
   - flags: FEATURE_X stays at "on"
 
 Warnings:
   - SECRET_SHORT: PIN has fewer than four characters. Use a longer value.
+
+Drift:
+  - DATABASE_URL changed outside Lockkeeper (line database-url): edited by
+    somebody
 
 Apply failed at database-url (DRIFT_CHANGED), 1 update not undone. 1 resource managed; run 5d41402abc4b2a76b9719d911017c592.
 `;
@@ -57,7 +57,7 @@ describe('renderTerminal', () => {
       },
     );
     expect(text).toMatch(
-      /! ENV_NOT_APPROVED: production is protected\. .+\n\nRefused without approval, no changes made\./,
+      /! ENV_NOT_APPROVED: production is protected\.\n {2}Review the plan\.\n[\s\S]+\n\nRefused without approval, no changes made\./,
     );
   });
 
@@ -97,28 +97,30 @@ describe('renderTerminal', () => {
   });
 
   it('puts each suggested command on its own row', () => {
-    const hint =
-      'Put the plan back: `lockkeeper drift reconcile variables --env production --branch main --sim`. Leave it for now: `lockkeeper drift accept variables --until 7d`.';
-    const problem = { code: 'DRIFT_CHANGED' as const, message: 'MODE was edited outside.', hint };
+    const next = [
+      { verb: 'reconcile', to: 'put the plan back' },
+      { verb: 'accept', to: 'leave it for now' },
+    ] as const;
+    const problem = { code: 'DRIFT_CHANGED' as const, message: 'MODE was edited outside.', next };
     const text = renderTerminal(
-      reportOf({ status: 'failed', lines: [lineOf('variables', { status: 'blocked', problem })] }),
+      reportOf({ status: 'failed', next: [], lines: [lineOf('variables', { status: 'blocked', problem })] }),
       { colour: false, width: 60 },
     );
     expect(text).toContain(`
     DRIFT_CHANGED: MODE was edited outside.
-    Put the plan back:
-      lockkeeper drift reconcile variables --env production --branch main --sim
-    Leave it for now:
-      lockkeeper drift accept variables --until 7d
+    To put the plan back, run:
+      lockkeeper drift reconcile variables --pr 42
+    To leave it for now, run:
+      lockkeeper drift accept variables --until 7d --reason "why" --pr 42
 `);
   });
 
   it.each([
-    ['ends first', '2026-03-02T08:00:00.000Z', /Next +Approved changes wait until the freeze ends\./],
+    ['ends first', '2026-03-02T08:00:00.000Z', /Approved changes wait until the freeze ends\./],
     [
       'outlasts the approval request',
       '2026-03-09T08:00:00.000Z',
-      /Next +The approval request expires first, at 2026-03-02 09:30 UTC.*\n +lockkeeper run retry 5d41402abc4b\n/,
+      /The approval request expires first, at 2026-03-02 09:30 UTC[\s\S]*lockkeeper run retry 5d41402abc4b/,
     ],
   ])('a freeze that %s', (_, until, says) => {
     const frozen = { environment: 'production', reason: 'year end', until, by: 'ada' };

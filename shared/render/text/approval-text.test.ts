@@ -23,10 +23,6 @@ const creates = lineOf('db', { status: 'create', changes: [changeOf('branch:main
 const asks = (changes: Partial<RunReport> = {}): RunReport =>
   reportOf({ status: 'awaiting', approvalRequest: question, lines: [creates], ...changes });
 
-const commands = {
-  approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`,
-  reject: `lockkeeper reject ${digest.slice(0, 12)} --sim`,
-};
 const terminal = (report: RunReport, width = 80) => renderTerminal(report, { colour: false, width });
 
 describe('approval wording', () => {
@@ -90,37 +86,40 @@ describe('approval wording', () => {
 
 describe('a plan awaiting approval', () => {
   it('shows its digest, expiry and unwrapped commands in the terminal', () => {
+    expect(terminal(asks(), 40)).toContain('  Expires   2026-03-02 09:30 UTC.');
     expect(terminal(asks(), 40)).toContain(`
-This plan requires approval:
-  Plan     3f2a9c81e4d0
-  Digest   ${digest}
-  Expires  2026-03-02 09:30 UTC
-  Approve  lockkeeper approve 3f2a9c81e4d0 --sim
-  Reject   lockkeeper reject 3f2a9c81e4d0 --sim
+  Plan      3f2a9c81e4d0
+  Digest    ${digest}
+  Approve   lockkeeper approve 3f2a9c81e4d0
+  Reject    lockkeeper reject 3f2a9c81e4d0
 
 Waiting for approval: 1 to create. 0 resources managed;`);
   });
 
-  it.each(['comment', 'check'] as const)('shows its digest, expiry, approvers and commands in the %s', (channel) => {
-    const text = channel === 'comment' ? renderComment(asks()).body : renderCheck(asks()).summary;
-    for (const part of [
-      digest,
-      '`3f2a9c81e4d0`',
-      '2026-03-02 09:30 UTC',
-      'maintainers and admins',
-      'lockkeeper approve 3f2a9c81e4d0',
-      'lockkeeper reject 3f2a9c81e4d0',
-    ])
-      expect(text).toContain(part);
-  });
+  it.each(['comment', 'check'] as const)(
+    'shows its digest, expiry, approvers and the way to decide in the %s',
+    (channel) => {
+      const text = channel === 'comment' ? renderComment(asks()).body : renderCheck(asks()).summary;
+      for (const part of [
+        digest,
+        '`3f2a9c81e4d0`',
+        '2026-03-02 09:30 UTC',
+        'maintainers and admins',
+        ...(channel === 'comment'
+          ? ['`/lockkeeper approve 3f2a9c81e4d0`', '`/lockkeeper reject 3f2a9c81e4d0`']
+          : ['press Approve or Reject']),
+      ])
+        expect(text).toContain(part);
+    },
+  );
 
   it.each([
-    ['destroy', {}, '**Approval required to destroy**', 'Destroy waiting for approval: 2 to delete'],
-    ['prune', {}, '**Approval required to prune**', 'Prune waiting for approval: 2 to delete'],
+    ['destroy', {}, '**Approval required to destroy these resources.**', 'Destroy waiting for approval: 2 to delete'],
+    ['prune', {}, '**Approval required to prune these resources.**', 'Prune waiting for approval: 2 to delete'],
     [
       'prune',
       { undoes: 'cff5f27b9268a0' },
-      '**Approval required to undo** what run `cff5f27b9268`',
+      '**Approval required to undo what run `cff5f27b9268` created.**',
       'Undo waiting for approval: 2 to delete',
     ],
   ] as const)('for a %s names the kind and lists deletions first', (kind, more, asks_, title) => {
@@ -135,7 +134,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
     const report = asks({ kind, lines, ...more });
     for (const text of [renderComment(report).body, renderCheck(report).summary]) {
       expect(text).toContain(asks_);
-      expect(text).toContain('- 🗑️ **Deletes 2 resources:**\n  - `Vercel variable A`\n  - `Vercel variable B`\n- ');
+      expect(text).toContain('🗑️ **Deletes 2 resources**\n\n- `Vercel variable A`\n- `Vercel variable B`\n');
       expect(text.indexOf('Vercel variable B')).toBeLessThan(text.indexOf(digest.slice(0, 12)));
       expect(text).not.toMatch(/<details>|env:production/);
     }
@@ -155,8 +154,11 @@ Waiting for approval: 1 to create. 0 resources managed;`);
         message: '',
       },
     ] as const;
-    const { body } = renderComment({ ...asks({ drift }), installation: 'releases' });
-    expect(body).toContain('No longer in the plan, kept until pruned: `Clerk redirect x`');
+    const { body } = renderComment({
+      ...asks({ drift, approvalRequest: { ...question, channels: ['aws'] } }),
+      installation: 'releases',
+    });
+    expect(body).toContain('**No longer in the plan, kept until pruned**\n\n- `Clerk redirect x`');
     expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --installation releases\``);
   });
 

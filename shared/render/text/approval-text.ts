@@ -30,7 +30,7 @@ export function approversText(request: ReportedApprovalRequest): string {
   const people = candidates ? candidates.join(', ') || 'nobody' : 'repository maintainers and admins';
   const isOpenList = candidates?.some((name) => name.startsWith('team ')) ?? true;
   const others = barred
-    ? isOpenList
+    ? isOpenList && barred.length > 0
       ? `, except ${barred.join(', ')}`
       : ''
     : ', except the commit author and the user who started the run';

@@ -54,12 +54,12 @@ describe('outcome titles', () => {
       'Plan failed at db (ADOPT_REQUIRED)',
     ],
     [{ kind: 'plan', status: 'failed', problem: { code: 'PLAN_INVALID', message: '' } }, 'Plan failed: PLAN_INVALID'],
-    [{ ...withLines('applied', 'applied', 'unchanged') }, '2 lines applied, 1 unchanged'],
-    [{ ...withLines('applied') }, '1 line applied'],
+    [{ ...withLines('applied', 'applied', 'unchanged') }, 'Applied: 2 lines done'],
+    [{ ...withLines('applied') }, 'Applied: 1 line done'],
     [{ ...withLines('unchanged') }, 'Nothing to change in 1 line'],
     [
       { status: 'partial', lines: [lineOf('a'), lineOf('b', { status: 'waiting', waitingFor: 'deploy' })] },
-      '1 line applied, 1 waiting for deploy',
+      'Applied: 1 line done, 1 waiting for deploy',
     ],
     [
       { status: 'partial', lines: [lineOf('b', { status: 'waiting', waitingFor: 'deploy' })] },

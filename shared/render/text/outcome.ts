@@ -31,6 +31,10 @@ export function outcomeOf(report: ShownReport): Outcome {
   return { glyph, title: report.selection ? `${title} (partial release)` : title };
 }
 
+/** What a finished release did, such as `2 created`. */
+export const releasedText = (report: RunReport): string =>
+  `${appliedText(report) ?? 'no changes'}${report.selection ? ' (partial release)' : ''}`;
+
 function startedOutcome(report: RunReport): Outcome {
   const removal = labelOf(report);
   const doing = removal ? `${removal} in progress` : report.decisions?.length ? 'Approved, applying' : 'Applying';

@@ -1,5 +1,6 @@
-import { commentOf } from '../../advice/comment.ts';
-import { type Topic } from '../../advice/reader.ts';
+import { offersFor } from '../../advice/offers.ts';
+import { type Reader } from '../../advice/reader.ts';
+import { phraseOf } from '../../advice/sentences.ts';
 import type { ActivePreview, PreviewState, SkippedPreview, WithheldPreview } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { quoted } from '../../text/quoted.ts';
@@ -23,23 +24,23 @@ function stateTitle(preview: WithheldPreview, { lines }: Pick<RunReport, 'lines'
   return `${lines.length === 0 ? 'No preview' : 'Preview removed'}: ${causes[preview.reason]}`;
 }
 
-const anyPullRequest: Topic = { pullRequest: 1, takesLineComments: true };
-
-/** What counts as activity, for a reader on the pull request and for one in a terminal or job summary. */
-const activities = {
-  github: `push a commit or comment \`${commentOf({ verb: 'apply' }, anyPullRequest)?.comment}\``,
-  cli: 'push a commit or apply the pull request again',
-} as const;
-export type PreviewReader = keyof typeof activities;
+/** What counts as activity on the pull request. */
+const activity = (reader: Reader): string =>
+  [
+    'push a commit',
+    ...offersFor({ verb: 'apply' }, reader)
+      .slice(0, 1)
+      .map((offer) => phraseOf(offer, reader)),
+  ].join(' or ');
 
 /** Explains a preview's state and how to change it. Empty if there is nothing to say. Escape it for display. */
-export function previewText(preview: PreviewState, reader: PreviewReader): string {
+export function previewText(preview: PreviewState, reader: Reader): string {
   const text = stateText(preview, reader);
   if (preview.state === 'active' || !preview.planError) return text;
   return `${text} First fix the plan: ${preview.planError.message}`;
 }
 
-function stateText(preview: PreviewState, reader: PreviewReader): string {
+function stateText(preview: PreviewState, reader: Reader): string {
   switch (preview.state) {
     case 'active':
       return [
@@ -52,14 +53,14 @@ function stateText(preview: PreviewState, reader: PreviewReader): string {
       return [
         `The policy allows ${count(preview.max, 'preview')} at a time.`,
         preview.manual
-          ? `When a place is free, ${activities.cli}. If a closed pull request still holds one, destroy its preview.`
+          ? `When a place is free, ${activity(reader)}. If a closed pull request still holds one, destroy its preview.`
           : 'This one starts by itself when a place is free, in order of arrival.',
       ].join(' ');
     case 'expired':
       return [
         `This preview had been idle since ${formatUtc(preview.idleSince)}.`,
         ...(preview.incomplete ? ['Its last apply had not succeeded.'] : []),
-        `To bring it back with fresh data, ${activities[reader]}.`,
+        `To bring it back with fresh data, ${activity(reader)}.`,
       ].join(' ');
     case 'skipped':
       return skippedText(preview);
@@ -67,13 +68,13 @@ function stateText(preview: PreviewState, reader: PreviewReader): string {
 }
 
 /** What would remove an active preview, and how to keep it. Empty if nothing would. */
-export function removalText({ expiresAt, unmet = [] }: ActivePreview, reader: PreviewReader): string {
+export function removalText({ expiresAt, unmet = [] }: ActivePreview, reader: Reader): string {
   const expiry = expiresAt && `This preview and its data will be removed after ${formatUtc(expiresAt)}.`;
-  if (unmet.length === 0) return expiry ? `${expiry} To keep it, ${activities[reader]}.` : '';
+  if (unmet.length === 0) return expiry ? `${expiry} To keep it, ${activity(reader)}.` : '';
   const first = `To keep it, first ${unmet.map(remedyOf).join(', then ')}.`;
   if (!expiry) return `The policy has changed, so a push or retry now removes this preview and its data. ${first}`;
   const warning = 'The policy has changed, so a push or retry now removes it at once.';
-  return `${expiry} ${warning} ${first} Only then ${activities[reader]}.`;
+  return `${expiry} ${warning} ${first} Only then ${activity(reader)}.`;
 }
 
 function remedyOf(preview: SkippedPreview): string {
@@ -83,7 +84,7 @@ function remedyOf(preview: SkippedPreview): string {
     : 'push a change to one of the plan’s `paths`';
 }
 
-function skippedText(preview: SkippedPreview): string {
+export function skippedText(preview: SkippedPreview): string {
   if (preview.reason === 'closed') return 'A pull request has a preview only while it is open.';
   return preview.reason === 'paths'
     ? 'The pull request changes neither the plan file nor any of the plan’s `paths` in `lockkeeper.yaml`.'

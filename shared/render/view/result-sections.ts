@@ -32,9 +32,7 @@ const adviceItem = (advice: Advice): Item => ({ text: '', advice });
 /** Comes first, so that nobody takes a rollback or a partial release for a whole one. A verification's selection is not a user's. */
 export function contextSections(report: ReadReport, { name, message, prose }: Markup): Section[] {
   const { previews = [], previewState, promotion, selection, reader, commit, commits, rollback } = report;
-  const state = previewState
-    ? previewText(previewState, reader.channel === 'terminal' || reader.channel === 'job' ? 'cli' : 'github')
-    : '';
+  const state = previewState ? previewText(previewState, reader) : '';
   return [
     listSection({ name: 'release', importance, noun: 'note on the release' }, [
       ...(commits?.[commit] && !rollback ? [prose(`Release of ${commitName(commit, commits)}.`)] : []),

@@ -2,17 +2,28 @@
 
 import { onlyDifference } from '../text/review-text.ts';
 import type { ReadReport } from '../text/shown-report.ts';
+import { fallbackStep } from './fallback-step.ts';
 import { requestSections } from './request-sections.ts';
 import { contextSections, detailSections, resultSections } from './result-sections.ts';
-import type { Markup, Section } from './section.ts';
+import { listSection, type Markup, type Section, stepsOf } from './section.ts';
+
+const isImportant = ({ importance }: Section): boolean => importance === 'important';
 
 /** The sections that have something to say, in the order in which they matter. */
 export function viewOf(whole: ReadReport, markup: Markup): Section[] {
   const report = onlyDifference(whole);
-  return [
+  const sections = [
     ...contextSections(report, markup),
     ...requestSections(report, markup),
     ...resultSections(report, markup),
     ...detailSections(report, markup),
-  ].filter(({ items }) => items.length > 0);
+  ];
+  // The hints of a stored report of 0.3.0 or earlier spell their own steps.
+  const isOffered = report.next === undefined || stepsOf(sections.filter(isImportant)).length > 0;
+  const step = isOffered ? undefined : fallbackStep(report);
+  return sections
+    .map((section) =>
+      step && section.name === 'next' ? listSection(section, [{ text: '', advice: [step] }]) : section,
+    )
+    .filter(({ items }) => items.length > 0);
 }

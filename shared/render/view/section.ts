@@ -3,7 +3,7 @@
 import type { Reader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
 import type { Advice, Step } from '../../errors/advice.ts';
-import type { Problem } from '../../errors/error.ts';
+import { adviceOf, type Problem } from '../../errors/error.ts';
 import type { PreviewAddress } from '../../model/run/report.ts';
 import type { ConsolePage } from '../text/console-page.ts';
 import type { ShownRuling } from '../text/ruling-text.ts';
@@ -140,12 +140,12 @@ export const listSection = (heading: Heading, items: readonly (Item | string)[])
 });
 
 /** Every step that a view offers. */
-export function stepsOf(sections: readonly Section[], adviceOfProblem: (problem: Problem) => Advice): Step[] {
+export function stepsOf(sections: readonly Section[]): Step[] {
   const advice = sections.flatMap((section) =>
     layOut<Advice>(section, {
       list: ({ items }) => items.flatMap((item) => item.advice ?? []),
       manual: ({ items }) => items.flatMap((item) => item.advice ?? []),
-      problems: ({ items }) => items.flatMap(({ problem }) => (problem ? adviceOfProblem(problem) : [])),
+      problems: ({ items }) => items.flatMap(({ problem }) => (problem ? adviceOf(problem) : [])),
       request: ({ decisions }) => decisions,
       ruling: () => [],
       previews: () => [],

@@ -205,7 +205,7 @@ describe('a row', () => {
     await pushed(harness, 'one', released);
     await pushed(harness, 'two', released.slice(0, 1));
     expect(bodyNow(harness)).toContain(
-      '🧹 1 resource is no longer in the plan. Once the whole plan is released, run `lockkeeper resource prune --env staging --branch main` to list it.',
+      '🧹 1 resource is no longer in the plan. Once the whole plan is released, comment `/lockkeeper prune --env staging` on a merged pull request, or run `lockkeeper resource prune --env staging --branch main` to list it.',
     );
     await scanned(harness);
     expect(rowsNow(harness)[0]?.orphans).toBe(1);

@@ -1,3 +1,4 @@
+import { readerAt } from '../../advice/reader.ts';
 import { commentMarker } from '../../render/github/comment.ts';
 import type { PlanSection } from '../../render/github/plans-comment.ts';
 import { expiryWarning, previewNote, withPreviewNote } from '../../render/github/preview-note.ts';
@@ -12,7 +13,8 @@ export async function announceExpiry(ports: OutboxPorts, { target, preview, warn
   const { repository, pullRequest, environment, plan, commit } = target;
   const place = { repository, pullRequest, environment, topic: 'result' } as const;
   const active = preview.state === 'active' ? preview : undefined;
-  const note = warned && active ? expiryWarning(active) : previewNote(preview);
+  const reader = readerAt({ mode: 'installation' }, 'comment', { environment, pullRequest, takesLineComments: true });
+  const note = warned && active ? expiryWarning(active, reader) : previewNote(preview, reader);
   const stored = await readSection(ports, place, plan.name);
   const headline = `### ✅ Lockkeeper, ${code(environment, 60)}: Preview of ${code(plan.path)}.`;
   const texts = [`${commentMarker(plan.name, environment)}\n${headline}\n`];

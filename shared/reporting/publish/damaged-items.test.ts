@@ -39,7 +39,7 @@ describe('the damaged record of a card', () => {
       harness.clock.advance(3_600_000);
       await set(chatKey(run.id, 'card'), fields);
       expect((await answer(harness, run)).outcome).toBe('complete');
-      expect(cards()).toEqual([[expect.stringContaining('1 line applied'), 0]]);
+      expect(cards()).toEqual([[expect.stringContaining('Applied: 1 created'), 0]]);
       expect(await harness.memory.table.get(chatKey(run.id, 'card'))).toMatchObject({
         ts: harness.slack.cards()[0]?.ts,
         at: expect.any(Number),
@@ -57,7 +57,7 @@ describe('the damaged record of a card', () => {
       await sweepLater();
       expect(cards()).toEqual([[expect.stringContaining('Approval required'), 2]]);
       await presses(harness, 'U0000ROBIN');
-      expect(cards()).toEqual([[expect.stringContaining('1 line applied'), 0]]);
+      expect(cards()).toEqual([[expect.stringContaining('Applied: 1 created'), 0]]);
     },
   );
 
@@ -67,7 +67,7 @@ describe('the damaged record of a card', () => {
     const run = await runAwaitingApproval(harness, changes, 'two');
     await set(chatKey(run.id, 'card'), { ts: null });
     await answer(harness, run);
-    expect(cards()).toEqual([[expect.stringContaining('1 line applied'), 0]]);
+    expect(cards()).toEqual([[expect.stringContaining('Applied: 1 created'), 0]]);
   });
 
   test('or of a Slack failure does not keep the result from the check', async () => {
@@ -143,7 +143,7 @@ describe('a damaged run', () => {
     await harness.quiet();
     expect([checks(), cards()]).toMatchObject([
       [{ conclusion: 'success' }],
-      [[expect.stringContaining('1 line applied'), 0]],
+      [[expect.stringContaining('Applied: 1 created'), 0]],
     ]);
   });
 });

@@ -20,8 +20,6 @@ test.each([
   await (isOvertaken ? harness.release(7, 'two', lines) : harness.quiet());
   const answers = [...harness.code.comments.values()].filter((text) => text.includes('was not accepted'));
   expect(answers).toEqual(
-    isOvertaken
-      ? [expect.stringContaining(`Comment \`/lockkeeper ${verb} db --env preview --plan release.plan.yaml\` again`)]
-      : [],
+    isOvertaken ? [expect.stringContaining(`comment \`/lockkeeper ${verb} db --plan release.plan.yaml\` again`)] : [],
   );
 });

@@ -108,7 +108,7 @@ describe('a retry that succeeds', () => {
       await harness.quiet();
       await harness.sweep();
       expect(checkOn(harness, 'merge 1', 'staging')).toMatchObject({ conclusion: 'success' });
-      expect(commentsOn(harness, 1)).toEqual([expect.stringContaining('1 line applied')]);
+      expect(commentsOn(harness, 1)).toEqual([expect.stringContaining('Applied: 1 created')]);
     },
   );
 });
@@ -140,7 +140,7 @@ describe('while the Slack channel is archived, the check says so', () => {
     });
     harness.slack.answer = undefined;
     await harness.sweep();
-    expect(cardsOf(harness)).toEqual([expect.stringContaining('1 line applied')]);
+    expect(cardsOf(harness)).toEqual([expect.stringContaining('Applied: 1 created')]);
   });
 });
 

@@ -79,7 +79,7 @@ describe('what is sent', () => {
     });
     const run = await answer(harness, await merge(harness, 'one', { notify: [...both, ...both] }));
     await harness.sweep();
-    expect(slackSaid(harness)).toEqual(['Waiting for approval: 1 to create', 'Released: 1 line applied']);
+    expect(slackSaid(harness)).toEqual(['Waiting for approval: 1 to create', 'Released: 1 created']);
     const page = `https://console.example.test/r/${repository.id}/#`;
     expect(webhookEvents(harness)).toMatchObject([
       { type: 'approval.requested', data: { url: `${page}/approvals/${run.approval.request?.digest}` } },
@@ -110,7 +110,7 @@ describe('what is sent', () => {
     expect(typesOf(harness)).toEqual(['approval.requested', 'approval.requested', 'approval.approved', 'run.settled']);
     await preview(harness, 'four', both, [{ id: 'own', things: { own: '1' } }]);
     await harness.close(7, 'four');
-    expect(slackSaid(harness).slice(3)).toEqual(['Released: 1 line applied']);
+    expect(slackSaid(harness).slice(3)).toEqual(['Released: 1 created']);
   });
 
   test('a rejection and an expiry close the request, and are no failures', async () => {
@@ -127,7 +127,7 @@ describe('what is sent', () => {
       'Waiting for approval',
       'Expired without approval',
     ]);
-    expect(acceptedBy(harness, 'slack')[1]).toContain('Rejected by kim');
+    expect(acceptedBy(harness, 'slack')[1]).toContain('kim rejected plan');
     expect(typesOf(harness)).toEqual([]);
   });
 
@@ -151,7 +151,7 @@ describe('what is sent', () => {
     harness.pull(7, 'one', [...line('1'), { id: 'other', things: { other: '1' } }]);
     await harness.command({ commit: 'one', options: { busy: 'fail', selection: { only: ['banner'] } } });
     await harness.quiet();
-    expect(slackSaid(harness)).toEqual(['Released: 1 line applied (partial release)']);
+    expect(slackSaid(harness)).toEqual(['Released: 1 created (partial release)']);
     expect(webhookEvents(harness)[0]?.data['only']).toEqual(['banner']);
   });
 
@@ -290,7 +290,7 @@ describe('delivery', () => {
     await answer(harness, await merge(harness, 'one'));
     plantHooks(harness);
     await harness.sweep(120);
-    expect([slackSaid(harness), await undelivered(harness)]).toEqual([['Released: 1 line applied'], []]);
+    expect([slackSaid(harness), await undelivered(harness)]).toEqual([['Released: 1 created'], []]);
   });
 
   test('a receiver that left the policy gets nothing more', async () => {

@@ -52,7 +52,7 @@ test('a manual step’s message has a command and a comment that can be copied',
   const harness = createHarness('installation', { registry, overridePorts: () => ({ installation: 'Lockkeeper' }) });
   await subscribe(harness, ['approval']).release(7, 'one', [manual('a')]);
   expect(JSON.stringify(acceptedBy(harness, 'slack'))).toMatch(
-    /`lockkeeper run confirm a [^`\u200B]*--installation Lockkeeper`, or the comment `\/lockkeeper confirm a`/,
+    /comment `\/lockkeeper confirm a` on pull request 7, or run `lockkeeper run confirm a --pr 7 --installation Lockkeeper`/,
   );
 });
 

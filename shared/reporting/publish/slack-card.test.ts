@@ -179,7 +179,7 @@ describe('a click', () => {
     const run = await asked();
     await presses(harness, 'U0000ROBIN');
     expect((await now(run)).phase).toBe('awaiting');
-    expect(textOfCard()).toContain('*1 of 2* approved (robin)');
+    expect(textOfCard()).toContain('*Approved:* 1 of 2 (robin)');
     await presses(harness, 'U0000ALEX');
     expect((await now(run)).outcome).toBe('complete');
   });
@@ -195,7 +195,7 @@ describe('a click', () => {
     await wake(harness, run);
     await harness.quiet();
     expect((await now(run)).phase).toBe('awaiting');
-    expect(textOfCard()).toContain('*1 of 2* approved (robin)');
+    expect(textOfCard()).toContain('*Approved:* 1 of 2 (robin)');
   });
 
   test('made twice is one decision', async () => {
@@ -452,13 +452,13 @@ describe('while a request is open', () => {
     await presses(harness, 'U0000ROBIN');
     expect((await now(run)).phase).toBe('awaiting');
     expect(textOfCard()).toContain(
-      '🧊 production is frozen until 2026-01-01 23:00 UTC by alex: year end. Approved changes wait until the freeze ends.',
+      '🧊 production is frozen until 2026-01-01 23:00 UTC by alex: year end. The run resumes automatically after the freeze.',
     );
     await harness.sweep(22 * 60);
     expect(harness.slack.below(harness.slack.cards()[0]?.ts as string)).toEqual([]);
     await harness.sweep(90);
     expect((await now(run)).outcome).toBe('complete');
-    expect(textOfCard()).toContain('1 line applied');
+    expect(textOfCard()).toContain('Applied: 1 created');
   });
 
   test('two overdue reminders are sent as one', async () => {
@@ -570,7 +570,7 @@ describe('a failed final card update', () => {
     harness.slack.answer = undefined;
     await harness.sweep(1);
     expect((await now(run)).outcome).toBe('complete');
-    expect(textOfCard()).toContain('1 line applied');
+    expect(textOfCard()).toContain('Applied: 1 created');
     expect(buttonsOfCard()).toEqual([]);
   });
 
@@ -584,7 +584,7 @@ describe('a failed final card update', () => {
     expect(harness.slack.calls.filter((method) => method === 'chat.update')).toHaveLength(edits + 1);
     harness.slack.answer = undefined;
     await harness.sweep();
-    expect(textOfCard()).toContain('1 line applied');
+    expect(textOfCard()).toContain('Applied: 1 created');
   });
 });
 
@@ -618,7 +618,7 @@ describe('a fault at any call of a Slack approval (I10, I11)', () => {
           0,
           1,
         ]);
-        expect(textOfCard()).toContain('1 line applied');
+        expect(textOfCard()).toContain('Applied: 1 created');
       }
     },
   );

@@ -245,7 +245,7 @@ function beforePrune(ledger: readonly LedgerLine[], line: string): Pick<Step, 'f
   const [before, users] = [orphanedDependants(ledger, line), liveDependants(ledger, line)];
   const steps = [
     ...(users.length > 0 ? [`check that nothing live from ${linesText(users)} still uses it`] : []),
-    ...(before.length > 0 ? [`prune ${listed(before, 'and')} first`] : []),
+    ...(before.length > 0 ? [`prune ${listed(before, 'and')}`] : []),
   ];
   return steps.length === 0 ? {} : { first: steps.join(', and ') };
 }

@@ -64,7 +64,7 @@ export function reportedRequest(
   { settings, approval }: Run,
   { q, digest, expiresAt }: RequestedApproval,
 ): ReportedApprovalRequest {
-  const own = approval.barred ?? (settings.allowSelf ? [] : approval.review?.authors);
+  const own = settings.allowSelf ? undefined : (approval.barred ?? approval.review?.authors);
   // Whoever wrote the commit may still approve a colleague's held change.
   const held = approval.gate?.heldAuthors ?? [];
   const barred = own?.filter((name) => held.every((authors) => among(authors, name)));
@@ -75,7 +75,7 @@ export function reportedRequest(
     ...(settings.approvers && { approvers: settings.approvers }),
     ...(settings.required !== undefined && settings.required > 1 && { required: settings.required }),
     ...(settings.allowSelf && { allowSelf: settings.allowSelf }),
-    ...(barred?.length && { barred }),
+    ...(barred && { barred }),
     ...(settings.channels && { channels: settings.channels }),
     ...(approval.unreleased && { unreleased: approval.unreleased }),
     ...reportedFindings(approval.gate?.q === q ? approval.gate : undefined),

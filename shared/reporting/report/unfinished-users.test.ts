@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { commitOf, createHarness } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
+import { anyReader } from '../../advice/reader.ts';
+import { driftMessage } from '../../advice/report.ts';
 import { codedError } from '../../errors/error.ts';
 
 const plan = (id: string, name: string, check: string) => [
@@ -23,7 +25,8 @@ async function released() {
     const { drift } = await harness.report((await harness.release(7, commit, lines, more)).id);
     await harness.command({ intent: 'prune', commit, scope: 'pr-7', options: { busy: 'wait', confirmed: true } });
     await harness.quiet();
-    const said = drift.find(({ resource }) => resource.label === 'thing old')?.message;
+    const item = drift.find(({ resource }) => resource.label === 'thing old');
+    const said = item && driftMessage(item, anyReader);
     return [said, harness.provider.find('old') !== undefined];
   }
   return pruneAfter;

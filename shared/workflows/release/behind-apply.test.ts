@@ -75,7 +75,7 @@ describe('the comment of an approved release', () => {
     expect(commentsOn(harness, 1)).toMatch(/Approved, applying: 1 to create.*kim.*thing\.a/s);
     expect(commentsOn(harness, 1)).not.toMatch(/approval|reject|Expires|canary/i);
     await finish();
-    expect(commentsOn(harness, 1)).toContain('1 line applied');
+    expect(commentsOn(harness, 1)).toContain('Applied: 1 ');
   });
 
   test('is corrected after GitHub refused the update, which does not hold up the apply', async () => {

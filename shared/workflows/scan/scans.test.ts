@@ -226,7 +226,7 @@ test('without Slack, new drift is one dashboard comment with no values (I1)', as
   const [[, body = ''] = []] = notices;
   for (const part of [
     'New drift in `preview`: 2 resources',
-    'To revert the drift, select **Repair** on the dashboard.',
+    'To revert the drift, select Repair on the dashboard.',
     'lockkeeper drift absorb a --branch main',
     'thing a',
     'line `a`',

@@ -24,5 +24,5 @@ steps:
         callback: { status: waiting, waitingFor: confirmation, waitingOn: invite }
       neon: [feat]
       clerk: []
-      comment: ["**Manual step**", "Press Invite", "/lockkeeper confirm invite"]
+      comment: ["**Manual step for line", "Press Invite", "/lockkeeper confirm invite"]
       check: { conclusion: action_required, title: waiting for confirmation }

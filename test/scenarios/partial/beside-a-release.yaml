@@ -41,7 +41,7 @@ steps:
     expect:
       runs: [complete]
       lines: { net: applied }
-      comment: ["1 line applied (partial release)"]
+      comment: ["Applied: 1 created (partial release)"]
       checks: { lockkeeper / production: [action_required], lockkeeper / production · partial: [neutral] }
   - command: approve $digest1
     as: robin

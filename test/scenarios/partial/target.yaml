@@ -20,7 +20,7 @@ steps:
     expect:
       {
         runs: [complete, complete],
-        says: ["Targets: thing.a.", "!thing.b", 1 line applied],
+        says: ["Targets: thing.a.", "!thing.b", "Applied: 1 updated"],
         rows: { preview/net: drift },
       }
   - command: apply

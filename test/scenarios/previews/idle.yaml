@@ -9,7 +9,7 @@ steps:
   - schedule: 8000
     expect: { runs: [], comment: "!Expires soon" }
   - schedule: 1000
-    expect: { runs: [], comment: ["Expires soon", "1 line applied"] }
+    expect: { runs: [], comment: ["Expires soon", "Applied: 1 created"] }
   - comment: /lockkeeper retry
     expect: { runs: [complete], writes: 0, comment: "!Expires soon" }
   - schedule: 9000

@@ -16,9 +16,9 @@ steps:
     expect: { runs: [skipped], neon: [] }
   - label: Preview
     twice: true
-    expect: { runs: [complete], neon: [pr-1], check: success, comment: ["1 line applied", "!fresh"] }
+    expect: { runs: [complete], neon: [pr-1], check: success, comment: ["Applied: 1 created", "!fresh"] }
   - label: Preview
-    expect: { runs: [superseded], requests: 0, comment: "1 line applied" }
+    expect: { runs: [superseded], requests: 0, comment: "Applied: 1 created" }
   - unlabel: Preview
     expect:
       {

@@ -7,7 +7,7 @@ steps:
   - open: feat
   - policy: { version: 1, environments: { preview: { previews: { idle: 4d, label: preview } } } }
   - schedule: 20000
-    expect: { runs: [], neon: [pr-1], comment: ["Expires soon", "1 line applied"] }
+    expect: { runs: [], neon: [pr-1], comment: ["Expires soon", "Applied: 1 created"] }
   - policy: { version: 1, environments: { preview: { previews: { label: preview } } } }
   - schedule: 2000
     expect: { runs: [], neon: [pr-1], comment: ["!Expires soon", "!will be removed"] }

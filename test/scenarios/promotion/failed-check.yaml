@@ -31,7 +31,7 @@ steps:
       runs: [failed, skipped]
       problem: { code: PROMOTION_PENDING, says: failed in staging (smoke), hint: lockkeeper run retry }
       checks: { lockkeeper / staging · verify: [failure] }
-      card: [Verification failed at smoke, does not go on to production]
+      card: [Verification failed at smoke, "does not go on to `production`"]
       summaries:
         lockkeeper / staging: [[does not go on to, "!Soaking"]]
         lockkeeper / production: ["Not promoted: did not pass staging"]

@@ -9,4 +9,4 @@ steps:
     except: { replay: GitHub accepts writes again for the redelivery }
     expect: { status: complete, comment: ["!Lockkeeper"] }
   - schedule: 15
-    expect: { writes: 0, comment: ["1 line applied"], check: { conclusion: success } }
+    expect: { writes: 0, comment: ["Applied: 1 created"], check: { conclusion: success } }

@@ -23,6 +23,6 @@ steps:
       neon: [production]
       whisper: Your approval of plan
       cards: 1
-      card: ["1 line applied", robin approved plan, "!Reject"]
+      card: ["Applied: 1 created", robin approved plan, "!Reject"]
   - clickAgain: true
     expect: { http: 200, writes: 0, neon: [production], cards: 1 }

@@ -18,7 +18,7 @@ steps:
     expect: { exit: 0, says: [Never released., Needs 2 approvals from ada or robin., lockkeeper show] }
   - command: approve $digest
     as: ada
-    expect: { dashboard: [Needs 1 more approval from ada or robin. Approved by ada.] }
+    expect: { dashboard: [Needs 1 more approval from robin. Approved by ada.] }
   - command: freeze production --until 1h --reason "@acme/all | year end"
     as: ada
   - command: approve $digest
@@ -30,7 +30,7 @@ steps:
     expect: { status: complete, dashboard: [Released at, "!Next", "!frozen"] }
   - command: destroy --env production --branch main
     as: ada
-    expect: { status: awaiting, dashboard: [Destroy, Needs 2 approvals] }
+    expect: { status: awaiting, dashboard: [Destroy, "Nobody can approve this plan: ada wrote the commit or started the run"] }
   - command: reject $digest
     as: robin
     expect: { dashboard: [Released at, "!Needs"] }

@@ -27,11 +27,11 @@ steps:
     expect:
       {
         runs: [failed, complete],
-        dashboard: [Released at, Since then, 1 update not undone, Stopped, lockkeeper run receipt, "!sk-status-canary"],
+        dashboard: [Released at, Since then, this commit’s changes, Stopped, lockkeeper run receipt, "!sk-status-canary"],
       }
   - command: status
     expect:
-      { exit: 0, says: [Released at, Applied in part, 1 update not undone, Stopped, refused, "!sk-status-canary"] }
+      { exit: 0, says: [Released at, Applied in part, "`env`", "!not undone", Stopped, refused, "!sk-status-canary"] }
   - command: apply --only env --branch main
     expect: { exit: 0, dashboard: ["only env", Stopped] }
   - command: apply --branch main

@@ -120,6 +120,6 @@ it('recovers from the run’s own receipt if latest.json is empty', async () => 
   sql("UPDATE objects SET body = x'' WHERE key LIKE 'receipts/%'");
   expect((await run('recover --pr 7')).report?.problem).toMatchObject({
     message: expect.stringContaining(key),
-    hint: expect.stringContaining('`.lockkeeper` folder'),
+    hint: expect.stringContaining('the state folder'),
   });
 });

@@ -63,7 +63,7 @@ describe('a line whose plan is stale', () => {
       ['a', 'unchanged', ['thing x']],
       ['b', 'applied', undefined],
     ]);
-    expect(outcomeOf(report).title).toBe('2 lines applied');
+    expect(outcomeOf(report).title).toBe('Applied: 1 created, 1 earlier in this run');
   });
 
   test('prevents further lines from starting (I12)', async () => {

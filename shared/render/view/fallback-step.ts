@@ -1,0 +1,29 @@
+import { type Step } from '../../errors/advice.ts';
+import type { RunStatus } from '../../model/run/report.ts';
+import { isReadOnly } from '../../model/run/run-kind.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { ReadReport } from '../text/shown-report.ts';
+
+const seeStatus: Step = { verb: 'status', to: 'see what is live and what comes next' };
+const askAgain: Step = { verb: 'retry', when: 'If it is still wanted', to: 'plan it again' };
+
+/** Undefined where nothing has stopped, or a request or a preview's state says how it goes on. */
+const steps: Readonly<Record<RunStatus, Step | undefined>> = {
+  complete: undefined,
+  awaiting: undefined,
+  skipped: undefined,
+  partial: { verb: 'log', to: 'follow the run' },
+  failed: { verb: 'retry', when: 'If the fix needs no new commit', first: 'make it' },
+  rejected: askAgain,
+  expired: askAgain,
+  cancelled: askAgain,
+  superseded: seeStatus,
+  stale: seeStatus,
+  'fenced-out': seeStatus,
+};
+
+/** The step that a stopped run offers if none of its problems has one. A run that only reads is repeated by its command. */
+export function fallbackStep({ status, kind, scope, started }: ReadReport): Step | undefined {
+  const step = started || isReadOnly(kind) ? undefined : steps[status];
+  return step === seeStatus && scope !== mainScope ? { verb: 'list-runs', to: 'see the later runs' } : step;
+}
