@@ -39,7 +39,7 @@ export function newRepository(): NewRepository {
   const root = mkdtempSync(join(tmpdir(), 'lockkeeper-first-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   function git(...args: string[]): void {
-    const identity = ['-c', 'user.name=a', '-c', 'user.email=a@example.test', '-c', 'commit.gpgsign=false'];
+    const identity = ['-c', 'user.name=ada', '-c', 'user.email=a@example.test', '-c', 'commit.gpgsign=false'];
     execFileSync('git', [...identity, ...args], { cwd: root, stdio: 'pipe' });
   }
   git('init', '--initial-branch', 'main');

@@ -39,7 +39,7 @@ function createPorts(environment: Environment, logging: Logging): ConsolePorts {
     objects: createObjects(environment),
     url: requireVariable(environment, 'CONSOLE_URL'),
     flags: {
-      reader: { channel: 'console' },
+      reader: { channel: 'console', hasConsole: true },
       installation: requireVariable(environment, 'STACK_NAME'),
       sim: false,
       local: false,

@@ -52,14 +52,20 @@ const buttons: Readonly<Record<ButtonPlace, { readonly [V in Verb]?: string }>> 
   console: { ...decisions, unhold: 'Lift hold', hotfix: 'Hotfix' },
 };
 
+/** An installation may have no Slack and no console. A policy that limits the channels names only those that it has. */
+const hasPlace: Readonly<Record<ButtonPlace, (step: Step, reader: Reader) => boolean>> = {
+  check: () => true,
+  // Slack shows no merge preview.
+  slack: ({ through }, { channel, isMergePreview }) =>
+    channel === 'slack' || (through !== undefined && !isMergePreview),
+  console: ({ through }, { hasConsole }) => hasConsole ?? through !== undefined,
+};
+
 const asButton =
   (place: ButtonPlace): Speller =>
   (step, reader) => {
     const label = buttons[place][step.verb];
-    // An installation may have no Slack, so others are sent there only if the policy names it. Slack shows no merge preview.
-    const exists =
-      place !== 'slack' || reader.channel === 'slack' || (step.through !== undefined && !reader.isMergePreview);
-    return label && exists && modeOf(reader).receivesEvents && allows(step, reader, place)
+    return label && hasPlace[place](step, reader) && modeOf(reader).receivesEvents && allows(step, reader, place)
       ? { as: 'button', label, place }
       : undefined;
   };
@@ -93,17 +99,24 @@ const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
   slack: [inSlack, inConsole, asComment, asCommand, onCheck, asCheckbox],
   dashboard: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
   console: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
-  notification: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
+  notification: [inConsole, asCommand, asComment, inSlack, onCheck, asCheckbox],
 };
 
 /** The best way to take a step from the reader's channel, and then any other that they may need. Empty for a verb of a newer version. */
 export function offersFor(step: Step, reader: Reader): readonly Offer[] {
   if (!Object.hasOwn(verbs, step.verb)) return [];
+  const { notOnStacks }: VerbRow = verbs[step.verb];
+  if (notOnStacks && reader.stacks?.includes(step.line ?? reader.line ?? ''))
+    return [{ as: 'unavailable', why: notOnStacks }];
   if (step.verb === 'retry' && (step.run ?? reader.run) === reader.run) {
     if (reader.isDashboardRun) return [{ as: 'checkbox', again: true }];
     if (reader.run === undefined) return [{ as: 'repeat' }];
   }
-  const offers = spellers[reader.channel].flatMap((speller) => speller(step, reader) ?? []);
+  const isDoubtful = (offer: Offer): number =>
+    Number(offer.as === 'comment' && offer.on === 'request' && reader.channel !== 'comment');
+  const offers = spellers[reader.channel]
+    .flatMap((speller) => speller(step, reader) ?? [])
+    .toSorted((a, b) => isDoubtful(a) - isDoubtful(b));
   const [best] = offers;
   if (!best) return [{ as: 'unavailable', why: 'no channel in `approval_channels` takes that' }];
   // A repository may have no pull request to comment on.

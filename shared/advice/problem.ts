@@ -7,6 +7,7 @@ import { type Sentence, say, sentencesOf } from './sentences.ts';
 const readerOfProblem = (problem: Problem, reader: Reader): Reader => ({
   ...reader,
   line: lineOfProblem(problem) ?? reader.line,
+  ...(problem.code === 'NOT_AN_APPROVER' && { isApprover: false }),
 });
 
 /** What to do about a problem, as text. */

@@ -20,8 +20,13 @@ export interface Topic extends StepScope, Omit<Subject, 'name'> {
   readonly amongPlans?: boolean | undefined;
   /** The scope takes comments that name a line: on its open pull request, or on a merged one for the default branch. */
   readonly takesLineComments?: boolean | undefined;
+  /** The merged pull request that shows the run's request. */
+  readonly requestOn?: number | undefined;
+  /** The lines that are known to be stacks. */
+  readonly stacks?: readonly string[] | undefined;
   /** A dashboard checkbox started the run, and only that starts it again. */
   readonly isDashboardRun?: boolean | undefined;
+  readonly isAwaiting?: boolean | undefined;
   readonly isMergePreview?: boolean | undefined;
   /** The dashboard has a checkbox that approves the run's request. */
   readonly isOnDashboard?: boolean | undefined;
@@ -37,6 +42,8 @@ export interface Reader extends Topic, StateOptions {
   readonly channel: Channel;
   readonly mode: Mode;
   readonly form?: CiForm | undefined;
+  /** The installation hosts a console. */
+  readonly hasConsole?: boolean | undefined;
   /** Undefined if many people read it. */
   readonly isApprover?: boolean | undefined;
 }
@@ -44,9 +51,17 @@ export interface Reader extends Topic, StateOptions {
 /** For text that is written before its reader is known, such as a log entry or the reference. */
 export const anyReader: Reader = { channel: 'terminal', mode: 'folder' };
 
+interface Host {
+  readonly mode: Mode;
+  readonly installation?: string | undefined;
+  readonly consoleUrl?: string | undefined;
+}
+
 /** For a reply or a message that a job writes at once. A local job does not know the flags of its state, so its command spells instead. */
-export const readerAt = (
-  { mode, installation }: { readonly mode: Mode; readonly installation?: string | undefined },
-  channel: Channel,
-  topic: Topic = {},
-): Reader => ({ ...topic, channel, mode, installation });
+export const readerAt = ({ mode, installation, consoleUrl }: Host, channel: Channel, topic: Topic = {}): Reader => ({
+  ...topic,
+  channel,
+  mode,
+  installation,
+  hasConsole: consoleUrl !== undefined,
+});

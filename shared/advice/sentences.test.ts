@@ -72,7 +72,9 @@ describe('a step for approvers', () => {
     expect(say(hosted, { ...hotfix, through: ['comment'] })).toContain(
       '`/lockkeeper hotfix 5d41402abc4b why` on any pull request.',
     );
-    expect(say(hosted, { ...hotfix, through: ['check'] })).toMatch(/^Nobody can release it now.*`approval_channels`/);
+    expect(say(hosted, { ...hotfix, through: ['check'] })).toMatch(
+      /^It is not possible to release it now.*`approval_channels`/,
+    );
   });
   it('follows the reader’s role', () => {
     expect(say({ ...hosted, isApprover: false }, hotfix)).toMatch(/^To release it now, ask an approver to run/);

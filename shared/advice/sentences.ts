@@ -27,8 +27,8 @@ function stepSentences(step: Step, reader: Reader): Sentence[] {
   const offers = offersFor(step, reader);
   const [best] = offers;
   if (!best) return [];
-  const { to, when, first, how, note } = step;
-  if (best.as === 'unavailable') return [{ text: `Nobody can ${to ?? 'do that'}, because ${best.why}.` }];
+  const { to = lossOf(step), when, first, how, note } = step;
+  if (best.as === 'unavailable') return [{ text: `It is not possible to ${to ?? 'do that'}, because ${best.why}.` }];
   const opening = when ?? (to && `to ${to}`);
   const lead = `${opening ? `${opening}, ` : ''}${first ? `${first}, then ` : ''}${actor(step, reader)}`;
   const ending = `${how ? ` ${how}` : ''}${when && to ? ` to ${to}` : ''}`;
@@ -42,6 +42,12 @@ function stepSentences(step: Step, reader: Reader): Sentence[] {
     ...(best.as === 'command' && best.why ? [{ text: best.why }] : []),
     ...(note ? [{ text: note }] : []),
   ];
+}
+
+function lossOf(step: Step): string | undefined {
+  const recreates = step.verb === 'apply' && step.flags?.recreate !== undefined;
+  const { loses }: VerbRow = verbs[step.verb];
+  return recreates ? 'delete those lines’ resources and create them again' : loses;
 }
 
 /** Empty if the reader can do it. */
@@ -81,6 +87,7 @@ export function phraseOf(offer: Offer, reader: Reader): string {
 function commentPlace(on: Comment['on'], { channel, pullRequest }: Reader): string {
   if (channel === 'comment') return '';
   if (on === 'merged') return ' on a merged pull request';
+  if (on === 'request') return ' on the pull request that shows the request';
   const number = on === 'any' ? pullRequest : on;
   return number === undefined ? ' on any pull request' : ` on pull request ${number}`;
 }

@@ -13,6 +13,9 @@ export const respellStored = (text: string, reader: Reader): string =>
     return step ? `\`${commandOf(step, reader)}\`` : whole;
   });
 
+/** Whether a stored text leaves the line for its reader to fill in. */
+export const needsLine = (text: string): boolean => text.includes('<line>');
+
 function stepOfStored(command: string): Step | undefined {
   const [start = '', ...flagTexts] = spelled(command.replace(/ --orphans (\S+)/, ' $1 --orphans')).split(
     / --(?=[a-z])/,

@@ -56,6 +56,9 @@ export function topicOfReport(report: RunReport, plans?: Plans): Topic {
     digest: approvalRequest?.digest,
     takesLineComments: takesLineComments(report),
     isDashboardRun: report.dashboardRequest !== undefined,
+    isAwaiting: report.status === 'awaiting',
     isMergePreview: report.review !== undefined,
+    // A rollback shows its request wherever it was asked for.
+    requestOn: report.rollback ? undefined : report.commits?.[report.commit]?.pullRequest,
   };
 }

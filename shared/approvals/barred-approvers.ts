@@ -1,6 +1,6 @@
-import { among } from '../model/approval/candidates.ts';
 import { type Unreleased } from '../model/approval/unreleased.ts';
 import { modeOf } from '../model/run/mode.ts';
+import { among } from '../model/run/possible-approvers.ts';
 import { type Run } from '../model/run/run.ts';
 import { type RunApproval } from '../model/run/run-approval.ts';
 import { type RunSettings } from '../model/run/run-settings.ts';

@@ -1,6 +1,6 @@
-import { among } from '../model/approval/candidates.ts';
 import type { Hold } from '../model/approval/hold.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { among } from '../model/run/possible-approvers.ts';
 import { environmentPolicy } from '../policy/policy.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';

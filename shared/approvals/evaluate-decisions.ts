@@ -2,9 +2,9 @@ import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import type { Approvals } from '../model/approval/approvals.ts';
-import { among } from '../model/approval/candidates.ts';
 import { type Decision, isVerifiedByGitHub, type Person } from '../model/approval/decision.ts';
 import { type Mode, modeOf } from '../model/run/mode.ts';
+import { among } from '../model/run/possible-approvers.ts';
 import type { Permission } from '../ports/code-host.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */

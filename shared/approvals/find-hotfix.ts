@@ -1,7 +1,7 @@
-import { among } from '../model/approval/candidates.ts';
 import type { Person } from '../model/approval/decision.ts';
 import type { Hotfix, HotfixGate } from '../model/approval/hotfix.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { among } from '../model/run/possible-approvers.ts';
 import type { Run } from '../model/run/run.ts';
 import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
 import { checkEligibility, type Eligibility } from './evaluate-decisions.ts';

@@ -1,9 +1,9 @@
 /** Finds the requests whose decisions a new request may take over. */
 
-import { among } from '../model/approval/candidates.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { UnreleasedCommit } from '../model/approval/unreleased.ts';
 import { hasEnded } from '../model/phase/phase.ts';
+import { among } from '../model/run/possible-approvers.ts';
 import { hasRequest, isCancelled, isReviewed, isUnconsumed, type Run, type RunWithRequest } from '../model/run/run.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';

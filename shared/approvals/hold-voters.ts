@@ -1,10 +1,10 @@
 /** Who may set a hold, and whose votes lift one. */
 
 import { codedError, type Problem } from '../errors/error.ts';
-import { among } from '../model/approval/candidates.ts';
 import type { Decision, Person } from '../model/approval/decision.ts';
 import type { Hold } from '../model/approval/hold.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { among } from '../model/run/possible-approvers.ts';
 import { isProtected } from '../policy/policy.ts';
 import { hasWriteAccess, type Repository } from '../ports/code-host.ts';
 import { channelRefusal } from './channel-rules.ts';

@@ -16,10 +16,14 @@ export interface VerbRow {
   readonly flags?: readonly string[];
   /** Flags that it cannot do without, with example values. */
   readonly needs?: { readonly until?: string; readonly reason?: string };
-  /** The pull requests that take it as a comment: any, those whose commit is released to the scope, or only the scope's own. */
-  readonly comment?: 'any' | 'releasing' | 'own';
+  /** The pull requests that take it as a comment: any, those whose commit is released to the scope, the scope's own, or the one that shows the request. */
+  readonly comment?: 'any' | 'releasing' | 'own' | 'request';
+  /** What it deletes. It is the goal of a step that names none, so that no advice hides a loss. */
+  readonly loses?: string;
   /** `form`: the CI host can start it. Otherwise why no job may run it. Absent if it needs no state. */
   readonly inJob?: 'form' | { readonly refused: string };
+  /** Why it does not work on a line that is a stack. */
+  readonly notOnStacks?: string;
   /** Only an approver may do it. */
   readonly by?: 'approver';
 }
@@ -48,23 +52,40 @@ export const verbs = {
 
   confirm: { command: 'run confirm', ...ofLine, comment: 'releasing' },
   reconcile: { command: 'drift reconcile', ...ofLine, comment: 'releasing' },
-  accept: { command: 'drift accept', ...ofLine, needs: { until: '7d', reason: 'why' }, comment: 'releasing' },
-  absorb: { command: 'drift absorb', ...ofLine, inJob: { refused: 'it edits the plan file' } },
+  accept: {
+    command: 'drift accept',
+    ...ofLine,
+    needs: { until: '7d', reason: 'why' },
+    comment: 'releasing',
+    notOnStacks: 'a stack’s tool cannot leave single resources out of an apply',
+  },
+  absorb: {
+    command: 'drift absorb',
+    ...ofLine,
+    inJob: { refused: 'it edits the plan file' },
+    notOnStacks: 'a stack’s resources are defined in its own files',
+  },
   adopt: { command: 'resource adopt', ...ofLine, comment: 'releasing' },
-  recreate: { command: 'resource recreate', ...ofLine, comment: 'releasing' },
+  recreate: {
+    command: 'resource recreate',
+    loses: 'delete the line’s resources and create them again',
+    ...ofLine,
+    comment: 'releasing',
+    notOnStacks: 'only a stack’s own tool can replace its resources',
+  },
   prune: { command: 'resource prune', ...ofLine, comment: 'releasing' },
   forget: { command: 'resource forget', ...ofLine, flags: ['orphans'], comment: 'own' },
   move: { command: 'resource move', ...ofLine, flags: ['to', 'as'], comment: 'own' },
 
-  approve: { command: 'approve', ...ofRequest, comment: 'any', by: 'approver' },
-  reject: { command: 'reject', ...ofRequest, comment: 'any' },
+  approve: { command: 'approve', ...ofRequest, comment: 'request', by: 'approver' },
+  reject: { command: 'reject', ...ofRequest, comment: 'request' },
   withdraw: { command: 'run withdraw', ...ofRequest, comment: 'any' },
   show: { command: 'show', ...ofRequest },
   'show-full': { command: 'show --full', ...ofRequest, inJob: { refused: 'it can print secrets' } },
 
   retry: { command: 'run retry', ...ofRun, comment: 'any' },
   cancel: { command: 'run cancel', ...ofRun, comment: 'any' },
-  undo: { command: 'run undo', ...ofRun, flags: ['restore'], comment: 'any' },
+  undo: { command: 'run undo', loses: 'remove what the run created', ...ofRun, flags: ['restore'], comment: 'any' },
   hotfix: { command: 'run hotfix', ...ofRun, needs: { reason: 'why' }, comment: 'any', by: 'approver' },
   log: { command: 'run log', ...ofRun },
   receipt: { command: 'run receipt', ...ofRun },

@@ -8,7 +8,7 @@ import { count } from './text/labels.ts';
 import { outcomeOf, releasedText } from './text/outcome.ts';
 import { type ReadReport, readIn, type ShownReport } from './text/shown-report.ts';
 import { countFrom, fit, leftOutText } from './view/fit.ts';
-import { plainRows } from './view/plain-view.ts';
+import { type Parts, plainItems } from './view/plain-view.ts';
 
 /** Masked text without markup. All of it is untrusted, and each format escapes it. */
 export interface Notice {
@@ -55,17 +55,37 @@ export function runNotice(report: ShownReport, by: string | undefined): Notice {
   );
 }
 
+const maxItemRows = 5;
+
+/** Starts a new row before a sentence that would not fit, so that no command is cut. */
+function itemRows(parts: Parts): string {
+  const rows: string[] = [];
+  for (const part of parts.filter(Boolean)) {
+    const joined = `${rows.at(-1)} ${part}`;
+    // The first row may also get the section's title.
+    if (rows.length > 1 && joined.length <= noticeLimits.row) rows.splice(-1, 1, joined);
+    else rows.push(part);
+  }
+  return rows.slice(0, maxItemRows).join('\n');
+}
+
 /** A receiver is outside the repository's access rules, so it gets no values. */
 function viewRows(report: ReadReport, total: number): string[] {
-  const all = plainRows(report).filter(({ section }) => !section.hasValues);
-  const shown = fit(all, { total, cost: () => 1, most: () => maxListed });
+  const all = plainItems(report).flatMap(({ section, items }) => {
+    if (section.kind === 'manual') return { section, rows: items.map(([, ...advice]) => itemRows(advice)) };
+    return section.hasValues ? [] : { section, rows: items.map(itemRows) };
+  });
+  const shown = fit(all, { total, cost: (item) => item.split('\n').length, most: () => maxListed });
   const omitted = shown.flatMap(({ section, rows }, at) =>
     rows.length < (all[at]?.rows.length ?? 0) ? [leftOutText(section, countFrom(section, rows.length))] : [],
   );
   const rows = shown.flatMap(({ section: { title, kind }, rows: own }) =>
     own.map((row, at) => (at === 0 && title !== undefined && kind !== 'request' ? `${title}: ${row}` : row)),
   );
-  return [...rows, ...(omitted.length > 0 ? [`Not shown here: ${omitted.join(', ')}.`] : [])];
+  return [
+    ...rows.flatMap((item) => item.split('\n')),
+    ...(omitted.length > 0 ? [`Not shown here: ${omitted.join(', ')}.`] : []),
+  ];
 }
 
 function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {

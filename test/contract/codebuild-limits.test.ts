@@ -91,7 +91,8 @@ test('a quota of zero fails the line promptly with AWS’s message, and records 
     status: 'failed',
     problem: {
       code: 'TOOL_FAILED',
-      message: expect.stringMatching(/Cannot have more than 0 builds in queue for the account.*lockkeeper doctor/),
+      message: expect.stringMatching(/Cannot have more than 0 builds in queue for the account/),
+      next: [expect.objectContaining({ verb: 'doctor' })],
     },
   });
   expect(starts()).toBe(2);

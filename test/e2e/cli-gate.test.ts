@@ -155,7 +155,7 @@ describe('a release to production from a terminal', () => {
     expect(thawed).toMatchObject({
       exit: 0,
       stderr: notice,
-      document: { frozen: null, runs: [{ run, outcome: 'Applied: 2 created' }] },
+      document: { frozen: null, runs: [{ run, outcome: 'Applied: 4 created' }] },
     });
     expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
   });
@@ -313,12 +313,12 @@ describe('the text output', () => {
     const { stdout } = await me.run('apply', '--sim', '--env', 'production', '--state-dir', '.lockkeeper');
     expect(stdout).toMatch(/^\+ db +neon\.branch {2}create$/m);
     const [, short, digest] =
-      /^ {2}Plan {5}([0-9a-f]{12})\n {2}Digest {3}([0-9a-f]{64})\n {2}Expires {2}\d{4}-\d\d-\d\d \d\d:\d\d UTC$/m.exec(
+      /^ {2}Expires +\d{4}-\d\d-\d\d \d\d:\d\d UTC.*\n {2}Plan +([0-9a-f]{12})\n {2}Digest +([0-9a-f]{64})$/m.exec(
         stdout,
       ) ?? [];
     expect(digest?.startsWith(short ?? '-')).toBe(true);
-    expect(stdout).toContain(
-      `  Approve  lockkeeper approve ${short} --sim\n  Reject   lockkeeper reject ${short} --sim\n`,
+    expect(stdout).toMatch(
+      new RegExp(`  Approve +lockkeeper approve ${short} --sim\n  Reject +lockkeeper reject ${short} --sim\n`),
     );
     expect(stdout).toContain('Waiting for approval: 4 to create.');
   });

@@ -100,7 +100,7 @@ export const areas = {
   simulation: {
     tests: ['test/simulation/**'],
     covers: [
-      'shared/{approvals,dispatch,engine,intake,lifecycle,model,policy,ports,reporting,runtime,store,table,workflows}/**',
+      'shared/{advice,approvals,dispatch,engine,errors,intake,lifecycle,model,policy,ports,reporting,runtime,store,table,workflows}/**',
       'test/{mutation,support/{faults,harness,invariants,ports}}/**',
     ],
   },

@@ -3,6 +3,8 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { covers } from '../../infra/simulator/wire/glob.ts';
 import { hintOf } from '../../shared/advice/problem.ts';
+import { anyReader } from '../../shared/advice/reader.ts';
+import { driftMessage } from '../../shared/advice/report.ts';
 import { type Problem } from '../../shared/errors/error.ts';
 import { reportCodec } from '../../shared/model/run/report-codec.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';
@@ -129,7 +131,7 @@ function driftDifferences(expected: NonNullable<Expectation['drift']>, actual: D
     return [
       ...differences(plain, item, at),
       ...differences(key, item?.resource.key, `${at}.key`),
-      ...partDifferences(says, item?.message ?? '', `${at}.says`),
+      ...partDifferences(says, item ? driftMessage(item, anyReader) : '', `${at}.says`),
     ];
   });
 }

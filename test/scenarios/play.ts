@@ -56,7 +56,7 @@ export function checkedSteps(fixture: ScenarioFixture): CheckedSteps {
     async play(step) {
       const sent = fixture.house.queues.sent.length;
       const { seen, wrong } = await playStep(fixture, step);
-      const shown = messages(seen.outcome);
+      const shown = messages(seen);
       const advice = step.except?.advice ? [] : shown.flatMap((message) => wrongAdvice(fixture, message));
       if (seen.run) last = seen;
       return { seen, wrong: [...wrong, ...advice, ...(await invariants(fixture, step, sent))] };

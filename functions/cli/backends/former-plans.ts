@@ -97,9 +97,11 @@ export async function withFormerPlans(
 /** @param place the scope, as the commands must select it. */
 export function removedPlanWarning(
   plan: string,
-  { resources, renamedTo }: FormerPlan,
+  { resources }: FormerPlan,
   place: Parameters<typeof scopeOfPlan>[0],
+  { listed }: CurrentPlans,
 ): Problem {
+  const heir = listed.length > 1 ? { blank: 'plan' } : (listed[0]?.name ?? defaultPlanName);
   const scope = scopeOfPlan(place, plan);
   return {
     code: 'PLAN_LEFT_BEHIND',
@@ -108,7 +110,7 @@ export function removedPlanWarning(
       {
         verb: 'move-all',
         scope,
-        flags: { to: renamedTo ?? { blank: 'plan' } },
+        flags: { to: heir },
         to: 'hand them to a plan that declares them',
       },
       { verb: 'destroy', scope, to: 'delete them' },

@@ -29,7 +29,7 @@ it('unfreeze reports the resumed runs, or that nothing was frozen', () => {
     }),
   ];
   expect(render({ current: undefined, before: current, resumed })).toBe(
-    'production is no longer frozen.\nRun 5d41402abc4b: 1 line removed. For details, run `lockkeeper run receipt 5d41402abc4b`.\n',
+    'production is no longer frozen.\nRun 5d41402abc4b: Removed the resources of 1 line. For details, run `lockkeeper run receipt 5d41402abc4b`.\n',
   );
   expect(render({ current: undefined, before: undefined })).toBe('production was not frozen. Nothing changed.\n');
 });

@@ -4,6 +4,7 @@ import { spellReport } from '../../../shared/advice/report.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import { hasPurpose, plannedBranch } from '../../../shared/model/run/purpose.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { ReleaseRef } from '../../../shared/model/run/rollback.ts';
@@ -11,6 +12,7 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import { damagedRunAdvice } from '../../../shared/model/run/run-codec.ts';
 import { isVerification } from '../../../shared/model/run/selection.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
+import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
@@ -68,6 +70,8 @@ export interface ListedRun {
   readonly verifies?: true;
   /** The plan for which the run last requested approval. */
   readonly digest?: string;
+  /** The subject, author and pull request of the commit that it releases. */
+  readonly release?: CommitSummary;
 }
 
 export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
@@ -88,7 +92,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   phase: run.phase,
   status: run.phase === 'awaiting' ? run.phase : (run.outcome ?? null),
   startedAt: request.startedAt,
-  ...definedFields({ digest: run.approval.request?.digest }),
+  ...definedFields({ digest: run.approval.request?.digest, release: run.settings.commits?.[run.commit] }),
 });
 
 /** Scans are frequent and repetitive, so only the latest per plan and environment is listed. */
@@ -224,6 +228,7 @@ export function runRows(runs: readonly ListedRun[]): string[] {
     placeText({ plan, environment, scope }, runs),
     commit.slice(0, 7),
     ...(digest === undefined ? [] : [digest.slice(0, 12)]),
+    ...(what.release ? [summaryText(what.release)] : []),
   ]);
   const widths = [0, 1, 2, 3, 4].map((at) =>
     Math.min(40, Math.max(at === 2 ? minKindWidth : 0, ...rows.map((row) => row[at]?.length ?? 0))),

@@ -104,7 +104,7 @@ export async function show(
     text: (screen) =>
       wrapLines(
         [
-          `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
+          `${managedCount(managed.length, ledger)} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
           ...(resources.length > 0 ? ['', ...managedTexts(resources, screen)] : []),
           '',
           ...previewRows(previewState, readerOf(flags)),
@@ -139,6 +139,14 @@ async function readOwnLedger(
       return origin && origin.path !== onlyFile ? [] : [origin?.isOrphan === false ? declared : entry];
     }),
   }));
+}
+
+/** The ledger has one entry for a whole stack. */
+function managedCount(entries: number, ledger: readonly LedgerLine[]): string {
+  const stacks = ledger.flatMap((line) => line.entries).filter(({ stack, use }) => stack && !use).length;
+  const others = count(entries - stacks, 'resource');
+  if (stacks === 0) return others;
+  return stacks === entries ? count(stacks, 'stack') : `${count(stacks, 'stack')} and ${others}`;
 }
 
 function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {

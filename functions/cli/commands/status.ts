@@ -96,7 +96,7 @@ export async function status(
   };
   const removed = environments.flatMap(({ plan: name, environment, former }) => {
     const place = { environment, branch: repository.defaultBranch };
-    return former && !former.renamedTo ? removedPlanWarning(name, former, place) : [];
+    return plans && former && !former.renamedTo ? removedPlanWarning(name, former, place, plans) : [];
   });
   return withWarnings(
     result,

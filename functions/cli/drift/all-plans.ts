@@ -188,7 +188,7 @@ async function removedPlans(input: DriftInput, { cwd, environment, backend }: Pl
         .filter(([, { renamedTo }]) => renamedTo === undefined)
         .map(([plan, former]) => ({
           plan,
-          warning: spellProblem(removedPlanWarning(plan, former, place), readerOf(input)),
+          warning: spellProblem(removedPlanWarning(plan, former, place, current), readerOf(input)),
           isRead: input.installation === undefined && former.path !== undefined && isFile(cwd, former.path),
         }));
     })

@@ -8,7 +8,9 @@ test('a missing resource gets advice to recreate it, because absorb and accept r
     counts: { drifted: 0, missing: 1, unclaimed: 0 },
     records: [{ engine: 'lockkeeper', status: 'missing' }],
   };
-  expect(hintOf(driftFound(document as unknown as ReadDocument))).toContain('lockkeeper drift reconcile');
+  expect(hintOf(driftFound(document as unknown as ReadDocument))).toMatch(
+    /recreating what is missing, run `lockkeeper plan --reconcile`/,
+  );
 });
 
 test.each([

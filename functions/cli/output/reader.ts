@@ -6,6 +6,7 @@ import { topicOfReport, topicOfRun } from '../../../shared/advice/topic.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { stacksOf } from '../../../shared/render/text/values-hint.ts';
 import type { Invocation } from '../model/input.ts';
 
 /** The flags that an advised command must repeat to act on the same state, and the arguments that it can take over. */
@@ -21,7 +22,7 @@ export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'installation' | '
     /** Set in such a job, if the workflow has a form for commands. */
     readonly form?: CiForm | undefined;
     /** Set by a front end that is not the command line. */
-    readonly reader?: Pick<Reader, 'channel' | 'isApprover'> | undefined;
+    readonly reader?: Pick<Reader, 'channel' | 'hasConsole'> | undefined;
   };
 
 /** The report's scope wins over the flags, because the user may be on another branch. A typed `--plan` wins, because it may name a plan that left the policy. */
@@ -43,6 +44,7 @@ export function readerOf(given: HintFlags, report?: RunReport): Reader {
     ...typed,
     line: undefined,
     ...topicOfReport(report),
+    stacks: stacksOf(report),
     ...(isPlanTyped && typedPlan),
     ...planOfRun(given, report),
   };

@@ -59,7 +59,7 @@ export type Routes = ReadonlyMap<string, Handler<unknown>>;
 export function createQueries(source: QuerySource, cache: SummaryCache): Handlers<Queries> {
   const read = <T>(use: (view: View) => Promise<T>): Promise<T> =>
     source.read(({ store, repository }) =>
-      use({ store, repository, flags: { ...source.flags, reader: { channel: 'console' } } }),
+      use({ store, repository, flags: { ...source.flags, reader: { channel: 'console', ...source.flags.reader } } }),
     );
   return {
     session: () => sessionView(source),

@@ -57,7 +57,13 @@ export async function warnOfHolds<R extends Run>(
 ): Promise<R> {
   const [undo, { warnings = [] }] = [purposeIf(run, 'undo'), run.progress];
   if (!undo || holds.length === 0 || warnings.some(({ code }) => code === 'ENV_HELD')) return run;
-  const restore = { verb: 'undo', run: undo.run, flags: { restore: true }, to: 'take back updated values' } as const;
+  const restore = {
+    verb: 'undo',
+    run: undo.run,
+    flags: { restore: true },
+    when: 'If the run updated values',
+    to: 'take them back',
+  } as const;
   const warning = {
     code: 'ENV_HELD',
     message: `This undo holds ${listed(holds.map(({ environment }) => environment))}, so the next release there needs approval.`,

@@ -84,7 +84,8 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
         kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))],
       })
     : { ...destroyed({ ...undone, kept }, line.spec.id, run), ...removalWarnings(undone.warnings) };
-  return { result: { ...result, ...definedFields({ next }) } };
+  const removed = rollingBack ? undefined : undone.destroyed.length || undefined;
+  return { result: { ...result, ...definedFields({ next, removed }) } };
 };
 
 /** A resource that the run both created and updated is removed, not restored. */

@@ -37,7 +37,7 @@ test.each([
     'alias',
     /^helm web\/shop has an entry under an earlier address.*`lockkeeper resource forget app --orphans/,
   ],
-  ['another cluster', 'two', /`lockkeeper resource prune app.*so the prune may keep it/],
+  ['another cluster', 'two', /(?=.*`lockkeeper resource prune app).*so the prune may keep it/],
 ])('a plan, an apply and the list of orphans say what to do after a new address for %s', async (_, host, advice) => {
   const { harness, clusters, apply, command } = openScope({ ...preview, pullRequest: 7 });
   await apply([app]);

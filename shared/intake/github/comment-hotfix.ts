@@ -10,6 +10,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { channelsOf } from '../../policy/policy.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
+import { releaseName } from '../../render/text/commit-text.ts';
 import { inConsole } from '../../render/text/console-page.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -75,8 +76,7 @@ async function nothingWaits(ports: Ports, policy: Policy, { event, repository }:
         : 'Post the comment again after the merge, or name a run that waits before the reason.',
     );
   const names = waiting.map(
-    (run) =>
-      `run ${run.id.slice(0, 12)} (${traitsOf(run).word} in ${run.environment}, commit ${run.commit.slice(0, 7)})`,
+    (run) => `run ${run.id.slice(0, 12)} (${traitsOf(run).word} in ${run.environment}, commit ${releaseName(run)})`,
   );
   return usageError(
     `The newest run of this pull request’s commit is not waiting. A hotfix can cover ${names.join(' or ')}.`,

@@ -11,6 +11,7 @@ import { isRemoval } from '../../model/run/run-kind.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { ruleNames } from '../../render/text/approval-text.ts';
+import { commitName } from '../../render/text/commit-text.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
 import type { StatusPorts } from '../../reporting/status/waits.ts';
 import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.ts';
@@ -38,14 +39,14 @@ export async function withOutlook(
     (one) => one.environment === environment && free.some(({ plan }) => plan === one.plan),
   );
   const coming: Advice[] = [];
-  for (const { plan, next, current } of statuses)
+  for (const { plan, next, current, commits } of statuses)
     for (const one of next.filter(({ kind }) => kind === 'apply')) {
       if (one.label === 'Stopped' && current.state === 'released' && current.commit === one.commit) continue;
-      const subject = `Commit ${one.commit.slice(0, 7)}${policy.plans.length > 1 ? ` of plan ${plan}` : ''}`;
+      const subject = `Commit ${commitName(one.commit, commits)}${policy.plans.length > 1 ? ` of plan ${plan}` : ''}`;
       const newer = one.digest && next.find((other) => other.commit !== one.commit && waitsForChecks(other));
       coming.push(
         newer
-          ? [`${subject} gives way to commit ${newer.commit.slice(0, 7)}.`]
+          ? [`${subject} gives way to commit ${commitName(newer.commit, commits)}.`]
           : await outlookOf(ports, subject, one, foresee),
       );
     }

@@ -54,7 +54,7 @@ export async function findStep(ports: BasePorts, scope: string, line: string): P
   if (done && head?.settled) return { run: head.settled.run, done };
   if (ledger?.entries.some(({ command }) => command))
     throw usageError(`No run is waiting for a confirmation of the command in line ${line}.`, {
-      verb: 'apply',
+      verb: 'plan',
       to: 'see its state',
     });
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);

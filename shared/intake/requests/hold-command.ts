@@ -50,7 +50,9 @@ export function placeName({ plans }: Policy, holds: readonly Pick<Hold, 'plan' |
 /** The answer is stored in one item, and posted as one comment. */
 const maxAnswered = { holds: 200, texts: 30 } as const;
 
-export function answerOf({ holds, texts }: HoldResult, reader: Reader): HoldAnswer {
+export function answerOf({ holds, texts }: HoldResult, given: Reader): HoldAnswer {
+  // Only an approver gets this answer, but everybody reads a comment.
+  const reader = given.channel === 'comment' ? given : { ...given, isApprover: true };
   const more: Advice[] = texts.length > maxAnswered.texts ? [[{ verb: 'status', when: 'For the rest' }]] : [];
   return {
     holds: holds.slice(0, maxAnswered.holds).map(({ hold: { id, plan, environment, commit, state }, by, missing }) => ({

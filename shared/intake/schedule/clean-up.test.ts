@@ -61,7 +61,7 @@ describe('the nightly clean-up', () => {
     await cleanUp(harness);
     expect(liveNames(harness)).toEqual(['y']);
     expect(destroys(harness)).toMatchObject([{ scope: 'pr-7', outcome: 'complete' }]);
-    expect([...harness.code.comments.values()].some((body) => body.includes('1 line removed'))).toBe(true);
+    expect([...harness.code.comments.values()].some((body) => body.includes('Removed 1 resource'))).toBe(true);
     expect(counts(harness)).toMatchObject({ removing: 1, kept: 1 });
     expect(consistencyViolations(harness)).toEqual([]);
   });

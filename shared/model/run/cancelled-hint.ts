@@ -18,10 +18,10 @@ const touched: ReadonlySet<LineStatus> = new Set([
 /** Describes what a cancelled run left behind and what to do next. @param stays changes applied in earlier rounds. */
 export function cancelledAdvice(
   { id, kind }: Pick<Run, 'id' | 'kind'>,
-  results: readonly Pick<LineResult, 'status'>[],
+  results: readonly Pick<LineResult, 'status' | 'manual'>[],
   stays: readonly string[] = [],
 ): Advice {
-  if (stays.length === 0 && !results.some(({ status }) => touched.has(status)))
+  if (stays.length === 0 && !results.some(({ status, manual }) => touched.has(status) && !manual))
     return ['No changes were made.', { verb: 'retry', run: id, to: 'start again' }];
   return isRemoval(kind)
     ? ['Deleted resources were not restored.', { verb: 'retry', run: id, to: 'delete the rest' }]

@@ -117,6 +117,8 @@ export interface LineReport {
   readonly waitingFor?: string;
   /** The line that this line waits for. */
   readonly waitingOn?: string;
+  /** How many resources a removal deleted. A stack counts once. */
+  readonly removed?: number;
   readonly manual?: ManualTodo;
   readonly notes?: Readonly<Record<string, string>>;
   /** Labels of resources written in an earlier round, if the line is unchanged in this round. */

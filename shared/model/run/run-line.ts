@@ -212,6 +212,8 @@ export interface LineResult {
   readonly drift?: readonly DriftItem[];
   readonly waitingFor?: string;
   readonly waitingOn?: string;
+  /** How many resources a removal deleted. A stack counts once. */
+  readonly removed?: number;
   readonly notes?: Readonly<Record<string, string>>;
   /** What to do about `notes` and `kept`. These are shown apart from the line, so each names what it is about. */
   readonly next?: readonly Step[];

@@ -3,7 +3,7 @@
 import { commandOf } from '../../advice/command.ts';
 import { hintOf } from '../../advice/problem.ts';
 import { say } from '../../advice/sentences.ts';
-import { respellStored } from '../../advice/stored.ts';
+import { needsLine, respellStored } from '../../advice/stored.ts';
 import { type Code, codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
@@ -229,9 +229,8 @@ function nextOf({ failed, ...row }: Row, at: CommandTarget): string {
   const hint = hintOf({ ...failed, code: failed.code as Code }, reader);
   // Older rows do not name the line that failed, and spell their commands.
   if (failed.next || failed.hint === undefined) return ` **Next:** ${message(hint)}`;
-  const stored =
-    reader.line === undefined && hint.includes('<line>') ? say(reader, { verb: 'log', when: 'For details' }) : hint;
-  return ` **Next:** ${message(respellStored(stored, reader))}`;
+  const isUsable = reader.line !== undefined || !needsLine(hint);
+  return ` **Next:** ${message(isUsable ? respellStored(hint, reader) : say(reader, { verb: 'log', when: 'For details' }))}`;
 }
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */

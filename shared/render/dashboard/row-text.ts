@@ -60,8 +60,10 @@ export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>):
 }
 
 /** The dashboard's reader. Comments on a merged pull request act on the default branch. */
-export const dashboardReader = ({ branch, installation }: CommandTarget): Reader =>
-  readerAt({ mode: 'installation', installation }, 'dashboard', { branch, takesLineComments: true });
+export const dashboardReader = ({ branch, installation, console }: CommandTarget): Reader => ({
+  ...readerAt({ mode: 'installation', installation }, 'dashboard', { branch, takesLineComments: true }),
+  hasConsole: console !== undefined,
+});
 
 /** The reader of what a row says. */
 export function readerOfRow(
@@ -71,7 +73,17 @@ export function readerOfRow(
   const { plans } = at;
   const amongPlans = plans && plans.length > 1;
   const path = plans && (plans.find(({ name }) => name === plan)?.path ?? plan);
-  return { ...dashboardReader(at), environment, line, plan: path, planName: amongPlans ? plan : undefined, amongPlans };
+  // Only a stack has a row of its own.
+  const stacks = line === undefined ? [] : [line];
+  return {
+    ...dashboardReader(at),
+    environment,
+    line,
+    stacks,
+    plan: path,
+    planName: amongPlans ? plan : undefined,
+    amongPlans,
+  };
 }
 
 /** Notes shown under a row's name, such as a failed run or orphans. */

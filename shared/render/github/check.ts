@@ -10,6 +10,7 @@ import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
 import { asciiJson, code, jsonBlock, message, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/outcome.ts';
+import { managedCount } from '../text/progress-summary.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { listBlock, shorten } from '../text/shorten.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
@@ -53,7 +54,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
   // Approvers need the attribute diff next to the buttons.
   const each = report.status === 'awaiting' || report.kind === 'plan' ? [detailsSection(report)] : [];
   const rest = shorten([...view.filter(({ name }) => inText.has(name)), ...each], MAX_CHECK_TEXT_BYTES);
-  const managed = isReadOnly(report.kind) ? 'Scope' : `${count(report.managed, 'resource')} managed in`;
+  const managed = isReadOnly(report.kind) ? 'Scope' : `${managedCount(report)} managed in`;
   const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${managed} ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
   const left = [...top.left, ...rest.left];
   return {

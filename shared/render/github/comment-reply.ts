@@ -3,6 +3,7 @@
 import { type CommentCommand, noDigest, type Unclear } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Run } from '../../model/run/run.ts';
+import { commitName } from '../text/commit-text.ts';
 import { approvalPage, type ConsolePage, consolePage, type InConsole, linked } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import type { Comment } from './comment.ts';
@@ -10,7 +11,7 @@ import type { Comment } from './comment.ts';
 /** A run, named by its id or by its plan's digest. */
 interface NamedRun {
   readonly id: string;
-  readonly run: Pick<Run, 'plan' | 'environment' | 'commit' | 'branch'>;
+  readonly run: Pick<Run, 'plan' | 'environment' | 'commit' | 'branch'> & Partial<Pick<Run, 'settings'>>;
 }
 
 /** What a command that lacks its argument could name. */
@@ -104,7 +105,7 @@ const runList = (runs: readonly NamedRun[], pageOf: (id: string) => ConsolePage 
   runs
     .map(
       ({ id, run }) =>
-        `- ${linked(code(id.slice(0, 12)), pageOf(id))}: plan ${code(run.plan.name)} in ${code(run.environment)}, commit ${run.commit.slice(0, 7)}`,
+        `- ${linked(code(id.slice(0, 12)), pageOf(id))}: plan ${code(run.plan.name)} in ${code(run.environment)}, commit ${prose(commitName(run.commit, run.settings?.commits))}`,
     )
     .join('\n');
 

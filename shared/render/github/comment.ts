@@ -3,8 +3,8 @@ import { isWithheld } from '../../model/run/preview-state.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { consolePage, linked, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
-import { count } from '../text/labels.ts';
 import { outcomeOf } from '../text/outcome.ts';
+import { managedCount } from '../text/progress-summary.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { shorten } from '../text/shorten.ts';
 import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
@@ -113,6 +113,6 @@ function footer(report: ShownReport): string {
       ? ''
       : ` It took over the lease of run ${code(report.tookOver, 40)}, which had stopped.`;
   const run = `Commit ${code(report.commit.slice(0, 7))} · run ${code(report.run, 40)}`;
-  const managed = isReadOnly(report.kind) ? 'scope' : `${count(report.managed, 'resource')} managed in`;
+  const managed = isReadOnly(report.kind) ? 'scope' : `${managedCount(report)} managed in`;
   return `<sub>${run} · ${managed} ${code(report.scope, 100)}.${took}${pageLink(consolePage(report, report.run), ' ')}</sub>`;
 }

@@ -43,8 +43,8 @@ export function approvedCard(
   );
 }
 
-/** The card for a finished or stopped run, with its errors and each resource's result. */
-export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
+/** The card for a finished or stopped run, with its errors and each resource's result. @param hasWayBack an earlier release exists. */
+export function endedCard(report: ShownReport, card: CardContext, hasWayBack = true): ChatMessage {
   const rows = report.lines.flatMap((line) => resultRows(line, report));
   // One wide stack must not push another line's deletions off the card.
   const ordered = report.lines.some(isWide) ? rows.toSorted((a, b) => Number(b.destroys) - Number(a.destroys)) : rows;
@@ -54,7 +54,7 @@ export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
     outcomeOf(report),
     ordered.map(({ text }) => text),
   );
-  return { ...shown, blocks: [...(shown.blocks ?? []), ...rollbackActions(report, card)] };
+  return { ...shown, blocks: [...(shown.blocks ?? []), ...(hasWayBack ? rollbackActions(report, card) : [])] };
 }
 
 function rollbackActions(report: ShownReport, card: CardContext): ChatBlock[] {

@@ -39,8 +39,8 @@ export interface ChangeRows {
 /** Every important section, what fits of the normal ones, and a line on what is left out. */
 export function viewBlocks(report: ReadReport, changes: ChangeRows, { checkUrl }: CardContext): ChatBlock[] {
   const all = viewOf(report, slack)
-    // The rows of the changes begin with these.
-    .filter(({ name }) => name !== 'deletes' && name !== 'replaces')
+    // A complete list of the changes says the same.
+    .filter(({ name }) => changes.rows.length > maxChanges || (name !== 'deletes' && name !== 'replaces'))
     .toSorted((a, b) => Number(a.name === 'request') - Number(b.name === 'request'))
     .map((section): Rows => ({ section, rows: rowsOf(section, report, changes) }));
   const important = all.filter(({ section }) => section.importance === 'important');

@@ -1,4 +1,3 @@
-import { verdictRows } from './ruling.ts';
 import { commandOf } from '../../advice/command.ts';
 import { offersFor } from '../../advice/offers.ts';
 import { anyReader, type Reader } from '../../advice/reader.ts';
@@ -9,8 +8,9 @@ import { isReadOnly } from '../../model/run/run-kind.ts';
 import { capitalize } from '../../text/quoted.ts';
 import { shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
-import { count, lineStyle, lineType } from '../text/labels.ts';
+import { lineStyle, lineType } from '../text/labels.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { managedCount } from '../text/progress-summary.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { type ReadReport, readIn } from '../text/shown-report.ts';
 import { wrap } from '../text/wrap.ts';
@@ -21,6 +21,7 @@ import { viewOf } from '../view/run-view.ts';
 import { itemText, layOut, type Section, type SectionName, type SectionOf } from '../view/section.ts';
 import { allChangeRows, summaryChangeRows } from './change-rows.ts';
 import { type Painter, painter } from './paint.ts';
+import { verdictRows } from './ruling.ts';
 import { problemRows, problemText, sentenceRows } from './terminal-problem.ts';
 
 export interface TerminalOptions {
@@ -172,8 +173,8 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
 }
 
 /** Plans and scans hold no lease, so they have no reliable resource count. */
-const managedText = ({ kind, managed }: RunReport): string =>
-  isReadOnly(kind) ? 'Run ' : `${count(managed, 'resource')} managed; run `;
+const managedText = (report: RunReport): string =>
+  isReadOnly(report.kind) ? 'Run ' : `${managedCount(report)} managed; run `;
 
 function lineText(
   line: LineReport,

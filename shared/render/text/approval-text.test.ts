@@ -48,7 +48,7 @@ describe('approval wording', () => {
           { line: 'db', resource: 'x', what: 'gone' },
         ],
       },
-      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ: vars, PAYMENT is new; db, y needs a different action; db, x no longer needs a change.',
+      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ: PAYMENT of line vars is new; y of line db needs a different action; x of line db no longer needs a change.',
     ],
     [
       { differs: false, changedValues: [{ address: '["vercel",[],"env:HOST"]', paths: ['value'] }] },

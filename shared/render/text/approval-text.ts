@@ -2,18 +2,18 @@
 
 import { type Reader } from '../../advice/reader.ts';
 import { type Advice, type Step } from '../../errors/advice.ts';
+import type { CiReport } from '../../model/approval/decision.ts';
+import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
+import { type Freeze } from '../../model/approval/freeze.ts';
+import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import {
   type AskedApprovals,
   among,
   candidatesOf,
   lacksApprovers,
   stillNeeded,
-} from '../../model/approval/candidates.ts';
-import type { CiReport } from '../../model/approval/decision.ts';
-import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
-import { type Freeze } from '../../model/approval/freeze.ts';
-import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
-import { modeOf } from '../../model/run/mode.ts';
+} from '../../model/run/possible-approvers.ts';
 import type { PlanStale, ReportedApprovalRequest, ReportedDecision, RunReport } from '../../model/run/report.ts';
 import { capitalize } from '../../text/quoted.ts';
 import { hotfixTexts } from './hotfix-text.ts';
@@ -241,11 +241,11 @@ const differenceLabels: Readonly<Record<PlanDifference['what'], string>> = {
 
 const maxDifferences = 5;
 
-/** For example `: db, branch:main is new; …`. Empty if there are no differences. */
+/** For example `: branch:main of line db is new; …`. Empty if there are no differences. */
 function differencesText(different: readonly PlanDifference[] = [], { label, done }: ResourceLabels): string {
   const parts = different.slice(0, maxDifferences).map(({ line, resource, what }) => {
     const name = label(resource);
-    const subject = name === line ? line : `${line}, ${name}`;
+    const subject = name === line ? line : `${name} of line ${line}`;
     return `${subject} ${what === 'gone' && done.includes(name) ? 'was applied' : differenceLabels[what]}`;
   });
   return parts.length === 0 ? '' : `: ${[...parts, ...(different.length > maxDifferences ? ['…'] : [])].join('; ')}`;

@@ -1,6 +1,8 @@
 /** Names a commit by its subject, pull request and author. Plain text: escape it for display. */
+
 import { definedFields } from '../../json/defined-fields.ts';
 import type { CommitSummaries, CommitSummary } from '../../model/run/commit-summary.ts';
+import { type Run } from '../../model/run/run.ts';
 import type { DescribedCommit } from '../../ports/code-host.ts';
 import { plain } from './escape.ts';
 
@@ -15,6 +17,10 @@ export function commitName(commit: string, known: CommitSummaries | undefined): 
   const [summary, hash] = [known?.[commit], commit.slice(0, 7)];
   return summary ? summaryText(summary, hash) : hash;
 }
+
+/** Names the commit that a run releases. */
+export const releaseName = ({ commit, settings }: Pick<Run, 'commit' | 'settings'>): string =>
+  commitName(commit, settings.commits);
 
 /** The whole message is masked before it is cut, since a secret can span lines. */
 export function summaryOf(commit: DescribedCommit, mask: (text: string) => string): CommitSummary {

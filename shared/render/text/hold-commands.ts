@@ -74,7 +74,7 @@ export function liveAdvice(policy: Policy, { cause, commit, environment, plan }:
     {
       verb: 'rollback',
       scope: { environment, plan: policy.plans.length > 1 ? plan : undefined },
-      when: 'In an incident',
+      when: 'In an incident, if an earlier release was good',
     },
   );
 }

@@ -107,14 +107,24 @@ describe('outcome titles', () => {
       },
       'Apply failed at db (PROVIDER_INVALID), 1 resource kept',
     ],
-    [{ kind: 'destroy', lines: [gone('a'), gone('b')], kept: ['x'] }, '2 lines removed, 1 resource kept'],
+    [
+      {
+        kind: 'destroy',
+        lines: [
+          { ...gone('a'), removed: 2 },
+          { ...gone('b'), removed: 1 },
+        ],
+        kept: ['x'],
+      },
+      'Removed 3 resources, 1 resource kept',
+    ],
     [
       { kind: 'destroy', lines: [gone('a'), lineOf('b', { status: 'destroyed' })], kept: ['x', 'y'] },
-      '1 line removed, 2 resources kept',
+      'Removed the resources of 1 line, 2 resources kept',
     ],
     [{ kind: 'destroy', ...withLines('destroyed'), kept: ['x'] }, 'Nothing removed, 1 resource kept'],
     [{ kind: 'destroy', ...withLines('destroyed') }, 'Nothing to remove'],
-    [{ kind: 'prune', lines: [gone('a')] }, 'Orphans of 1 line removed'],
+    [{ kind: 'prune', lines: [gone('a')] }, 'Pruned the resources of 1 line'],
     [{ kind: 'prune', status: 'partial', ...withLines('waiting') }, 'Prune not finished, 1 waiting'],
     [{ kind: 'prune', status: 'partial', undoes: 'r1', ...withLines('waiting') }, 'Undo not finished, 1 waiting'],
     [{ kind: 'prune', status: 'partial', forgets: true, lines: [gone('a')] }, 'Forget not finished'],

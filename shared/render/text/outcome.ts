@@ -6,11 +6,19 @@ import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { blockingFreeze, windowTitle } from './approval-text.ts';
 import { plain } from './escape.ts';
-import { count, deletedResources, statusStyles } from './labels.ts';
+import { count, statusStyles } from './labels.ts';
 import { leftOutCounts } from './left-out.ts';
 import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from './planned-changes.ts';
 import { withheldTitle } from './preview-state.ts';
-import { appliedSummary, awaited, failureSummary, keptText, tally } from './progress-summary.ts';
+import {
+  appliedSummary,
+  awaited,
+  failureSummary,
+  keptText,
+  managedCount,
+  removedCount,
+  tally,
+} from './progress-summary.ts';
 import { settledPosition } from './promotion.ts';
 import { rolledBackTitle } from './rollback-text.ts';
 import type { ShownReport } from './shown-report.ts';
@@ -270,15 +278,15 @@ function appliedText({ lines }: RunReport): string | undefined {
 }
 
 function destroyOutcome(report: RunReport): Outcome {
-  const left = `${count(report.managed, 'resource')} still managed`;
+  const left = `${managedCount(report)} still managed`;
   if (report.status === 'failed') return { glyph: '❌', title: `Removal failed${cause(report)}, ${left}` };
   if (report.status === 'partial') return { glyph: '⏳', title: `Removal not finished, ${left}` };
-  const removed = report.lines.filter(deletedResources).length;
-  if (removed === 0 && report.warnings.some(({ code }) => code === 'STATE_MISSING'))
+  const removed = removedCount(report);
+  if (!removed && report.warnings.some(({ code }) => code === 'STATE_MISSING'))
     return { glyph: '⏭️', title: 'No state found' };
-  if (removed === 0 && report.kept.length === 0) return { glyph: '🗑️', title: 'Nothing to remove' };
+  if (!removed && report.kept.length === 0) return { glyph: '🗑️', title: 'Nothing to remove' };
   const alone = report.kept.length > 0 ? `, ${keptText(report)}` : '';
-  return { glyph: '🗑️', title: `${removed === 0 ? 'Nothing' : count(removed, 'line')} removed${alone}` };
+  return { glyph: '🗑️', title: `${removed ? `Removed ${removed}` : 'Nothing removed'}${alone}` };
 }
 
 function unfinishedRemoval(report: RunReport): Outcome {
@@ -290,19 +298,20 @@ function undoOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Undo failed${cause(report)}` };
   if (report.status === 'partial') return unfinishedRemoval(report);
   if (report.restores) return restoreOutcome(report);
-  const undone = report.lines.filter(deletedResources).length;
+  const undone = removedCount(report);
   const left = report.notUndone.length;
-  if (undone + left === 0) return { glyph: '🗑️', title: 'Nothing to undo' };
-  const removed = undone === 0 ? 'Nothing removed' : `Undo removed resources in ${count(undone, 'line')}`;
+  if (!undone && left === 0) return { glyph: '🗑️', title: 'Nothing to undo' };
+  const removed = undone ? `Undo removed ${undone}` : 'Nothing removed';
   return { glyph: '🗑️', title: left === 0 ? removed : `${removed}, ${count(left, 'update')} not undone` };
 }
 
-function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
+function restoreOutcome(report: RunReport): Outcome {
+  const { lines, notUndone } = report;
   const restored = lines.filter(({ notes }) => notes?.['restored'] !== undefined).length;
-  const removed = lines.filter(deletedResources).length;
+  const removed = removedCount(report);
   const parts = [
     restored === 0 ? 'Nothing restored' : `Restored values in ${count(restored, 'line')}`,
-    ...(removed > 0 ? [`removed resources in ${count(removed, 'line')}`] : []),
+    ...(removed ? [`removed ${removed}`] : []),
     ...(notUndone.length > 0 ? [`${count(notUndone.length, 'update')} not undone`] : []),
   ];
   return { glyph: '✅', title: parts.join(', ') };
@@ -313,12 +322,12 @@ function pruneOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `${removalOf(report)} failed${cause(report)}` };
   if (report.status === 'partial') return unfinishedRemoval(report);
   if (report.forgets || report.movesTo !== undefined) return handoverOutcome(report);
-  const pruned = report.lines.filter(deletedResources).length;
+  const pruned = removedCount(report);
   if (report.lines.length === 0 && report.drift.length > 0)
     return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
-  if (pruned === 0 && report.kept.length > 0)
+  if (!pruned && report.kept.length > 0)
     return { glyph: '🗑️', title: 'Orphans dropped from the ledger; nothing was deleted' };
-  return { glyph: '🗑️', title: pruned === 0 ? 'No orphans to remove' : `Orphans of ${count(pruned, 'line')} removed` };
+  return { glyph: '🗑️', title: pruned ? `Pruned ${pruned}` : 'No orphans to remove' };
 }
 
 function handoverOutcome(report: RunReport): Outcome {

@@ -25,10 +25,11 @@ function stateTitle(preview: WithheldPreview, { lines }: Pick<RunReport, 'lines'
 }
 
 /** What counts as activity on the pull request. */
+/** A preview that has a state belongs to an open pull request. */
 const activity = (reader: Reader): string =>
   [
     'push a commit',
-    ...offersFor({ verb: 'apply' }, reader)
+    ...offersFor({ verb: 'apply' }, { ...reader, takesLineComments: true })
       .slice(0, 1)
       .map((offer) => phraseOf(offer, reader)),
   ].join(' or ');

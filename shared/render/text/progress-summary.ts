@@ -1,9 +1,33 @@
 /** The part of a run's title that says how far the run got. */
-import type { LineReport, RunReport } from '../../model/run/report.ts';
+
+import { type LineReport, type RunReport } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { plain } from './escape.ts';
-import { count } from './labels.ts';
+import { count, deletedResources } from './labels.ts';
 import { leftOutCounts } from './left-out.ts';
+import { isToolLine } from './values-hint.ts';
+
+/** The ledger has one entry for a whole stack. @param lines those whose entries are counted. */
+function entryCount(entries: number, lines: readonly LineReport[]): string {
+  const stacks = lines.filter(isToolLine).length;
+  if (stacks === 0 || entries === 0) return count(entries, 'resource');
+  return stacks === lines.length
+    ? count(entries, 'stack')
+    : count(entries, 'stack or resource', 'stacks and resources');
+}
+
+export const managedCount = ({ managed, lines }: RunReport): string => entryCount(managed, lines);
+
+/** What a removal deleted. Undefined if nothing. Reports of 0.3.0 and earlier can only count lines. */
+export function removedCount({ lines }: RunReport): string | undefined {
+  const emptied = lines.filter(deletedResources);
+  if (emptied.length === 0) return undefined;
+  if (emptied.some(({ removed }) => removed === undefined)) return `the resources of ${count(emptied.length, 'line')}`;
+  return entryCount(
+    emptied.reduce((sum, { removed = 0 }) => sum + removed, 0),
+    emptied,
+  );
+}
 
 export const keptText = (report: RunReport): string => `${count(report.kept.length, 'resource')} kept`;
 
@@ -36,7 +60,7 @@ export const isHalfReplaced = ({ status, notes }: LineReport): boolean =>
 export function appliedSummary(report: RunReport): string {
   const { stays = [] } = report;
   // An earlier round may have removed resources that this report does not list.
-  if (isRemoval(report.kind) && report.stops !== undefined) return `${count(report.managed, 'resource')} still managed`;
+  if (isRemoval(report.kind) && report.stops !== undefined) return `${managedCount(report)} still managed`;
   if (stays.length > 0) return `${count(stays.length, 'resource')} already applied`;
   const written = report.lines.filter((line) =>
     ['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting'].includes(

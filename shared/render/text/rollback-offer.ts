@@ -21,10 +21,15 @@ export function rollbackOffer(report: RunReport): RollbackOffer | undefined {
   const isHalfDone = (status === 'failed' || status === 'cancelled') && !rollback && leftChanges(report);
   if (status !== 'complete' && !isHalfDone) return undefined;
   const name = plain(`${report.environment}${report.plan.name === 'main' ? '' : ` (plan ${report.plan.name})`}`, 60);
+  // Slack's dialog has room for 300 characters.
+  function release(of: string): string {
+    const subject = report.commits?.[of]?.subject;
+    return subject === undefined ? `commit ${of.slice(0, 7)}` : `“${plain(subject, 50)}” (${of.slice(0, 7)})`;
+  }
   if (rollback) {
-    const text = `${name} returns to commit ${rollback.from.commit.slice(0, 7)}, which this rollback took back, and is held. ${consequence}`;
+    const text = `${name} returns to ${release(rollback.from.commit)}, which this rollback took back, and is held. ${consequence}`;
     return { label: 'Undo rollback', title: 'Undo this rollback?', text };
   }
-  const text = `${name} returns to the last complete release before commit ${commit.slice(0, 7)}, and is held. ${consequence}`;
+  const text = `${name} returns to the last complete release before ${release(commit)}, and is held. ${consequence}`;
   return { label: 'Roll back', title: 'Roll back this release?', text };
 }

@@ -1,9 +1,10 @@
-import type { Channel, Reader } from '../../advice/reader.ts';
+import { type Channel, type Reader, readerAt } from '../../advice/reader.ts';
 import { withStoredAdvice } from '../../advice/report.ts';
 import { topicOfReport } from '../../advice/topic.ts';
 import { type Mode, modeTraits } from '../../model/run/mode.ts';
 import type { Outlook } from '../../model/run/outlook.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { stacksOf } from './values-hint.ts';
 
 /** A report for display. */
 export interface ShownReport extends RunReport {
@@ -31,8 +32,10 @@ export interface ShownReport extends RunReport {
 export type ReadReport = ShownReport & { readonly reader: Reader };
 
 export function readIn(channel: Channel, report: ShownReport): ReadReport {
-  const { mode = 'installation', installation, amongPlans, isOnDashboard } = report;
+  const { mode = 'installation', installation, consoleUrl, amongPlans, isOnDashboard } = report;
   const topic = topicOfReport(report, { amongPlans, isLocal: modeTraits[mode].readsCheckout });
-  const reader = report.reader ?? { ...topic, channel, mode, installation, isOnDashboard };
+  const reader =
+    report.reader ??
+    readerAt({ mode, installation, consoleUrl }, channel, { ...topic, isOnDashboard, stacks: stacksOf(report) });
   return { ...withStoredAdvice(report, reader), reader };
 }

@@ -82,6 +82,7 @@ const line = z.looseObject({
   manual: z.looseObject({ title: text, instructions: text, confirm: text.optional() }).optional(),
   notes: z.record(text, text).optional(),
   earlier: texts.optional(),
+  removed: z.number().optional(),
 });
 
 const drifted = z.looseObject({

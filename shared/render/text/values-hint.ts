@@ -7,6 +7,8 @@ import { isLong } from './group-changes.ts';
 /** Whether a line is a stack, which its own tool plans. */
 export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean => defaultToolOf(adapter) !== undefined;
 
+export const stacksOf = ({ lines }: RunReport): string[] => lines.filter(isToolLine).map(({ id }) => id);
+
 export const isWide = (line: LineReport): boolean => isToolLine(line) && isLong(line.changes);
 
 const maxCommands = 3;

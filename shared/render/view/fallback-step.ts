@@ -22,8 +22,8 @@ const steps: Readonly<Record<RunStatus, Step | undefined>> = {
   'fenced-out': seeStatus,
 };
 
-/** The step that a stopped run offers if none of its problems has one. A run that only reads is repeated by its command. */
-export function fallbackStep({ status, kind, scope, started }: ReadReport): Step | undefined {
-  const step = started || isReadOnly(kind) ? undefined : steps[status];
+/** The step that a stopped run offers if none of its problems has one. A run that only reads, or whose arguments were refused, is repeated by its command. */
+export function fallbackStep({ status, kind, scope, started, problem }: ReadReport): Step | undefined {
+  const step = started || isReadOnly(kind) || problem?.code === 'USAGE' ? undefined : steps[status];
   return step === seeStatus && scope !== mainScope ? { verb: 'list-runs', to: 'see the later runs' } : step;
 }

@@ -1,6 +1,8 @@
 /** A run's view as plain text with code in backticks, for notifications and the console. */
 
-import { hintOf } from '../../advice/problem.ts';
+import { hintSentences } from '../../advice/problem.ts';
+import { type Reader } from '../../advice/reader.ts';
+import { type Sentence, sentencesOf } from '../../advice/sentences.ts';
 import { plain } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';
 import { verdictText } from '../text/ruling-text.ts';
@@ -8,7 +10,7 @@ import { type ReadReport } from '../text/shown-report.ts';
 import { howToDecide } from './decide.ts';
 import type { Rows } from './fit.ts';
 import { viewOf } from './run-view.ts';
-import { itemText, layOut, type Markup, type ProblemItem } from './section.ts';
+import { type Item, layOut, type Markup, type ProblemItem, type Section } from './section.ts';
 
 const maxMessageLength = 2000;
 
@@ -19,17 +21,19 @@ export const plainText: Markup = {
   time: formatUtc,
 };
 
-/** One row for each item. The lines have none, because their changes need a layout. */
-export const plainRows = (report: ReadReport): Rows[] =>
+/** An item as its own text, and then the sentences of its advice. */
+export type Parts = readonly string[];
+
+/** The lines have no items, because their changes need a layout. */
+export const plainItems = (report: ReadReport): { readonly section: Section; readonly items: readonly Parts[] }[] =>
   viewOf(report, plainText).map((section) => ({
     section,
-    rows: layOut<readonly string[]>(section, {
-      list: ({ items }) => items.map((item) => itemText(item, report.reader, plainText)),
-      manual: ({ items }) =>
-        items.map((item) => itemText({ ...item, text: sentence(item.text) }, report.reader, plainText)),
-      problems: ({ items }) => items.map(problemRow),
-      ruling: ({ items }) => items.map((row) => plain(verdictText(row))),
-      previews: ({ items }) => items.map(({ url }) => `Preview: ${plain(url)}`),
+    items: layOut<readonly Parts[]>(section, {
+      list: ({ items }) => items.map((item) => itemParts(item, report.reader)),
+      manual: ({ items }) => items.map((item) => itemParts({ ...item, text: sentence(item.text) }, report.reader)),
+      problems: ({ items }) => items.map(problemParts),
+      ruling: ({ items }) => items.map((row) => [plain(verdictText(row))]),
+      previews: ({ items }) => items.map(({ url }) => [`Preview: ${plain(url)}`]),
       request: ({ items, decisions }) =>
         [
           items
@@ -37,12 +41,26 @@ export const plainRows = (report: ReadReport): Rows[] =>
             .map(({ name, text }) => `${name}: ${text}.`)
             .join(' '),
           howToDecide(decisions, report.reader),
-        ].filter(Boolean),
+        ].flatMap((text) => (text === '' ? [] : [[text]])),
       lines: () => [],
     }),
   }));
 
-const problemRow = ({ problem, of, reader }: ProblemItem): string =>
-  plainText.message(
-    `${of ? `${of.line}: ` : ''}${problem ? `${sentence(problem.message)} ${hintOf(problem, reader)}` : of?.status}`,
-  );
+/** One row for each item. */
+export const plainRows = (report: ReadReport): Rows[] =>
+  plainItems(report).map(({ section, items }) => ({
+    section,
+    rows: items.map((parts) => parts.filter(Boolean).join(' ')),
+  }));
+
+const textsOf = (sentences: readonly Sentence[]): string[] => sentences.map(({ text }) => plainText.message(text));
+
+const itemParts = ({ text, advice = [], line }: Item, reader: Reader): Parts => [
+  text,
+  ...textsOf(sentencesOf(advice, { ...reader, line })),
+];
+
+const problemParts = ({ problem, of, reader }: ProblemItem): Parts => [
+  plainText.message(`${of ? `${of.line}: ` : ''}${problem ? sentence(problem.message) : of?.status}`),
+  ...textsOf(problem ? hintSentences(problem, reader) : []),
+];

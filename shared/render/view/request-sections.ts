@@ -2,8 +2,8 @@
 
 import type { Reader } from '../../advice/reader.ts';
 import { type Advice, adviceFrom, type Step } from '../../errors/advice.ts';
-import { candidatesOf } from '../../model/approval/candidates.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { candidatesOf } from '../../model/run/possible-approvers.ts';
 import type { ReportedApprovalRequest } from '../../model/run/report.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
 import {
@@ -177,7 +177,8 @@ function decisionSection(report: ReadReport, request: ReportedApprovalRequest, m
   const { name, prose, time } = markup;
   const { digest, expiresAt, channels: through, approvedBy = [] } = request;
   const blocked = blockingFreeze(report);
-  const isDecided = blocked !== undefined || needsNobody(report);
+  const isRejected = report.review && 'rejectedBy' in report.review && Boolean(report.review.rejectedBy?.length);
+  const isDecided = blocked !== undefined || needsNobody(report) || isRejected;
   const approved = approvalsText(request) ?? (blocked && `by ${approvedBy.join(', ')}`);
   const facts: (Fact | false | undefined)[] = [
     !isDecided && { name: 'Approvers', text: prose(whoDecides(request, report.reader)) },

@@ -7,6 +7,7 @@ import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { kindOf, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
+import { runAddress } from '../../model/run/run-scope.ts';
 import type { Chat, ChatMessage, ChatMessageRef } from '../../ports/chat.ts';
 import { all, lacks, present } from '../../ports/condition.ts';
 import { openCard } from '../../render/slack/card.ts';
@@ -14,7 +15,9 @@ import { approvedCard, duplicateCard, endedCard } from '../../render/slack/close
 import { linkedMessage } from '../../render/slack/console-links.ts';
 import type { CardContext } from '../../render/slack/frame.ts';
 import { consolePage, inConsole } from '../../render/text/console-page.ts';
+import { rollbackOffer } from '../../render/text/rollback-offer.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import { isFirstRelease } from '../../store/receipts/releases.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import {
   blockIdOf,
@@ -81,12 +84,19 @@ export async function repairApprovedCard(ports: Ports, run: Run): Promise<void> 
 
 const approverNames = (decisions: readonly Decision[]): string[] => decisions.map(({ person }) => person.name);
 
+const hasWayBack = async ({ objects }: Ports, run: Run, report: RunReport): Promise<boolean> =>
+  rollbackOffer(report) !== undefined && !(await isFirstRelease(objects, runAddress(run), run.id));
+
 /** Shows the round's result on the card. A failed release that has no card gets one. Returns false if it must be repeated. */
 export async function showResultOnCard(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const { chat } = ports;
   if (!chat || report.status === 'awaiting' || !mayHaveCard(run, report)) return true;
   const render = async (facts: CardContext) =>
-    endedCard(withInstallationName(ports, run, await withChainState(ports, run, report)), facts);
+    endedCard(
+      withInstallationName(ports, run, await withChainState(ports, run, report)),
+      facts,
+      await hasWayBack(ports, run, report),
+    );
   const known = await readPosted(ports, run, cardPurpose);
   if (!hasFailed(report) || known?.ts !== undefined || !(known || isRelease(ports, run)))
     return change(ports, run, render);

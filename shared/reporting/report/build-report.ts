@@ -47,7 +47,7 @@ export function mergedResult(line: RunLine): LineResult {
 
 function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
   const { spec } = line;
-  const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(
+  const { status, changes, outputs, problem, waitingFor, waitingOn, removed, manual, notes } = withRestoreRedeploy(
     line,
     withRedeployResult(line, mergedResult(line), redeploys),
     redeploys,
@@ -62,7 +62,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
     ...(spec.override && { provider: spec.override }),
     ...(inputs ? { inputs } : {}),
     ...(problem ? { problem } : {}),
-    ...definedFields({ waitingFor, waitingOn }),
+    ...definedFields({ waitingFor, waitingOn, removed }),
     ...(manual ? { manual: withoutFingerprint(manual) } : {}),
     ...(notes && Object.keys(notes).length > 0 ? { notes } : {}),
     ...(before ? { earlier: before } : {}),

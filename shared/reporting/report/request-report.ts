@@ -1,5 +1,5 @@
-import { among } from '../../model/approval/candidates.ts';
 import { reportedFindings } from '../../model/approval/gate-findings.ts';
+import { among } from '../../model/run/possible-approvers.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import { reportJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';

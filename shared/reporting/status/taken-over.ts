@@ -3,6 +3,7 @@ import { isHeldBack } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Table } from '../../ports/table.ts';
+import { releaseName } from '../../render/text/commit-text.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { isWholeRelease } from './current-release.ts';
 
@@ -21,4 +22,4 @@ export async function findTakeover(table: Table, run: Run): Promise<Run | undefi
 }
 
 export const takeoverText = (other: Run): string =>
-  `Run ${other.id.slice(0, 12)} ${hasEnded(other) ? 'has released' : 'is releasing'} commit ${other.commit.slice(0, 7)} to ${other.environment}, in place of this run.`;
+  `Run ${other.id.slice(0, 12)} ${hasEnded(other) ? 'has released' : 'is releasing'} commit ${releaseName(other)} to ${other.environment}, in place of this run.`;

@@ -5,12 +5,12 @@ import type { Problem } from '../../errors/error.ts';
 import { hasCode } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
-import { stillNeeded } from '../../model/approval/candidates.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
 import type { Wait, WaitReason } from '../../model/run/environment-status.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { stillNeeded } from '../../model/run/possible-approvers.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
@@ -98,12 +98,10 @@ export async function whyEnded(ports: StatusPorts, run: Run): Promise<Wait> {
   const report = await findReport(ports, run);
   const problem = run.progress.problem ?? (report && failedLines(report)[0]?.problem);
   const rejections = (report?.decisions ?? []).filter(({ verdict }) => verdict === 'reject');
-  const details = [
-    ...rejections.map(({ person, reason }) => `${person} rejected it${reason ? `: ${reason}` : ''}`),
-    ...(problem ? [pastText(problem)] : []),
-  ];
+  const by = rejections.map(({ person, reason }) => `by ${person}${reason ? `: ${reason}` : ''}`);
   const title = report ? endingOf(report) : `The run ended as ${run.outcome}`;
-  const text = [title, ...details].map(sentence).join(' ');
+  const head = run.outcome === 'rejected' && by.length > 0 ? `${title} ${by.join(', and ')}` : title;
+  const text = [head, ...(problem ? [pastText(problem)] : [])].map(sentence).join(' ');
   const isFrozen = problem?.code === 'FROZEN';
   if (!isFrozen && run.outcome !== 'expired' && run.outcome !== 'cancelled') return { reason: stopReason(run), text };
   const retry: Step = { verb: 'retry', run: run.id, when: isFrozen ? 'After that' : undefined, to: 'plan it again' };

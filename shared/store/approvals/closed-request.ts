@@ -93,6 +93,7 @@ export const cancelStep = (run: string): Step => ({ verb: 'cancel', run, to: 'st
 export const undoStep = (run: string): Step => ({
   verb: 'undo',
   run,
-  to: 'remove what it created',
+  when: 'If it created resources',
+  to: 'remove them',
   note: 'With `--restore`, that also takes back its updates.',
 });

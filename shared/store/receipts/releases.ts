@@ -85,3 +85,10 @@ export async function lineCommitsAfter(
   }
   return commits;
 }
+
+/** Whether no complete release came before the run's, so that a rollback has nowhere to go. */
+export async function isFirstRelease(objects: Objects, at: ScopeAddress, run: string): Promise<boolean> {
+  for await (const { receipt, isComplete } of releasesOf(objects, at))
+    if (isComplete && receipt.run !== run) return false;
+  return true;
+}

@@ -156,7 +156,7 @@ function noOrphans(
   const advice = advised(
     'A resource becomes an orphan once it has left the plan file and an apply has completed.',
     { verb: 'apply', first: 'remove it from the plan file' },
-    { ...again, when: 'After that' },
+    { ...again, when: 'Once that has run' },
   );
   return { code: 'USAGE', message, ...advice };
 }

@@ -160,7 +160,7 @@ describe('a prune', () => {
     for (const [name, body] of comments) expect(harness.code.comments.get(name)).toBe(body);
     expect(harness.code.checks).toEqual(checks);
     expect([...harness.code.comments].find(([name]) => name.includes('lockkeeper pruned'))?.[1]).toContain(
-      'Orphans of 3 lines removed',
+      'Pruned 3 resources',
     );
   });
 });

@@ -83,7 +83,12 @@ const rules = [
       'const command = `lockkeeper run retry ${id}`;',
       '`/lockkeeper hold why`',
     ],
-    except: [],
+    except: [
+      // A generated job's script, a reference page, and the help on comments.
+      'functions/cli/init/ci/gitlab.ts',
+      'infra/reference/plan-format-page.ts',
+      'shared/render/github/comment-reply.ts',
+    ],
   },
   {
     rule: 'no code edits a finished message',
@@ -98,9 +103,9 @@ const rules = [
     ],
     except: [
       // These read the text of a commit, a library or a tool.
-      'functions/cli/checkout/commit-summaries.ts',
       'functions/tool-job/terraform/events.ts',
       'shared/platform/github/commits.ts',
+      'shared/render/text/commit-text.ts',
       'shared/reporting/publish/post-notification.ts',
     ],
   },

@@ -8,7 +8,7 @@ steps:
       status: failed
       lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: ["`lockkeeper resource adopt env --pr", keep] } }
       writes: 0
-      comment: [lockkeeper resource adopt env]
+      comment: [/lockkeeper adopt env]
   - command: adopt env
     expect:
       exit: 0

@@ -2,24 +2,48 @@
 
 import { parseComment } from '../../../events/comment-commands.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
+import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
+import { isReadOnly } from '../../../shared/model/run/run-kind.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { hintFlagsOf, planPath, type ScenarioFixture } from '../fixture.ts';
+import { findControl } from './controls.ts';
+import { submitForm } from './job-form.ts';
 import type { Message } from './messages.ts';
 import { invocationOf, type Suggestion } from './suggestions.ts';
 
 /** The branch that the reader of a message has checked out. */
 export const elsewhere = 'some-other-branch';
 
-export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[] =>
-  message.suggestions.flatMap((suggestion) => {
-    const why = suggestion.command.startsWith('/')
-      ? wrongComment(message, suggestion)
-      : wrongCommand(fixture, message, suggestion);
+export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[] => [
+  ...(leadsNowhere(fixture, message)
+    ? [`advice (${message.channel}): a stopped run offers no step: ${message.text}`]
+    : []),
+  ...(/`\/?lockkeeper [^`\n]*…$/m.test(message.text)
+    ? [`advice (${message.channel}): a command was cut: ${message.text}`]
+    : []),
+  ...message.suggestions.flatMap((suggestion) => {
+    const why = whyWrong(fixture, message, suggestion);
     return why === undefined
       ? []
       : [`advice (${message.channel}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
-  });
+  }),
+];
+
+/** A run that only reads is repeated by its command. JSON has codes, and a request's keys, in place of steps. */
+function leadsNowhere({ house }: ScenarioFixture, { channel, run, text, suggestions }: Message): boolean {
+  if (!run || suggestions.length > 0 || channel === 'JSON' || isReadOnly(run.kind) || !isPausedOrDone(run))
+    return false;
+  const { status = 'complete', problem } = house.report(run.id) ?? {};
+  if (problem?.code === 'USAGE') return false;
+  return status !== 'complete' && status !== 'skipped' && !text.includes('Nobody can approve');
+}
+
+function whyWrong(fixture: ScenarioFixture, message: Message, suggestion: Suggestion): string | undefined {
+  const { command, control, conditional } = suggestion;
+  if (control) return conditional || findControl(fixture, control, message.run) ? undefined : 'does not exist';
+  return command.startsWith('/') ? wrongComment(message, suggestion) : wrongCommand(fixture, message, suggestion);
+}
 
 function wrongComment(message: Message, { command, sentence }: Suggestion): string | undefined {
   const pull = pullNamedIn(sentence) ?? message.pull;
@@ -33,17 +57,19 @@ function wrongComment(message: Message, { command, sentence }: Suggestion): stri
 
 /** A channel without comments says where to post one. */
 function pullNamedIn(sentence: string): { open: boolean; merged: boolean } | undefined {
-  if (/on (a merged|any) pull request/.test(sentence)) return { open: false, merged: true };
+  if (/on (a merged|any|the) pull request/.test(sentence)) return { open: false, merged: true };
   return /on pull request \d/.test(sentence) ? { open: true, merged: false } : undefined;
 }
 
-function wrongCommand(fixture: ScenarioFixture, message: Message, { command, argv }: Suggestion): string | undefined {
+function wrongCommand(fixture: ScenarioFixture, message: Message, suggestion: Suggestion): string | undefined {
+  const { command, argv, form } = suggestion;
   if (command.includes('…')) return 'was shortened';
   const placeholder = argv.find((word) => isKnown(word, message));
   if (placeholder) return `leaves ${placeholder} to the reader`;
   try {
     const invocation = invocationOf({ argv: argv.map((word) => (word === '<command>' ? 'plan' : word)) });
     if (!invocation) return undefined;
+    if (form !== undefined && message.run) submitForm(fixture, suggestion, message.run);
     return wrongState(fixture, invocation) ?? wrongRun(fixture, invocation) ?? wrongScope(message, invocation);
   } catch (error) {
     return `is refused: ${problemOf(error).message}`;

@@ -18,7 +18,7 @@ steps:
     plan: [*main, *extra]
   - push: true
     plan: [*main]
-    expect: { check: { says: "Run `lockkeeper resource prune extra --pr 1 --installation lockkeeper`" } }
+    expect: { check: { says: "run `lockkeeper resource prune extra --pr 1 --installation lockkeeper`" } }
   - command: prune extra
     chaos: [*refused]
     expect: { lines: { extra: { code: DESTROY_FAILED } } }

@@ -1,18 +1,37 @@
 /** Collects what each step newly shows to users, on every channel. */
 
 import type { Invocation } from '../../../functions/cli/model/input.ts';
+import { type CommandResult } from '../../../functions/cli/model/result.ts';
 import { buildEnvelope, failureEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { errorText } from '../../../functions/cli/output/problem-text.ts';
 import { readerOf } from '../../../functions/cli/output/reader.ts';
+import { runResult } from '../../../functions/cli/output/run-result.ts';
+import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
 import { spellProblem } from '../../../shared/advice/problem.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { runNotice } from '../../../shared/render/notice.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
+import { readIn } from '../../../shared/render/text/shown-report.ts';
+import { plainRows } from '../../../shared/render/view/plain-view.ts';
 import { hintFlagsOf, type Outcome, type ScenarioFixture } from '../fixture.ts';
+import type { Observed } from '../observed.ts';
+import { slackButtons } from './controls.ts';
+import { couldRunInJob, inJob } from './job-form.ts';
 import { asRead, type Suggestion, suggestionsIn } from './suggestions.ts';
 
 export interface Message {
-  readonly channel: 'terminal' | 'JSON' | 'comment' | 'check' | 'Slack' | 'dashboard';
+  readonly channel:
+    | 'terminal'
+    | 'JSON'
+    | 'job'
+    | 'comment'
+    | 'check'
+    | 'Slack'
+    | 'dashboard'
+    | 'console'
+    | 'notification';
   readonly text: string;
   readonly suggestions: readonly Suggestion[];
   /** The run that it reports. */
@@ -25,16 +44,50 @@ export interface Message {
 
 type Shown = Omit<Message, 'suggestions'>;
 
-/** Returns a function that lists the messages with suggestions that appeared or changed since its last call. */
-export function watchMessages(fixture: ScenarioFixture): (outcome: Outcome) => Message[] {
+/** Returns a function that lists the messages that appeared or changed since its last call. */
+export function watchMessages(fixture: ScenarioFixture): (seen: Observed) => Message[] {
   const known = new Map<string, string>();
-  const isNew = (key: string, text: string): boolean =>
-    known.get(key) !== text && known.set(key, text) && text.includes('lockkeeper ');
-  return (outcome) =>
-    [...printed(fixture, outcome), ...published(fixture, isNew)]
-      .map((shown) => ({ ...shown, suggestions: suggestionsIn(shown.text) }))
-      .filter(({ suggestions }) => suggestions.length > 0);
+  const isNew = (key: string, text: string): boolean => known.get(key) !== text && Boolean(known.set(key, text));
+  return (seen) =>
+    [...printed(fixture, seen.outcome), ...published(fixture, isNew), ...rendered(fixture, seen)].map((shown) => ({
+      ...shown,
+      suggestions: suggestionsIn(shown.text),
+    }));
 }
+
+/** The step's run in the channels that a scenario does not have. */
+function rendered(fixture: ScenarioFixture, { run, report }: Observed): Shown[] {
+  if (!run || !report || !isPausedOrDone(run)) return [];
+  if (fixture.scenario.host === 'machine') {
+    if (!couldRunInJob(run)) return [];
+    const result = runResult(report, { ...hintFlagsOf(fixture), local: false, ...inJob });
+    return [{ channel: 'job', text: textOfAnswer(result), run }];
+  }
+  const amongPlans = run.settings.amongPlans || undefined;
+  const shown = {
+    ...report,
+    ...definedFields({ amongPlans }),
+    installation: 'lockkeeper',
+    consoleUrl: 'https://console.test/',
+  };
+  const pull = fixture.house.sim
+    .stateOf('github')
+    .repositories[0]?.pulls.find(({ number }) => number === run.pullRequest);
+  const page = plainRows(readIn('console', shown)).flatMap(({ rows }) => rows);
+  return [
+    { channel: 'console', text: page.join('\n'), run, pull },
+    { channel: 'notification', text: runNotice(shown, undefined).rows.join('\n'), run, pull },
+  ];
+}
+
+function textOfAnswer(answer: CommandResult): string {
+  const { error, notes = [] } = answer.diagnostics?.(screen) ?? {};
+  return [answer.text(screen), error ? errorText(error, screen) : '', ...notes].join('\n').replaceAll(/^ *│.*$/gm, '');
+}
+
+/** A message's own buttons, in the words that would name them. */
+const pressing = (labels: readonly string[], place: string): string =>
+  labels.map((label) => `\nPress ${label} ${place}.`).join('');
 
 const screen = { paint: painter(false), colour: false, width: 100 };
 
@@ -45,15 +98,11 @@ function printed(fixture: ScenarioFixture, { answer, problem }: Outcome): Shown[
   const both = (text: string, json: unknown): Shown[] => {
     const about = { typed, run: fixture.house.runs().find((run) => run.id === id) };
     return [
-      { channel: 'terminal', text: text.replaceAll(/^ *│.*$/gm, ''), ...about },
+      { channel: 'terminal', text, ...about },
       { channel: 'JSON', text: stringsIn(json).join('\n'), ...about },
     ];
   };
-  if (answer) {
-    const { error, notes = [] } = answer.diagnostics?.(screen) ?? {};
-    const text = [answer.text(screen), error ? errorText(error, screen) : '', ...notes].join('\n');
-    return both(text, buildEnvelope(flags.command ?? '', answer, readerOf(flags)));
-  }
+  if (answer) return both(textOfAnswer(answer), buildEnvelope(flags.command ?? '', answer, readerOf(flags)));
   const failure = problem && spellProblem(problem, readerOf(flags));
   return failure ? both(errorText(failure, screen), failureEnvelope(null, failure)) : [];
 }
@@ -88,11 +137,14 @@ function published({ house }: ScenarioFixture, isNew: (key: string, text: string
     for (const { id, issue, body } of comments.filter(({ author }) => author.endsWith('[bot]')))
       for (const [at, section] of body.split(/^(?=<!-- lockkeeper)/m).entries())
         add('comment', `${repository} ${id} ${at}`, section, () => pull(issue));
-    for (const { id, sha, summary, text } of checks)
+    for (const { id, sha, summary, text, actions = [] } of checks)
       add(
         'check',
         `${repository} ${id}`,
-        `${summary}\n${text}`,
+        `${summary}\n${text}${pressing(
+          actions.map(({ label }) => label),
+          'on the check',
+        )}`,
         (run) =>
           pull(run?.pullRequest ?? run?.approval.review?.pullRequest) ??
           pulls.find((one) => one.mergedAs?.commit === sha),
@@ -100,7 +152,8 @@ function published({ house }: ScenarioFixture, isNew: (key: string, text: string
     for (const { id, author, body } of issues)
       if (author.endsWith('[bot]')) add('dashboard', `${repository} ${id}`, body);
   }
-  for (const { ts, blocks } of slack.channels.flatMap(({ messages }) => messages)) add('Slack', ts, textOf(blocks));
+  for (const { ts, blocks } of slack.channels.flatMap(({ messages }) => messages))
+    add('Slack', ts, `${textOf(blocks)}${pressing(slackButtons(blocks), 'in Slack')}`);
   for (const [at, { text }] of slack.whispers.entries()) add('Slack', `whisper ${at}`, text);
   return found;
 }

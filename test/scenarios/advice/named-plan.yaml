@@ -30,7 +30,7 @@ steps:
         changes: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: two } }]
     expect:
       check:
-        says: "After the apply, run `lockkeeper resource prune db --env production --branch main --plan infra/plan.yaml --installation lockkeeper`"
+        says: "run `lockkeeper resource prune db --env production --branch main --plan infra/plan.yaml --installation lockkeeper`"
   - click: Approve
     as: robin
     expect:

@@ -9,7 +9,7 @@ steps:
     expect: { status: expired, comment: ["To request approval again", "`/lockkeeper retry "] }
   - comment: /lockkeeper approve $digest
     as: robin
-    expect: { runs: [], comment: ["or the comment `/lockkeeper retry "] }
+    expect: { runs: [], comment: ["comment `/lockkeeper retry "] }
   - comment: /lockkeeper retry $run
     as: stranger
     expect: { runs: [] }

@@ -15,7 +15,7 @@ steps:
         exit: 2,
         status: awaiting,
         check: { says: ["Already applied under an earlier approval"] },
-        says: "Applied  Clerk redirect",
+        says: "earlier approval:\n  - Clerk redirect",
         lines: { two: adopt },
         stops: [{ step: two, cause: drift }],
         vercel: { APP_MODE@production: theirs },

@@ -14,4 +14,4 @@ steps:
       - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: modern } }
   - command: apply --env production
     expect:
-      { exit: 2, code: ENV_NOT_APPROVED, says: [Changed since the previous plan, '"classic", now "modern"'], writes: 0 }
+      { exit: 2, code: ENV_NOT_APPROVED, says: [Changed since plan, '"classic", now "modern"'], writes: 0 }

@@ -16,5 +16,5 @@ steps:
     as: alex
     files: { README.md: by alex }
     expect: { status: awaiting, card: [not released yet, plan change, started the release counts as an author] }
-  - { click: Approve, as: kim, expect: { writes: 0, card: "*1 of 2*" } }
+  - { click: Approve, as: kim, expect: { writes: 0, card: "*Approved:* 1 of 2" } }
   - { click: Approve, as: robin, expect: { status: complete, vercel: { MODE@production: one } } }

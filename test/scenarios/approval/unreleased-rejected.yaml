@@ -31,7 +31,7 @@ steps:
         says: [2 commits since the last release, "Rejected before:", robin rejected the release of, (kim; plan change)]
   - click: Approve
     as: kim
-    expect: { writes: 0, vercel: { MODE@production: one }, card: "*1 of 2* approved (kim)" }
+    expect: { writes: 0, vercel: { MODE@production: one }, card: "*Approved:* 1 of 2 (kim)" }
   - click: Approve
     as: alex
     expect: { status: complete, vercel: { MODE@production: risky } }

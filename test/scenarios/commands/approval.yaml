@@ -54,9 +54,9 @@ steps:
   - command: approve $digest
     as: robin
     expect: { status: partial, ran: [] }
-  - command: confirm migrate --env production
+  - command: confirm migrate --env production --branch main
     as: robin
     expect: { status: complete, ran: [] }
-  - command: confirm migrate --env production
+  - command: confirm migrate --env production --branch main
     as: robin
     expect: { code: USAGE, says: No run is waiting }

@@ -24,7 +24,7 @@ steps:
     as: alex
     expect: { status: awaiting }
   - schedule: 43260
-    expect: { dashboardReplies: [EXPIRED, Select the dashboard checkbox again, "!INTERNAL"], writes: 0 }
+    expect: { dashboardReplies: [EXPIRED, select the dashboard checkbox again, "!INTERNAL"], writes: 0 }
   - checkbox: repair
     as: alex
     expect: { status: awaiting }

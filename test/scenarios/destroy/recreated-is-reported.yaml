@@ -9,7 +9,7 @@ steps:
       kept: ["~recreated outside"]
       comment:
         - "Nothing removed, 1 resource kept"
-        - "**Kept**"
+        - "**Kept, but no longer managed here**"
         - "recreated outside"
         - "| forgotten |"
         - "!existed before"

@@ -29,7 +29,7 @@ steps:
       status: awaiting
       questions: 2
       stops: [{ step: guard, cause: drift }]
-      card: [A newer scan found, Nothing was applied, Overwrites 1 change, "!by hand"]
+      card: [A newer scan found, Stopped because the approved plan was out of date, Overwrites 1 change, "!by hand"]
       check: { says: [A newer scan found, Overwrites 1 change] }
   - stack: { live: { a: by another hand } }
   - schedule: 60

@@ -19,7 +19,7 @@ steps:
             - '`lockkeeper drift accept env --until 7d --reason "why" --pr'
             - "edit the line"
       drift: [{ kind: changed, line: env }]
-      comment: [DRIFT_CHANGED, lockkeeper drift reconcile env, lockkeeper drift accept env]
+      comment: [DRIFT_CHANGED, /lockkeeper reconcile env, /lockkeeper accept env]
       check: { conclusion: failure, says: [lockkeeper drift reconcile env] }
       vercel: { MODE@preview/feat: by-hand }
       writes: 0

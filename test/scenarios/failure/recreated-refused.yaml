@@ -13,7 +13,7 @@ steps:
       neon: []
       managed: 0
       lines:
-        { db: { status: failed, notes: { deleted: "~feat (not recreated); run `lockkeeper apply` to create it" } } }
+        { db: { status: failed, notes: { deleted: "~feat (not recreated)" } } }
       says: [deleted but not recreated, "deleted: "]
       comment: [deleted but not recreated]
   - command: apply

@@ -15,6 +15,7 @@ steps:
     expect: { exit: 0, says: [cannot be destroyed without its source, cannot be undone, --forget] }
   - command: retire acme/storefront --yes
     chaos: *deleted
+    except: { advice: The repository is gone only during this step }
     expect:
       { code: SOURCE_UNUSABLE, says: [3 resources left, --forget, "!lockkeeper run confirm"], neon: [feat], clerk: [] }
   - command: retire acme/storefront --forget --yes

@@ -1,4 +1,4 @@
-name: Where no channel has commands, a hold says to approve the next release
+name: Where no channel has commands, a hold says to Approving the next release
 rules: [P7]
 policy:
   version: 1
@@ -10,4 +10,4 @@ steps:
   - main: true
   - { press: reject, as: robin }
   - command: status --env production
-    expect: { says: [approve the next release, "!lockkeeper env unhold"] }
+    expect: { says: [Approving the next release, "!lockkeeper env unhold"] }

@@ -23,7 +23,7 @@ steps:
         db: { status: waiting, waitingOn: invite }
       neon: [feat]
       clerk: []
-      comment: ["**Manual undo**", "Remove the bot."]
+      comment: ["**Manual undo for line `invite`", "Remove the bot."]
       check: { conclusion: action_required }
   - comment: /lockkeeper confirm invite
     expect: { kind: destroy, status: complete, lines: { invite: destroyed, db: destroyed }, neon: [] }

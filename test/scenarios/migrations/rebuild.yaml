@@ -48,5 +48,6 @@ steps:
   - { push: true, files: { sql/11_d.sql: broken }, expect: { status: failed } }
   - { push: true, files: { sql/11_d.sql: d }, unheard: true }
   - command: apply --pr 1 --only migrate
-    expect: { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: without --only } } }
+    except: { advice: The push was not heard so its commit has no run that a comment could retry }
+    expect: { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: To apply every line } } }
   - { command: apply --pr 1 --only seed, expect: { status: complete, ran: ["~migrate", ./seed] } }

@@ -88,6 +88,7 @@ import { listedPlan, storedPlans } from '../../../shared/intake/requests/stored-
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
+import { checkWaitOf } from '../../../shared/model/run/check-wait.ts';
 import { purposeOfCommand } from '../../../shared/model/run/command-purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
@@ -329,7 +330,8 @@ async function start(
   step: Step,
   lineCommand?: LineCommandRequest,
 ): Promise<CommandResult> {
-  const { command: intent, reconcile, plan: path } = invocation;
+  const { command: intent, reconcile, plan } = invocation;
+  const path = listedPlans(fixture).find(({ name }) => name === plan)?.path ?? plan;
   const where = resolveTarget(fixture, invocation);
   const commandOptions = {
     ...ledgerOptions(invocation),
@@ -513,6 +515,7 @@ const ledgerName = (fixture: ScenarioFixture, invocation: Invocation): Promise<s
 
 async function readRunResult(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<CommandResult> {
   const run = await fixture.house.run(id);
+  if (checkWaitOf(run)) return pendingResult;
   if (!isPausedOrDone(run)) throw new Error(`run ${id} has not paused or ended: it is ${run.phase}`);
   const report = await loadRunReport(storeOf(fixture), run);
   return about === 'cancel'
@@ -563,7 +566,8 @@ async function runDecision(
 
 /** Confirms a manual step. An installation authorizes the caller; a local run trusts the local user. */
 async function runConfirm(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
-  const { line = '', plan: path } = invocation;
+  const { line = '', plan } = invocation;
+  const path = listedPlans(fixture).find(({ name }) => name === plan)?.path ?? plan;
   const where = resolveTarget(fixture, invocation);
   if (fixture.scenario.host !== 'machine') {
     await personOf(fixture, step, true);

@@ -7,13 +7,15 @@ import { move } from '../move.ts';
 import type { Step } from '../options.ts';
 
 const yes = z.literal(true);
-const button = z.enum(['Approve', 'Reject', 'Hold', 'Lift hold']);
+const button = z.enum(['Approve', 'Reject', 'Hold', 'Lift hold', 'Roll back', 'Undo rollback']);
 
 const actionIds = {
   Approve: 'lockkeeper-approve',
   Reject: 'lockkeeper-reject',
   Hold: 'lockkeeper-hold',
   'Lift hold': 'lockkeeper-unhold',
+  'Roll back': 'lockkeeper-rollback',
+  'Undo rollback': 'lockkeeper-rollback',
 } as const;
 
 /** Slack member ids that the scenario policies map. */

@@ -8,7 +8,7 @@ steps:
   - open: one
   - push: true
     plan: &empty [{ id: db, adapter: neon, op: branch, name: "${ctx.scope}", schema_only: true }]
-    expect: { comment: [was created with data, lockkeeper resource recreate db --pr 1] }
+    expect: { comment: [was created with data, /lockkeeper recreate db] }
   - { command: recreate db --pr 1, as: kim, expect: { status: complete, neon: [pr-1] } }
   - { push: true, expect: { warnings: [] } }
   - open: two

@@ -21,7 +21,7 @@ steps:
       status: awaiting
       questions: 2
       lines: { callback: { status: failed, code: PROVIDER_INVALID }, net: unchanged, app: create }
-      says: "Left out Failed: callback (PROVIDER_INVALID)"
+      says: "Failed: callback (PROVIDER_INVALID)"
   - command: approve $digest
     as: robin
     expect:

@@ -29,7 +29,7 @@ steps:
     expect:
       runs: [awaiting]
       cards: 2
-      card: [Approval required for a partial release in production, "Left out: app."]
+      card: [Approval required for a partial release in production, "Left out: `app`."]
       comment: ["Partial release: only `net`", "Left out: `app`", (partial release)]
       check: { conclusion: action_required, title: (partial release), says: ["Left out: `app`", '"only":["net"]'] }
   - command: show $digest

@@ -23,7 +23,7 @@ steps:
     twice: true
     expect:
       runs: [complete]
-      comment: ["Applied: 1 created (partial release)", "Targets: `thing.a`"]
+      comment: ["Applied: 1 updated (partial release)", "Targets: `thing.a`"]
       checks: { lockkeeper / preview: [failure] }
   - comment: /lockkeeper apply --only net --replace thing.a["a b"]
     as: kim

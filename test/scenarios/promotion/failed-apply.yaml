@@ -27,7 +27,7 @@ steps:
   - main: true
     expect:
       problem: { code: PROMOTION_PENDING, says: failed in staging (smoke) }
-      card: [does not go on to production]
+      card: [does not go on to `production`]
   - schedule: 120
     expect: { runs: [] }
   - main: true

@@ -33,4 +33,4 @@ steps:
   - schedule: 61
     expect:
       comments: { fix: ["Warning: This commit is already in `production`", "!does not go on"] }
-      summaries: { lockkeeper / production: [[applied, "!Not promoted"], Rejected] }
+      summaries: { lockkeeper / production: [[Applied, "!Not promoted"], Rejected] }

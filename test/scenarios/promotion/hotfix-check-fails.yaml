@@ -25,7 +25,7 @@ steps:
   - schedule: 61
     expect:
       runs: [failed]
-      card: ["Warning: This commit is already in production", "!does not go on"]
+      card: ["Warning: This commit is already in `production`", "!does not go on"]
       comment: [is already in `production`, "!does not go on"]
   - command: status --env production
     expect: { says: ["Warning: Commit", failed in staging (smoke), "!Stopped"] }

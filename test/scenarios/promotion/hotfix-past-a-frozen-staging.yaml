@@ -22,4 +22,4 @@ steps:
   - { command: unfreeze staging, as: robin }
   - schedule: 16
     expect: { comments: { fix: ["already in `production`", "!does not go on"] } }
-  - { command: status, expect: { says: ["At that time: staging is frozen", needs a retry] } }
+  - { command: status, expect: { says: ["At that time: staging is frozen", to plan it again] } }

@@ -28,7 +28,7 @@ steps:
     expect:
       card: [A newer commit, This release does not contain it]
       summaries:
-        lockkeeper / staging: [applied, Released with, Soaking until]
+        lockkeeper / staging: [Applied, Released with, Soaking until]
         lockkeeper / production: [Waiting for approval, Not promoted yet, Not promoted yet]
   - command: approve $digest
     as: robin
@@ -38,10 +38,10 @@ steps:
     twice: true
     expect:
       comments: { middle: ["`production`: Released with", This commit reached production, "!PROMOTION_PENDING"] }
-      summaries: { lockkeeper / production: [applied, [Released with, "!Not promoted"], applied] }
+      summaries: { lockkeeper / production: [Applied, [Released with, "!Not promoted"], Applied] }
   - main: true
     files: { NOTES.md: removed }
   - minutes: 1
   - main: { back: 1 }
     expect:
-      summaries: { lockkeeper / production: [Nothing to change, Released with, applied, Withdrawn by a force push] }
+      summaries: { lockkeeper / production: [Nothing to change, Released with, Applied, Withdrawn by a force push] }

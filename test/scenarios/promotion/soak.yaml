@@ -37,7 +37,7 @@ steps:
       ran: [./smoke]
       writes: 0
       checks: { lockkeeper / staging · verify: [success] }
-      card: [Promoted from staging, smoke passed in run]
+      card: [Promoted from `staging`, "`smoke` passed in run"]
   - command: approve $digest
     as: robin
     expect:

@@ -17,7 +17,7 @@ steps:
       lines: { db: { status: delete, changes: "branch:live" }, cb: { status: delete } }
       writes: 0
       managed: 2
-      says: ["Destroy waiting for approval: 2 to delete", "This plan requires approval", "lockkeeper approve"]
+      says: ["Destroy waiting for approval: 2 to delete", "Approval required to destroy", "lockkeeper approve"]
       check: { conclusion: action_required, title: "Destroy waiting for approval: 2 to delete" }
   - command: runs
     expect: { exit: 0, says: ["destroy", "awaiting"] }

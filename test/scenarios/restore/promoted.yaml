@@ -29,7 +29,8 @@ steps:
     expect:
       status: complete
       neon: [one, two]
-      kept: [~promote the rebuild]
+      kept: [~the promoted deployment may use it]
+      report: { next: [{ verb: undo, first: promote the rebuild }] }
       lines: { env: { notes: { restored: ~URL } }, live: { notes: { unrestored: ~staged rebuild } } }
   - main: true
     plan:
@@ -47,7 +48,8 @@ steps:
       status: failed
       lines: { db: applied, env: rolled_back }
       neon: [one, three, two]
-      kept: [~promote the rebuild]
+      kept: [~the promoted deployment may use it]
+      report: { next: [{ verb: undo, first: promote the rebuild }] }
   - command: undo $run
     as: kim
   - command: approve $digest

@@ -24,6 +24,7 @@ steps:
     expect: { status: awaiting, check: { says: "Approved, but blocked" } }
   - command: withdraw $digest1
     as: robin
+    except: { advice: A merge preview does not know that its pull request is merged and still offers Approve }
   - minutes: 1
   - main: true
     files: { NOTES.md: unrelated }

@@ -21,7 +21,7 @@ steps:
       kind: plan
       check:
         conclusion: success
-        says: [can be approved now, 0 of 1, /lockkeeper approve, "press **Approve**", "lockkeeper approve", Expires]
+        says: [can be approved now, 0 of 1, press Approve or Reject on the check, Expires]
   - comment: /lockkeeper approve
     as: robin
     expect: { comment: production }

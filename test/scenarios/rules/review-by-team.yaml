@@ -21,10 +21,10 @@ steps:
     expect: { status: awaiting, check: { says: ["0 of 2", "2 from alex or team acme/security"] } }
   - command: approve $digest
     as: alex
-    expect: { exit: 2, says: ["1 of 2 (alex)", "1 from alex or team acme/security"], writes: 0 }
+    expect: { exit: 2, says: ["1 of 2 (alex)", "1 from team acme/security"], writes: 0 }
   - command: approve $digest
     as: sam
-    expect: { exit: 2, says: ["2 of 3", "1 from the environment’s approvers"], writes: 0 }
+    expect: { exit: 2, says: ["2 of 3", "1 from robin"], writes: 0 }
   - command: approve $digest
     as: robin
     expect: { status: complete, neon: [live] }

@@ -15,7 +15,7 @@ steps:
       kind: destroy
       status: complete
       clerk: [https://two.acme.example/]
-      comment: "1 line removed"
+      comment: "Removed 1 resource"
       log: "clean-up finished"
   - night: true
     expect: { clerk: [https://two.acme.example/], writes: 0 }

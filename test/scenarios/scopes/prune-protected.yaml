@@ -24,7 +24,7 @@ steps:
       status: awaiting
       lines: { old: delete }
       writes: 0
-      says: ["delete", "This plan requires approval"]
+      says: ["delete", "Approval required to prune"]
   - command: approve $digest
     as: robin
     expect:

@@ -27,7 +27,7 @@ steps:
       status: awaiting
       stops: [{ cause: drift, differs: true }]
       cards: 2
-      card: [Approve, "is out of date"]
+      card: [Approve, "was out of date"]
       replies: "<@U0000ROBIN>"
   - click: Approve
     as: alex

@@ -13,5 +13,5 @@ steps:
     expect:
       exit: 0
       status: stale
-      says: [lockkeeper rollback --env production --plan main --to, "!No action needed", "!as the tip"]
+      says: [lockkeeper rollback --to 75f7d82 --env production --plan main, "!No action needed", "!as the tip"]
       vercel: { MODE@production: bad }

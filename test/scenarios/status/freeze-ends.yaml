@@ -9,7 +9,7 @@ steps:
   - main: true
   - command: reject $digest
     as: ada
-    expect: { dashboard: [Never released., Stopped, ada rejected it] }
+    expect: { dashboard: [Never released., Stopped, Rejected by ada] }
   - command: freeze production --until 1h --reason "year end"
     as: ada
     expect: { dashboard: [Held, is frozen until] }

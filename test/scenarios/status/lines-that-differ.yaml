@@ -3,7 +3,11 @@ world: [{ vercel.project: { customEnvironments: [staging] } }]
 policy:
   version: 1
   events: { push: [staging] }
-  environments: { staging: {} }
+  environments:
+    staging:
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan:
   - &web { id: web, adapter: vercel, op: env, custom_environment: staging, environments: [staging], values: { WEB: one } }
   - &api { id: api, adapter: vercel, op: env, custom_environment: staging, environments: [staging], values: { API: one } }
@@ -12,10 +16,11 @@ steps:
   - main: true
     plan: [{ <<: *web, values: { WEB: two } }, { <<: *api, values: { API: two } }]
   - command: rollback --env staging --exclude api
-    expect: { exit: 0 }
+    expect: { exit: 0, says: Rolled back }
   - command: status
     expect: { says: [Rolled back from, Differs, "`api` has this commit’s changes.", "which is excluded", "!`web` has"] }
   - command: unhold staging
+    as: robin
   - main: true
     plan: [{ <<: *web, values: { WEB: three } }, { <<: *api, values: { API: three } }]
     expect: { status: complete }

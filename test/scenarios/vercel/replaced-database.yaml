@@ -11,6 +11,6 @@ steps:
     plan: [{ id: db, adapter: neon, op: branch, name: two }, *env]
   - edit: [{ vercel.finish: { sha: $sha, state: ERROR } }]
   - command: apply
-    expect: { status: complete, says: &wait Check that nothing live from line }
+    expect: { status: complete, says: &wait check that nothing live from }
   - command: prune
     expect: { says: *wait, writes: 0 }

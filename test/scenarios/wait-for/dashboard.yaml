@@ -33,4 +33,5 @@ steps:
     expect: { writes: 0, dashboardReplies: [did not pass its checks] }
   - edit: [{ vercel.set: { key: MODE, branch: live, value: by hand } }]
   - schedule: 60
+    except: { advice: A drift notice does not know that the pending commit failed its checks }
     expect: { findings: { repair: null } }

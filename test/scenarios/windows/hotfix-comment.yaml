@@ -25,7 +25,7 @@ steps:
     plan: [{ id: db, adapter: neon, op: branch, name: later }]
     expect:
       runs: [superseded, awaiting]
-      comments: { feat: [The hotfix ended with this run, lockkeeper run hotfix, "!No action needed"] }
+      comments: { feat: [The hotfix ended with this run, /lockkeeper hotfix, "!No action needed"] }
   - comment: /lockkeeper hotfix Checkout is down
     on: feat
     as: robin

@@ -4,9 +4,11 @@ import type { Repository } from '../../../shared/ports/code-host.ts';
 import { deliveryKey } from '../../../shared/table/keys.ts';
 import { type Harness, repository as usual } from './harness.ts';
 
+type ConsoleHarness = Pick<Harness, 'world' | 'memory' | 'queues' | 'clock' | 'quiet'>;
+
 /** Records an action as the console does, bypassing fault injection. The function that it returns reads the answer. */
 export async function sendFromConsole(
-  harness: Harness,
+  harness: ConsoleHarness,
   login: string,
   action: ConsoleAction,
   repository: Repository = usual,

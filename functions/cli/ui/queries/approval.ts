@@ -1,4 +1,3 @@
-import { readerAt } from '../../../../shared/advice/reader.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
@@ -89,7 +88,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     q: request?.q,
     replacedBy: replacedBy ?? (later && isAwaitingApproval(later) ? later.approval.request?.digest : undefined),
     ending: ending && {
-      text: say(readerAt(readerOf(flags), 'console'), ending.text, ...(later ? [] : (ending.advice ?? []))),
+      text: say(readerOf(flags), ending.text, ...(later ? [] : (ending.advice ?? []))),
       laterRun: later?.id,
     },
     previous: report && (await previousPlan(view, digest, report)),

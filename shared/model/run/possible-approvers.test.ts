@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type AskedApprovals, lacksApprovers, stillNeeded } from './candidates.ts';
+import { type AskedApprovals, lacksApprovers, stillNeeded } from './possible-approvers.ts';
 
 const changesBy = (...changeAuthors: string[][]) => ({ commits: [], authors: [], changeAuthors });
 

@@ -1,6 +1,7 @@
 /** Who can still approve a request, for display. Decisions are checked against the current policy. */
-import type { ReportedApprovalRequest } from '../run/report.ts';
+
 import type { MissingApprovals } from './approvals.ts';
+import type { ReportedApprovalRequest } from './report.ts';
 
 export type AskedApprovals = Pick<
   ReportedApprovalRequest,
