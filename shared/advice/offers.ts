@@ -88,6 +88,14 @@ const asForm: Speller = (step, reader) => {
   return form ? { as: 'form', command, environment, form } : undefined;
 };
 
+/** A notification of a CI job does not know the workflow's form. */
+const fromCiHost: Speller = (step, reader) => {
+  const { inJob }: VerbRow = verbs[step.verb];
+  if (!modeOf(reader).runsInJobs || inJob === undefined) return undefined;
+  const where = 'from the CI host, or in a clone that has the state’s secret';
+  return asForm(step, reader) ?? { as: 'command', command: commandOf(step, reader), where };
+};
+
 const [onCheck, inSlack, inConsole] = [asButton('check'), asButton('slack'), asButton('console')];
 
 /** Each channel's ways, best first. */
@@ -99,7 +107,7 @@ const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
   slack: [inSlack, inConsole, asComment, asCommand, onCheck, asCheckbox],
   dashboard: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
   console: [inConsole, asComment, asCommand, inSlack, onCheck, asCheckbox],
-  notification: [inConsole, asCommand, asComment, inSlack, onCheck, asCheckbox],
+  notification: [fromCiHost, inConsole, asCommand, asComment, inSlack, onCheck, asCheckbox],
 };
 
 /** The best way to take a step from the reader's channel, and then any other that they may need. Empty for a verb of a newer version. */

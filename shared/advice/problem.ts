@@ -23,16 +23,15 @@ export const problemSentences = (problem: Problem, reader: Reader): string =>
 
 /** A problem as programs get it: `hint` spells its steps. So do those that it lists. */
 export function spellProblem(problem: Problem, reader: Reader): Problem {
-  const { next: _next, ...rest } = problem;
+  const { next: _next, spelled: _spelled, ...rest } = problem;
   const [problems, { ways }] = [listedProblems(problem), detailsOf(problem, 'DRIFT_CHANGED')];
-  const hasSteps = adviceOf(problem).some((part) => typeof part !== 'string');
   const details = {
     ...(ways && { ways: respellWays(ways, readerOfProblem(problem, reader)) }),
     ...(problems && { problems: problems.map((listed) => spellProblem(listed, reader)) }),
   };
   return {
     ...rest,
-    ...(hasSteps && { hint: hintOf(problem, reader) }),
+    ...(adviceOf(problem).length > 0 && { hint: hintOf(problem, reader) }),
     ...((ways ?? problems) && { details: { ...problem.details, ...details } }),
   };
 }

@@ -1,12 +1,13 @@
 import { lineOfProblem, listedProblems, withDetails } from '../errors/details.ts';
-import type { Problem } from '../errors/error.ts';
+import { adviceOf, type Problem } from '../errors/error.ts';
 import type { DriftItem } from '../model/ledger/drift.ts';
 import type { LineReport, RunReport } from '../model/run/report.ts';
 import { commandOf } from './command.ts';
-import { spellProblem } from './problem.ts';
-import type { Reader } from './reader.ts';
+import { hintOf, spellProblem } from './problem.ts';
+import { anyReader, type Reader } from './reader.ts';
 import { say } from './sentences.ts';
 import { respellStored } from './stored.ts';
+import { topicOfReport } from './topic.ts';
 
 /** The run's problem is often that of a line. */
 export const readerOfRunProblem = ({ problem, lines }: RunReport, reader: Reader): Reader => ({
@@ -37,6 +38,24 @@ function spellLine(line: LineReport, reader: Reader): LineReport {
     ...line,
     ...(problem && { problem: spellProblem(problem, reader) }),
     ...(manual?.confirm !== undefined && { manual: { ...manual, confirm: commandOf({ verb: 'confirm' }, reader) } }),
+  };
+}
+
+/** A report as it is stored. Programs read receipts too, so each problem also gets its advice as text. */
+export function withSpelledHints<Report extends RunReport>(report: Report): Report {
+  const reader = { ...anyReader, ...topicOfReport(report) };
+  const spell = (problem: Problem, about: Reader): Problem =>
+    adviceOf(problem).length === 0 || (problem.hint !== undefined && !problem.next)
+      ? problem
+      : { ...problem, spelled: hintOf(problem, about) };
+  const { problem, warnings, lines } = report;
+  return {
+    ...report,
+    ...(problem && { problem: spell(problem, readerOfRunProblem(report, reader)) }),
+    warnings: warnings.map((warning) => spell(warning, reader)),
+    lines: lines.map((line) =>
+      line.problem ? { ...line, problem: spell(line.problem, { ...reader, line: line.id }) } : line,
+    ),
   };
 }
 

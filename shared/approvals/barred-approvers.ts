@@ -1,10 +1,10 @@
-import { type Unreleased } from '../model/approval/unreleased.ts';
+import type { Unreleased } from '../model/approval/unreleased.ts';
 import { modeOf } from '../model/run/mode.ts';
 import { among } from '../model/run/possible-approvers.ts';
-import { type Run } from '../model/run/run.ts';
-import { type RunApproval } from '../model/run/run-approval.ts';
-import { type RunSettings } from '../model/run/run-settings.ts';
-import { type Ports } from '../runtime/ports.ts';
+import type { Run } from '../model/run/run.ts';
+import type { RunApproval } from '../model/run/run-approval.ts';
+import type { RunSettings } from '../model/run/run-settings.ts';
+import type { Ports } from '../runtime/ports.ts';
 
 /** The logins that GitHub counts as authors of the run's commit. None on a checkout. */
 export const commitAuthorsOf = (ports: Pick<Ports, 'codeHost' | 'mode'>, run: Run): Promise<readonly string[]> =>

@@ -1,4 +1,3 @@
-import { renderCheck } from '../render/github/check.ts';
 import { describe, expect, it } from 'vitest';
 import {
   answer,
@@ -13,6 +12,7 @@ import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
+import { renderCheck } from '../render/github/check.ts';
 import { checkActions } from '../render/github/check-actions.ts';
 import { buttonIds, openCard } from '../render/slack/card.ts';
 import { approvalRequestTag } from '../store/approvals/approval-request.ts';

@@ -3,7 +3,7 @@ import type { Policy } from '../model/config/policy.ts';
 import { modeOf } from '../model/run/mode.ts';
 import type { Run } from '../model/run/run.ts';
 import { channelsOf, environmentPolicy } from '../policy/policy.ts';
-import { type BasePorts } from '../runtime/ports.ts';
+import type { BasePorts } from '../runtime/ports.ts';
 import type { EligibleApprovers } from './evaluate-decisions.ts';
 
 /** Who vouches for these people. With PostgreSQL, a laptop decides as well as a CI job. */

@@ -60,6 +60,8 @@ export interface Advised {
   /** What to do outside Lockkeeper, or why. In output, it also spells `next`. */
   readonly hint?: string;
   readonly next?: readonly Step[];
+  /** All of the advice as a stored report has it under `hint`, for programs that read receipts. Never shown. */
+  readonly spelled?: string;
 }
 
 /** Lets a caller write `isStack && step`. */

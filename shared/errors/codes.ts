@@ -451,7 +451,7 @@ export const codes = {
   ),
   WAIT_TIMEOUT: line(
     'the wait for a provider, an event or another run timed out',
-    'Check the provider, then run again to continue.',
+    { verb: 'retry', first: 'check the provider', to: 'continue' },
   ),
   MANUAL_STEP_PENDING: refused('a line is waiting for a manual step', {
     verb: 'confirm',
@@ -463,7 +463,7 @@ export const codes = {
   ),
   INTENT_UNRESOLVED: line(
     'Lockkeeper could not check whether an interrupted create succeeded',
-    'Run again when the provider is available.',
+    { verb: 'retry', when: 'When the provider has recovered' },
   ),
   ROLLBACK_REFUSED: refused(
     '`rollback` has no release to return to, can take nothing back, or the environment has changed since it was requested',
@@ -531,7 +531,8 @@ export const codes = {
   ),
   TOOL_LOCKED: fenced(
     'the wait for a stack’s state lock timed out',
-    'Run again when the lock is released. Its holder may still be applying, even from another checkout or repository, so ask first. Lockkeeper never breaks this lock.',
+    'Its holder may still be applying, even from another checkout or repository, so ask first. Lockkeeper never breaks this lock.',
+    { verb: 'retry', when: 'When the lock is released' },
   ),
   TOOL_UNUSABLE: line(
     'an infrastructure tool is missing or has an unsupported version',
@@ -563,7 +564,7 @@ export const codes = {
     'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows.',
     { verb: 'doctor', when: 'For details' },
   ),
-  PROVIDER_TRANSIENT: line('the provider is overloaded or failing', 'Try again later.'),
+  PROVIDER_TRANSIENT: line('the provider is overloaded or failing', { verb: 'retry', when: 'When the provider has recovered' }),
   PROVIDER_CONFLICT: line(
     'the request conflicts with an existing resource at the provider',
     'Check the conflicting resource at the provider.',

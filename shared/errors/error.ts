@@ -55,7 +55,7 @@ export const ownAdviceOf = ({ hint, next = [] }: Advised): Advice => [...(hint ?
 
 /** The same problem with other advice. To add to it, pass `...adviceOf(problem)` too. */
 export function withAdvice<P extends Advised>(problem: P, ...advice: AdviceParts): P {
-  const { hint: _hint, next: _next, ...rest } = problem;
+  const { hint: _hint, next: _next, spelled: _spelled, ...rest } = problem;
   return { ...rest, ...advised(...advice) } as P;
 }
 

@@ -24,6 +24,8 @@ export interface VerbRow {
   readonly inJob?: 'form' | { readonly refused: string };
   /** Why it does not work on a line that is a stack. */
   readonly notOnStacks?: string;
+  /** It changes nothing, so it is no way out of a stopped state. */
+  readonly reads?: true;
   /** Only an approver may do it. */
   readonly by?: 'approver';
 }
@@ -87,9 +89,15 @@ export const verbs = {
   cancel: { command: 'run cancel', ...ofRun, comment: 'any' },
   undo: { command: 'run undo', loses: 'remove what the run created', ...ofRun, flags: ['restore'], comment: 'any' },
   hotfix: { command: 'run hotfix', ...ofRun, needs: { reason: 'why' }, comment: 'any', by: 'approver' },
-  log: { command: 'run log', ...ofRun },
-  receipt: { command: 'run receipt', ...ofRun },
-  output: { command: 'run output', ...ofRun, takes: ['run', 'line'], inJob: { refused: 'it can print data' } },
+  log: { command: 'run log', reads: true, ...ofRun },
+  receipt: { command: 'run receipt', reads: true, ...ofRun },
+  output: {
+    command: 'run output',
+    reads: true,
+    ...ofRun,
+    takes: ['run', 'line'],
+    inJob: { refused: 'it can print data' },
+  },
   unsaved: { command: 'state unsaved', ...ofRun, takes: ['run', 'line'], flags: ['output'], inJob: writesSecrets },
 
   hold: { command: 'env hold', ...ofEnvironment, needs: { reason: 'why' }, comment: 'any' },
@@ -123,7 +131,7 @@ export const verbs = {
     inJob: writesSecrets,
   },
 
-  doctor: { command: 'doctor', selects: 'installation', flags: ['send-test'], inJob: 'form' },
+  doctor: { command: 'doctor', reads: true, selects: 'installation', flags: ['send-test'], inJob: 'form' },
   setup: {
     command: 'aws setup',
     selects: 'installation',
@@ -146,7 +154,7 @@ export const verbs = {
   'list-secrets': { command: 'aws secrets list', selects: 'installation' },
   retire: { command: 'aws retire', takes: ['name'], selects: 'installation', flags: ['forget', 'yes'] },
 
-  validate: { command: 'validate', selects: 'plan' },
+  validate: { command: 'validate', reads: true, selects: 'plan' },
   init: {
     command: 'init',
     selects: 'nothing',

@@ -1,6 +1,6 @@
 /** What a drift notice tells its reader to do. Plain text with code in backticks. */
 
-import { type Reader } from '../advice/reader.ts';
+import type { Reader } from '../advice/reader.ts';
 import { type Advice, adviceFrom } from '../errors/advice.ts';
 import type { RowCheckboxKind } from '../model/dashboard/requested-changes.ts';
 import { partsAdvice, staysAdvice } from './dashboard/row-text.ts';

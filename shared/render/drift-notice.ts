@@ -1,4 +1,4 @@
-import { type Channel } from '../advice/reader.ts';
+import type { Channel } from '../advice/reader.ts';
 import { say } from '../advice/sentences.ts';
 import type { ChatMessage } from '../ports/chat.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';

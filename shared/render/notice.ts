@@ -7,8 +7,8 @@ import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
 import { outcomeOf, releasedText } from './text/outcome.ts';
 import { type ReadReport, readIn, type ShownReport } from './text/shown-report.ts';
-import { countFrom, fit, leftOutText } from './view/fit.ts';
 import { type Parts, plainItems } from './view/plain-view.ts';
+import { omissionsText, shortenView, titledRows } from './view/shorten.ts';
 
 /** Masked text without markup. All of it is untrusted, and each format escapes it. */
 export interface Notice {
@@ -75,17 +75,8 @@ function viewRows(report: ReadReport, total: number): string[] {
     if (section.kind === 'manual') return { section, rows: items.map(([, ...advice]) => itemRows(advice)) };
     return section.hasValues ? [] : { section, rows: items.map(itemRows) };
   });
-  const shown = fit(all, { total, cost: (item) => item.split('\n').length, most: () => maxListed });
-  const omitted = shown.flatMap(({ section, rows }, at) =>
-    rows.length < (all[at]?.rows.length ?? 0) ? [leftOutText(section, countFrom(section, rows.length))] : [],
-  );
-  const rows = shown.flatMap(({ section: { title, kind }, rows: own }) =>
-    own.map((row, at) => (at === 0 && title !== undefined && kind !== 'request' ? `${title}: ${row}` : row)),
-  );
-  return [
-    ...rows.flatMap((item) => item.split('\n')),
-    ...(omitted.length > 0 ? [`Not shown here: ${omitted.join(', ')}.`] : []),
-  ];
+  const shown = shortenView(all, { total, cost: (item) => item.split('\n').length, most: () => maxListed });
+  return [...titledRows(shown).flatMap((item) => item.split('\n')), ...omissionsText(all, shown)];
 }
 
 function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {

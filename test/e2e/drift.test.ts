@@ -216,7 +216,7 @@ describe('a line that fails', () => {
       variables: ['APP_MODE', 'DATABASE_URL'],
       redirects: ['https://kept.acme.example/cb'],
     });
-    expect(after.comments[0]?.body).toContain('**Not undone.**');
+    expect(after.comments[0]?.body).toContain('**Not undone by this run**');
   });
 
   it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)(

@@ -5,7 +5,7 @@ import { covers } from '../../infra/simulator/wire/glob.ts';
 import { hintOf } from '../../shared/advice/problem.ts';
 import { anyReader } from '../../shared/advice/reader.ts';
 import { driftMessage } from '../../shared/advice/report.ts';
-import { type Problem } from '../../shared/errors/error.ts';
+import type { Problem } from '../../shared/errors/error.ts';
 import { reportCodec } from '../../shared/model/run/report-codec.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';
 import { countChecked, dashboardComments, dashboardIssueOf, dashboardRequestsOf, rowsOf } from './dashboard.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { commandOf } from '../../../shared/advice/command.ts';
-import { type Step } from '../../../shared/errors/advice.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { codedError, hasCode, type LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { CiReport, Person } from '../../../shared/model/approval/decision.ts';

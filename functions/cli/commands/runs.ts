@@ -4,7 +4,7 @@ import { spellReport } from '../../../shared/advice/report.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
+import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import { hasPurpose, plannedBranch } from '../../../shared/model/run/purpose.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { ReleaseRef } from '../../../shared/model/run/rollback.ts';

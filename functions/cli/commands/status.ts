@@ -2,7 +2,7 @@ import { commandOf } from '../../../shared/advice/command.ts';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
-import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
+import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
 import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import type { StatusStyle } from '../../../shared/render/text/labels.ts';

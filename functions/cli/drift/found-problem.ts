@@ -31,8 +31,9 @@ export function driftFound({ counts, records }: ReadDocument, engine: Engine = '
 /** Empty where the code's own advice works. It names `absorb` and `accept`, which refuse a stack and a missing resource. */
 function adviceForScan(findings: readonly DriftRecord[]): Advice {
   if (findings.every((one) => one.engine === 'lockkeeper' && hasDrifted(one)))
-    return findings.some(({ status }) => status === 'drifted') ? [] : [recreate];
-  return [...new Set(findings.flatMap(stepsFor))];
+    return findings.some(({ status }) => status === 'drifted') ? [] : [recreate, repair];
+  const steps = [...new Set(findings.flatMap(stepsFor))];
+  return steps.includes(revert) ? [...steps, repair] : steps;
 }
 
 const preview = { verb: 'plan', flags: { reconcile: true } } as const;
@@ -46,6 +47,7 @@ const revert: Step = {
   to: 'preview reverting the drift',
   note: 'To keep it, set the same values in the repository.',
 };
+const repair: Step = { verb: 'reconcile-all', to: 'apply that preview' };
 const adopt: Step = { verb: 'adopt', to: 'manage an unclaimed resource' };
 const applyImport = 'Release the stack to complete its pending import.';
 

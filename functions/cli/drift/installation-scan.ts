@@ -1,7 +1,7 @@
 /** An installation scans the default branch, whatever is checked out. */
 
 import { say } from '../../../shared/advice/sentences.ts';
-import { type Step } from '../../../shared/errors/advice.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import type { Backend } from '../backends/backend.ts';
 import { resolveCheckout, resolveScope } from '../checkout/release.ts';

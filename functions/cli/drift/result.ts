@@ -12,7 +12,7 @@ import {
   encodeDriftLine,
   type ReadIdentity,
 } from '../../../shared/drift/format/stream.ts';
-import { type Step } from '../../../shared/errors/advice.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { replaceFile } from '../../../shared/platform/write-file.ts';

@@ -14,6 +14,8 @@ export interface ListedRelease extends ReleaseRef, Pick<PastRelease, 'takenBackB
   readonly subject?: string;
   readonly author?: string;
   readonly pullRequest?: number;
+  /** Its plan file was not the commit's. */
+  readonly edited?: true;
   readonly startedBy?: string;
   readonly approvedBy: readonly string[];
   /** The rules that released it without an approval. */

@@ -1,5 +1,5 @@
 import { commandOf } from '../../../shared/advice/command.ts';
-import { type Step } from '../../../shared/errors/advice.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import type { Approvals } from '../../../shared/model/approval/approvals.ts';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
 import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { spellProblem } from '../../../shared/advice/problem.ts';
-import { type RunReport } from '../../../shared/model/run/report.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
 import { type HintFlags, readerOf } from './reader.ts';

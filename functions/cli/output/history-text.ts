@@ -11,11 +11,20 @@ interface Mark {
   readonly tone: StatusStyle['tone'];
 }
 
-export function marksOf({ current, complete, status, hotfixes, rollsBack, takenBackBy }: ListedRelease): Mark[] {
+export function marksOf({
+  current,
+  complete,
+  status,
+  hotfixes,
+  edited,
+  rollsBack,
+  takenBackBy,
+}: ListedRelease): Mark[] {
   const marks: (Mark | false | undefined)[] = [
     current && { text: 'current', tone: 'done' },
     rollsBack && { text: 'rollback', tone: 'open' },
     hotfixes && { text: 'hotfix', tone: 'open' },
+    edited && { text: 'uncommitted edits', tone: 'open' },
     status === 'complete' && !complete && { text: 'partial', tone: 'open' },
     status !== 'complete' && {
       text: status === 'partial' || status === 'awaiting' ? 'unfinished' : plain(status),

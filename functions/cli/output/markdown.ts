@@ -1,6 +1,6 @@
 /** Results as Markdown, for a CI job's summary and comment, and for `--format markdown`. */
 
-import { type Reader } from '../../../shared/advice/reader.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';

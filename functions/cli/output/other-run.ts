@@ -1,6 +1,6 @@
 /** Warnings about a run that a command executed besides its own. */
 
-import { type Step } from '../../../shared/errors/advice.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 

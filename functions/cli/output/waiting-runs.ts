@@ -1,6 +1,6 @@
 import { commandOf } from '../../../shared/advice/command.ts';
 import { say } from '../../../shared/advice/sentences.ts';
-import { type Step } from '../../../shared/errors/advice.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import type { Reporter } from '../model/context.ts';
 import type { CommandResult } from '../model/result.ts';

@@ -1,15 +1,15 @@
 import { spellStatus } from '../../../shared/advice/status.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
-import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
-import { type EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
+import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
+import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { statusRows } from '../../../shared/render/text/status-rows.ts';
 import { readStatus } from '../../../shared/reporting/status/read-status.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { type CurrentPlans, withFormerPlans } from '../backends/former-plans.ts';
-import { type DescribeCommits } from '../checkout/commit-summaries.ts';
+import type { DescribeCommits } from '../checkout/commit-summaries.ts';
 import { readerOf } from '../output/reader.ts';
 import { hiddenAmong } from './hidden-environments.ts';
 import type { View } from './view.ts';

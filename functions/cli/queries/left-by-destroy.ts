@@ -1,7 +1,7 @@
 /** What a `destroy` did not cover although its user may have meant it. */
 
 import { say } from '../../../shared/advice/sentences.ts';
-import { type StepScope } from '../../../shared/errors/advice.ts';
+import type { StepScope } from '../../../shared/errors/advice.ts';
 import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';

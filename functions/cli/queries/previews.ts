@@ -1,4 +1,4 @@
-import { type Reader } from '../../../shared/advice/reader.ts';
+import type { Reader } from '../../../shared/advice/reader.ts';
 import type { PreviewState } from '../../../shared/model/run/preview-state.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { previewText } from '../../../shared/render/text/preview-state.ts';

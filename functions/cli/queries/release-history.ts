@@ -1,5 +1,5 @@
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { type CommitSummary } from '../../../shared/model/run/commit-summary.ts';
+import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
@@ -106,6 +106,7 @@ function listedRelease(
     ...definedFields({
       subject: summary?.subject,
       author: summary?.author,
+      edited: summary?.edited,
       pullRequest: summary?.pullRequest,
       startedBy: receipt.triggeredBy ?? receipt.dashboardRequest?.by ?? receipt.localUser,
       only: receipt.selection?.only,

@@ -31,7 +31,8 @@ async function ask(from: string): Promise<Problem | undefined> {
   return problem;
 }
 
-const refused = (text: string) => ({ code: 'PRODUCTION_OUTPUT', message: expect.stringContaining(text) });
+const refused = (text: string) =>
+  expect.objectContaining({ code: 'PRODUCTION_OUTPUT', message: expect.stringContaining(text) });
 
 test('a sensitive output is refused from the moment that its op reports production [SEC-230]', async () => {
   await harness.release(1, 'mine', [db]);

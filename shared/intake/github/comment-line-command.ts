@@ -4,7 +4,7 @@ import { type Problem, usageError } from '../../errors/error.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { type NewRun } from '../../store/runs/create-run.ts';
+import type { NewRun } from '../../store/runs/create-run.ts';
 import { confirmLine, findStep } from '../requests/confirm-line.ts';
 import { authorizeLineCommand, startLineCommand } from '../requests/record-line-command.ts';
 import { atCurrentCommit } from './comment-promotion.ts';

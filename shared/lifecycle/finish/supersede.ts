@@ -8,6 +8,7 @@ import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { all, equal, lacks, present } from '../../ports/condition.ts';
+import { commitName } from '../../render/text/commit-text.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { addOpenRun, dropOpenRuns, ensureHead, type Head, liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { leftChanges, releasesSomething } from '../../store/receipts/releases.ts';
@@ -128,11 +129,15 @@ async function stopAwaitingRun(
   await queueStep(ports, run);
 }
 
+function releaseText({ commit, settings }: Pick<Run, 'commit'> & Partial<Pick<Run, 'settings'>>): string {
+  return settings?.commits?.[commit] ? ` of ${commitName(commit, settings.commits)}` : '';
+}
+
 export const supersededProblem = (
-  by: Pick<Run, 'id' | 'commit'>,
+  by: Pick<Run, 'id' | 'commit'> & Partial<Pick<Run, 'settings'>>,
   of?: Pick<Run, 'commit'>,
 ): CodedProblem<'SUPERSEDED'> => ({
   code: 'SUPERSEDED',
-  message: `Superseded by run ${by.id}${of?.commit === by.commit ? ' of the same commit' : ''}.`,
+  message: `Superseded by run ${by.id}${of?.commit === by.commit ? ' of the same commit' : releaseText(by)}.`,
   details: { by: by.id },
 });

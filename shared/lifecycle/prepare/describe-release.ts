@@ -1,24 +1,26 @@
+import { hasEditedPlan } from '../../approvals/gate/uncommitted-source.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { CommitSummary } from '../../model/run/commit-summary.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { summaryOf } from '../../render/text/commit-text.ts';
-import { type Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 
 type DescribingPorts = Pick<Ports, 'codeHost' | 'redactor' | 'log'>;
 
 /** Describes the commit that a run releases to the default branch's scope, and the one that a rollback takes back. */
-export async function describeRelease(ports: DescribingPorts, run: Run): Promise<Pick<RunSettings, 'commits'>> {
+export async function describeRelease(ports: Ports, run: Run): Promise<Pick<RunSettings, 'commits'>> {
   const rollback = purposeIf(run, 'rollback');
   const isRelease = run.scope === mainScope && (rollback !== undefined || traitsOf(run).releasesCommit);
   if (!isRelease || run.settings.commits) return {};
   const commits: Record<string, CommitSummary> = {};
   for (const commit of new Set([run.commit, rollback?.from.commit ?? run.commit])) {
     const summary = await describe(ports, run, commit);
-    if (summary) commits[commit] = summary;
+    const isEdited = summary && commit === run.commit && (await hasEditedPlan(ports, run));
+    if (summary) commits[commit] = { ...summary, ...(isEdited && { edited: true }) };
   }
   return Object.keys(commits).length > 0 ? { commits } : {};
 }

@@ -1,5 +1,5 @@
 import { together } from '../../async/together.ts';
-import { codedError, LockkeeperError } from '../../errors/error.ts';
+import { codedError, type LockkeeperError } from '../../errors/error.ts';
 import { hasLostEntries, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';

@@ -1,4 +1,4 @@
-import { type Step } from '../../errors/advice.ts';
+import type { Step } from '../../errors/advice.ts';
 import type { EditedPath } from '../iac/edited-paths.ts';
 
 /** How a live resource differs from the ledger. */

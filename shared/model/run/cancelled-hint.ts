@@ -15,14 +15,20 @@ const touched: ReadonlySet<LineStatus> = new Set([
   'waiting',
 ]);
 
-/** Describes what a cancelled run left behind and what to do next. @param stays changes applied in earlier rounds. */
+/** Describes what a cancelled run left behind and what to do next. @param stays changes applied in earlier rounds. @param hasOnlyStacks an undo leaves a stack that existed before. */
 export function cancelledAdvice(
   { id, kind }: Pick<Run, 'id' | 'kind'>,
   results: readonly Pick<LineResult, 'status' | 'manual'>[],
   stays: readonly string[] = [],
+  hasOnlyStacks = false,
 ): Advice {
   if (stays.length === 0 && !results.some(({ status, manual }) => touched.has(status) && !manual))
     return ['No changes were made.', { verb: 'retry', run: id, to: 'start again' }];
+  if (hasOnlyStacks && !isRemoval(kind))
+    return [
+      'Applied changes were kept. To take them back, release a revert.',
+      { verb: 'retry', run: id, to: 'apply the rest' },
+    ];
   return isRemoval(kind)
     ? ['Deleted resources were not restored.', { verb: 'retry', run: id, to: 'delete the rest' }]
     : ['Applied changes were kept.', { verb: 'undo', run: id, to: 'remove what the run created' }];

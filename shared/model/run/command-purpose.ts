@@ -1,6 +1,6 @@
 /** Turns the verb and flags of a command, as the CLI or a comment gives them, into a purpose. */
 
-import { type ExecRequest } from '../../../events/exec-request.ts';
+import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { Selection } from '../../../events/selection.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { MoveTarget, Purpose, Selected } from './purpose.ts';

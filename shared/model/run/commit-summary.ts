@@ -3,6 +3,8 @@ export interface CommitSummary {
   readonly subject: string;
   readonly author: string;
   readonly pullRequest?: number;
+  /** The run's plan file was not the commit's. */
+  readonly edited?: true;
 }
 
 /** By full hash. A commit may be missing: older versions stored none, and its host may not have answered. */

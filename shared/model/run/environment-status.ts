@@ -1,7 +1,7 @@
 /** What each environment runs and what its next commit waits for. `text` fields are plain and may hold user input. */
 
-import { type Advice } from '../../errors/advice.ts';
-import { type CommitSummaries } from './commit-summary.ts';
+import type { Advice } from '../../errors/advice.ts';
+import type { CommitSummaries } from './commit-summary.ts';
 import type { ReleaseHold } from './release-hold.ts';
 import type { RunKind } from './run-kind.ts';
 

@@ -1,6 +1,6 @@
 /** Who can still approve a request, for display. Decisions are checked against the current policy. */
 
-import type { MissingApprovals } from './approvals.ts';
+import type { MissingApprovals } from '../approval/approvals.ts';
 import type { ReportedApprovalRequest } from './report.ts';
 
 export type AskedApprovals = Pick<

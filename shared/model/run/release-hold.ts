@@ -1,6 +1,6 @@
 /** A hold as `status` and the bus show it. Names and reasons are masked user input. */
 
-import { type Advice } from '../../errors/advice.ts';
+import type { Advice } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold, HoldCause } from '../approval/hold.ts';
 import { channelOf } from './decision-channel.ts';

@@ -15,7 +15,7 @@ import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
 import type { Side } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
-import { type CommitSummaries } from './commit-summary.ts';
+import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { ReportedHotfix } from './reported-hotfixes.ts';
 import { type ReportedRollback, stayNote } from './rollback.ts';

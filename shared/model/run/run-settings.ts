@@ -4,7 +4,7 @@ import type { NotifyTopic } from '../config/notify.ts';
 import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
 import type { WindowsByEnvironment } from '../config/release-window.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
-import { type CommitSummaries } from './commit-summary.ts';
+import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { StayingLine } from './rollback.ts';
 import type { EncryptedArtifact } from './run-line.ts';

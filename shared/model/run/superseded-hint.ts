@@ -24,5 +24,10 @@ export function supersededAdvice(run: Run, problem: Problem): Advice {
     ? !followsBranch(run)
     : isLineCommand || (isPartialRun(run) && !isVerification(run));
   if (isOwnWork) return ['This run is not resumed. If its changes are still needed, repeat its command.'];
-  return by === undefined ? [] : ['No action needed.', { verb: 'log', run: by, to: 'follow the later run' }];
+  return by === undefined
+    ? []
+    : [
+        'No action needed. The later run reports on its own commit.',
+        { verb: 'log', run: by, to: 'follow the later run' },
+      ];
 }

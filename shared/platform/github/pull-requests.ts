@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
-import { type DescribedCommit, type PullRequest } from '../../ports/code-host.ts';
+import type { DescribedCommit, PullRequest } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 
 const repositoryId = z.object({ id: z.int() });

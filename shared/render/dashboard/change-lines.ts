@@ -3,7 +3,7 @@ import { type DriftedResource, isDestructiveChange, type PendingChange, type Row
 import { code, message, prose } from '../text/escape.ts';
 import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
 import { overwritesTitle } from '../text/overwrite-text.ts';
-import { sideMarkup } from '../text/side.ts';
+import { pairText, sideMarkup } from '../text/side.ts';
 import { driftedText, runName } from './row-text.ts';
 
 /** Renders a deletion or replacement. A row shows either all of these or none. */
@@ -33,7 +33,7 @@ const fields = ({ change }: PendingChange): string[] =>
   capped(
     byRelevance(change.fields).map(
       (field) =>
-        `${code(field.path, 80)}${change.kind === 'create' ? '' : ` ${side(field.before, field.after)} → ${side(field.after, field.before)}`}${forcesText(field)}`,
+        `${code(field.path, 80)}${change.kind === 'create' ? '' : ` ${pairText(field.before, field.after, side)}`}${forcesText(field)}`,
     ),
   );
 

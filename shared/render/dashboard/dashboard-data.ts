@@ -3,6 +3,7 @@ import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { InConsole } from '../text/console-page.ts';
+import { type ShownReport } from '../text/shown-report.ts';
 
 /** The input for rendering the dashboard. */
 export interface DashboardData {
@@ -18,6 +19,8 @@ export interface DashboardData {
   readonly scanning: readonly Pick<Row, 'plan' | 'environment'>[];
   /** In promotion order. */
   readonly environments?: readonly EnvironmentStatus[];
+  /** The reports of the runs whose request a checkbox approves. */
+  readonly requests?: readonly ShownReport[];
   /** Active freezes. */
   readonly freezes: readonly Freeze[];
   /** Identifies the rescan checkbox. */

@@ -18,6 +18,7 @@ import { environmentParts } from './environments.ts';
 import { countsLine, statusBanner } from './header.ts';
 import { fitParts, fixedPart, type Part } from './layout.ts';
 import { renderRepairAll } from './repair-all.ts';
+import { requestNotes } from './request-notes.ts';
 import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
 import {
   byText,
@@ -79,6 +80,7 @@ export function renderDashboard(data: DashboardData, longest = maxDashboardLengt
     fixedPart(ageLine(data), rank.head),
     ...caution(byState),
     ...environmentParts(data.environments ?? [], data.at, rank.environments),
+    ...(data.requests ?? []).map((report) => fixedPart(requestNotes(report, data.at), rank.row.pending)),
     ...sections.flatMap(({ state, title, intro }) => section(state, title, intro, byState[state] ?? [], data)),
     ...recent(rows, data.at),
     fixedPart(`\n---\n<sub>${footer(data)}</sub>\n`, rank.head),
@@ -201,11 +203,11 @@ function fold(title: string, lines: readonly string[], share: number, more: true
   return { rank: rank.changes, share, render, instead };
 }
 
-function headOf(row: Row, { at, environments }: DashboardData): string {
+function headOf(row: Row, { at, environments, rows }: DashboardData): string {
   const name = `**${rowName(row)}**`;
   const { open, failed, pending, drift, lastRead } = row;
   const asOf = (read: { readonly commit: string; readonly run: string } | undefined): string =>
-    ` · as of commit ${commitLink(read?.commit ?? '')}${read && at.console ? ` · run ${runName(read.run, at)}` : ''}`;
+    ` · as of commit ${commitLink(read?.commit ?? '')}${read && at.console && read.run !== open?.run ? ` · run ${runName(read.run, at)}` : ''}`;
   switch (rowState(row)) {
     case 'deploying':
       return `${name} · ${openText(open as NonNullable<Row['open']>, at)}`;
@@ -216,11 +218,16 @@ function headOf(row: Row, { at, environments }: DashboardData): string {
     case 'drift':
       return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift)}${open?.box ? approvalNote(open, at, environments) : ''}`;
     case 'in-sync':
-      return `${name}${asOf(lastRead)}`;
+      return `${name}${hasStackRows(row, rows) ? ', apart from its stacks' : ''}${asOf(lastRead)}`;
     case 'unknown':
       return row.unsure ? `${name} · not fully scanned since the last run` : name;
   }
 }
+
+/** Whether a plan's row leaves out a stack that is not in sync. */
+const hasStackRows = ({ plan, environment, line }: Row, rows: readonly Row[]): boolean =>
+  line === undefined &&
+  rows.some((one) => one.plan === plan && one.environment === environment && rowState(one) !== 'in-sync');
 
 /** The hint for a failed plan. Empty for an error code that this version does not know. */
 function nextOf({ failed, ...row }: Row, at: CommandTarget): string {

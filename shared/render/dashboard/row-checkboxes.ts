@@ -15,7 +15,8 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
     const changes = offeredChanges(row, box);
     if (changes) boxes.push(renderCheckbox({ box, plan, environment, ...changes }, text, facts));
   };
-  if (pending) add('apply', `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
+  // After a failed plan, these are the changes of an older commit.
+  if (pending && !row.failed) add('apply', `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
   if (drift) add('repair', repairText(repairCounts(drift), isStack) + destroysWarning([drift]));
   return boxes;
 }
@@ -37,11 +38,12 @@ const sum = (counts: Readonly<Record<string, number | undefined>>): number =>
 
 /** Puts destructive changes in the label, because the list below may be collapsed or omitted. */
 function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
-  const { delete: deleted = 0, replace: replaced = 0 } = counts;
+  const { delete: deleted = 0, replace: replaced = 0, run = 0 } = counts;
   const over = changes.filter(({ drifted }) => drifted !== undefined && drifted !== 'gone').length;
   const warnings = [
     ...(deleted === 0 ? [] : [`deletes ${deleted}`]),
     ...(replaced === 0 ? [] : [`replaces ${replaced}`]),
+    ...(run === 0 ? [] : [`runs ${run}`]),
     ...(over === 0 ? [] : [`overwrites ${count(over, 'outside change')}`]),
   ];
   return `**Apply** ${count(sum(counts), 'pending change')}${warnings.length === 0 ? '' : `: ${warnings.join(', ')}`}`;

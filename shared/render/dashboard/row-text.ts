@@ -41,7 +41,7 @@ const pendingLabels = [
   ['adopt', (n: number) => `${n} to adopt`],
   ['replace', (n: number) => `**${n} to replace**`],
   ['delete', (n: number) => `**${n} to delete**`],
-  ['run', (n: number) => `${count(n, 'request')} to send`],
+  ['run', (n: number) => `${n} to run`],
   ['todo', (n: number) => count(n, 'manual step')],
 ] as const;
 

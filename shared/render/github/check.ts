@@ -1,6 +1,6 @@
 import { commandOf } from '../../advice/command.ts';
 import { hintOf } from '../../advice/problem.ts';
-import { type Reader, type StateOptions, type Topic } from '../../advice/reader.ts';
+import type { Reader, StateOptions, Topic } from '../../advice/reader.ts';
 import { spellReport } from '../../advice/report.ts';
 import type { Problem } from '../../errors/error.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
@@ -14,7 +14,7 @@ import { managedCount } from '../text/progress-summary.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { listBlock, shorten } from '../text/shorten.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
-import { type SectionName } from '../view/section.ts';
+import type { SectionName } from '../view/section.ts';
 import { checkActions } from './check-actions.ts';
 import { omissionNote } from './comment.ts';
 import { detailsSection } from './lines-table.ts';

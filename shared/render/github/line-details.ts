@@ -1,5 +1,5 @@
 import { leadingItems } from '../../json/leading-items.ts';
-import { type ShownField } from '../../model/op/resource.ts';
+import type { ShownField } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';

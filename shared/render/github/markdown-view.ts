@@ -1,7 +1,7 @@
 /** Lays out a run's view as GitHub Markdown. */
 
 import { hintOf } from '../../advice/problem.ts';
-import { type Reader } from '../../advice/reader.ts';
+import type { Reader } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { PreviewAddress } from '../../model/run/report.ts';
 import { isLinkable } from '../../plan/preview-address.ts';
@@ -11,9 +11,8 @@ import { formatUtc, sentence } from '../text/labels.ts';
 import { onlyDifference } from '../text/review-text.ts';
 import { effectText, type VerdictRow } from '../text/ruling-text.ts';
 import type { Block } from '../text/shorten.ts';
-import { type ReadReport } from '../text/shown-report.ts';
+import type { ReadReport } from '../text/shown-report.ts';
 import { howToDecide } from '../view/decide.ts';
-import { countFrom, leftOutText } from '../view/fit.ts';
 import { viewOf } from '../view/run-view.ts';
 import {
   type Importance,
@@ -25,6 +24,7 @@ import {
   type SectionName,
   type SectionOf,
 } from '../view/section.ts';
+import { countFrom, leftOutText } from '../view/shorten.ts';
 import { linesTable } from './lines-table.ts';
 
 /** Advice can hold three commands with their flags. */
@@ -65,7 +65,9 @@ export function markdownBlocks(report: ReadReport): SectionBlock[] {
             head: `\n<details>\n<summary>${list.title}</summary>\n\n`,
             tail: '\n\n</details>',
           };
-        return bullets(list.title === undefined && list.glyph ? rows.map((row) => `${list.glyph} ${row}`) : rows);
+        if (list.title !== undefined) return bullets(rows);
+        // Without a heading, bullets would join the list above.
+        return { head: '', items: rows.map((row) => `\n${list.glyph ? `${list.glyph} ` : ''}${row}`) };
       },
       problems: ({ items }) => bullets(items.map((item) => problemRow(item, report))),
       manual: ({ items, glyph }) => ({

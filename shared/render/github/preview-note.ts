@@ -1,5 +1,5 @@
 /** The paragraph about a preview's state. In a comment it is marked, so that the sweep can replace it. */
-import { type Reader } from '../../advice/reader.ts';
+import type { Reader } from '../../advice/reader.ts';
 import type { ActivePreview, PreviewState } from '../../model/run/preview-state.ts';
 import { message } from '../text/escape.ts';
 import { previewText, removalText } from '../text/preview-state.ts';

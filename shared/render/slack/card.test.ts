@@ -145,7 +145,7 @@ describe('an open approval card', () => {
       }),
     );
     const text = rows(open(plan({ lines: many })));
-    expect(text.match(/ `key-\d+`/g)).toHaveLength(10);
+    expect(new Set(text.match(/ `key-\d+`/g)).size).toBe(10);
     expect(text.indexOf('key-29')).toBeLessThan(text.indexOf('key-0'));
     expect(text).toContain('…and 20 more. See <https://github.com/acme/storefront/runs/77|the check run>.');
   });

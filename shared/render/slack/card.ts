@@ -1,4 +1,4 @@
-import { type RunReport } from '../../model/run/report.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import { blockingFreeze, offersChannel, windowTitle } from '../text/approval-text.ts';

@@ -140,6 +140,11 @@ function resultRows(line: LineReport, report: ShownReport): { readonly text: str
     lineChanges(line).length + planned.length + earlier.length === 0
   )
     return [{ text: `${glyph} ${status}: line ${code(line.id, 60)}`, destroys: false }];
+  if (line.status === 'rolled_back')
+    return planned.flatMap((change) => {
+      const lead = report.notUndone.includes(change.label) ? '⚠️ not undone:' : `${glyph} rolled back:`;
+      return rowsOf([change], lead).map((text) => ({ text, destroys: isDestructive(change.type) }));
+    });
   const types = planned.map(({ type }) => isDestructive(type));
   return [
     ...earlier.map((text) => ({ text, destroys: false })),

@@ -1,5 +1,5 @@
 import type { ReportedHotfix } from '../../model/run/reported-hotfixes.ts';
-import { type Run, type RunTarget } from '../../model/run/run.ts';
+import type { Run, RunTarget } from '../../model/run/run.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import { releaseName } from '../text/commit-text.ts';
 import { hotfixTexts } from '../text/hotfix-text.ts';

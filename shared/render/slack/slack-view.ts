@@ -1,17 +1,17 @@
 /** Lays out a run's view as Slack blocks. */
 
 import { hintOf } from '../../advice/problem.ts';
-import { type Reader } from '../../advice/reader.ts';
+import type { Reader } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { ChatBlock } from '../../ports/chat.ts';
 import { offersChannel } from '../text/approval-text.ts';
 import { consolePage } from '../text/console-page.ts';
 import { verdictText } from '../text/ruling-text.ts';
-import { type ReadReport } from '../text/shown-report.ts';
+import type { ReadReport } from '../text/shown-report.ts';
 import { howToDecide } from '../view/decide.ts';
-import { countFrom, fit, leftOutText, type Rows } from '../view/fit.ts';
 import { viewOf } from '../view/run-view.ts';
 import { itemText, layOut, type Markup, type ProblemItem, type Section } from '../view/section.ts';
+import { countFrom, leftOutText, type Rows, shortenView } from '../view/shorten.ts';
 import { context, sections } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
 import type { CardContext } from './frame.ts';
@@ -48,7 +48,7 @@ export function viewBlocks(report: ReadReport, changes: ChangeRows, { checkUrl }
   // Each important section must get a row.
   const longest = Math.min(maxRowLength, isCrowded ? Math.floor(room / important.length) - 3 : room);
   const clipped = all.map(({ section, rows }) => ({ section, rows: rows.map((row) => clipEscaped(row, longest)) }));
-  const shown = fit(clipped, {
+  const shown = shortenView(clipped, {
     total: room,
     cost: (row) => row.length + 3,
     most: ({ kind }) => (kind === 'lines' ? maxChanges : maxItems),

@@ -1,6 +1,5 @@
 /** Terminal output for a stored plan and for a comparison of two plans. Shows only values that the approval request showed. */
 
-import { shownRulings } from '../text/ruling-text.ts';
 import { anyReader, type Reader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
 import type { PlanComparison, ResourceComparison } from '../../model/approval/compare-plans.ts';
@@ -15,6 +14,7 @@ import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
 import { overwritesTitle, overwriteText } from '../text/overwrite-text.ts';
 import { rollbackAdvice } from '../text/rollback-text.ts';
+import { shownRulings } from '../text/ruling-text.ts';
 import { selectionTexts } from '../text/selection.ts';
 import { sideText } from '../text/side.ts';
 import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
@@ -67,10 +67,10 @@ export function planText(
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, label, paint, diffFollows)]),
     ...overwriteRows(plan),
     ...(plan.shown ? shownRulings(plan.shown, diffFollows) : []).flatMap(({ title, rows: verdicts }) => [
-'',
-`${plain(title)}:`,
-...verdictRows(verdicts, paint, Number.POSITIVE_INFINITY),
-]),
+      '',
+      `${plain(title)}:`,
+      ...verdictRows(verdicts, paint, Number.POSITIVE_INFINITY),
+    ]),
     ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
     ...(plan.shown?.warnings ?? []).flatMap(({ code, message }) =>
       code === 'FILES_IGNORED' ? ['', `${code}: ${plain(message, message.length)}`] : [],

@@ -1,10 +1,10 @@
 /** Approval wording shared by all renderers. These functions return plain text, which the caller must escape. */
 
-import { type Reader } from '../../advice/reader.ts';
-import { type Advice, type Step } from '../../errors/advice.ts';
+import type { Reader } from '../../advice/reader.ts';
+import type { Advice, Step } from '../../errors/advice.ts';
 import type { CiReport } from '../../model/approval/decision.ts';
 import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
-import { type Freeze } from '../../model/approval/freeze.ts';
+import type { Freeze } from '../../model/approval/freeze.ts';
 import { type ApprovalChannel, allowsChannel } from '../../model/config/policy.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import {

@@ -2,15 +2,15 @@
 
 import { definedFields } from '../../json/defined-fields.ts';
 import type { CommitSummaries, CommitSummary } from '../../model/run/commit-summary.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { DescribedCommit } from '../../ports/code-host.ts';
 import { plain } from './escape.ts';
 
 const maxNameLength = 72;
 
 /** For example `“Add the banner” (#12, kim)`. */
-export const summaryText = ({ subject, author, pullRequest }: CommitSummary, ...more: string[]): string =>
-  `“${plain(subject, maxNameLength)}” (${[pullRequest && `#${pullRequest}`, plain(author, 40), ...more].filter(Boolean).join(', ')})`;
+export const summaryText = ({ subject, author, pullRequest, edited }: CommitSummary, ...more: string[]): string =>
+  `“${plain(subject, maxNameLength)}” (${[pullRequest && `#${pullRequest}`, plain(author, 40), ...more, edited && 'with uncommitted edits'].filter(Boolean).join(', ')})`;
 
 /** For example `“Add the banner” (#12, kim, 3f2a9c8)`, or the hash if nothing else is known. */
 export function commitName(commit: string, known: CommitSummaries | undefined): string {

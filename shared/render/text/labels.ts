@@ -55,7 +55,7 @@ const unsuccessfulStatuses: ReadonlySet<RunStatus> = new Set([
 /** A line's display status. Distinguishes forgotten from removed, applied in an earlier round from unchanged, and planned but never applied from applied. */
 export function lineStyle(
   line: LineReport,
-  run?: Pick<RunReport, 'kind' | 'status' | 'restores' | 'movesTo'>,
+  run?: Pick<RunReport, 'kind' | 'status' | 'restores' | 'movesTo'> & Partial<Pick<RunReport, 'notUndone'>>,
 ): StatusStyle {
   const style = statusStyles[line.status];
   if (line.status === 'destroyed' && run?.movesTo !== undefined)
@@ -64,6 +64,8 @@ export function lineStyle(
     return { ...statusStyles.rolled_back, symbol: '~', word: 'restored' };
   if (line.status === 'destroyed' && !deletedResources(line) && run?.restores) return statusStyles.unchanged;
   if (line.status === 'destroyed' && !deletedResources(line)) return { ...style, glyph: '▫️', word: 'forgotten' };
+  if (line.status === 'rolled_back' && line.changes.some(({ label }) => run?.notUndone?.includes(label)))
+    return { ...style, word: 'rolled back in part' };
   if (line.status === 'applied') return { ...style, symbol: appliedSymbol(line) };
   if (line.notes?.[stayNote] !== undefined) return { ...style, word: 'left out' };
   if (line.status === 'unchanged' && line.earlier) return { ...statusStyles.applied, word: 'already applied' };

@@ -1,5 +1,5 @@
 import { offersFor } from '../../advice/offers.ts';
-import { type Reader } from '../../advice/reader.ts';
+import type { Reader } from '../../advice/reader.ts';
 import { phraseOf } from '../../advice/sentences.ts';
 import type { ActivePreview, PreviewState, SkippedPreview, WithheldPreview } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';

@@ -1,6 +1,6 @@
 /** The part of a run's title that says how far the run got. */
 
-import { type LineReport, type RunReport } from '../../model/run/report.ts';
+import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { plain } from './escape.ts';
 import { count, deletedResources } from './labels.ts';
@@ -72,9 +72,16 @@ export function appliedSummary(report: RunReport): string {
   return applied > 0 ? `${count(applied, 'line')} already applied` : 'see line results';
 }
 
+/** Leaves out the lines that only wait for a manual step of another. */
+export function waitingLines({ lines }: RunReport): LineReport[] {
+  return lines.filter(
+    ({ status, waitingFor, waitingOn }) => status === 'waiting' && !(waitingFor === 'confirmation' && waitingOn),
+  );
+}
+
 /** Counts the waiting lines and names the event if they all wait for the same one. */
 export function awaited(report: RunReport): string {
-  const waiting = report.lines.filter((line) => line.status === 'waiting');
+  const waiting = waitingLines(report);
   const events = new Set(waiting.map((line) => line.waitingFor));
   const [event] = events;
   const open = `${waiting.length} waiting`;

@@ -12,7 +12,7 @@ import {
   withoutTimerAdvice,
 } from '../../store/promotion/waiting.ts';
 import { formatUtc } from '../../time/timestamps.ts';
-import { type ReadReport, type ShownReport } from './shown-report.ts';
+import type { ReadReport, ShownReport } from './shown-report.ts';
 
 /** Escapes a name, or a whole sentence, for the reader's surface. */
 type Quote = (text: string) => string;

@@ -1,4 +1,4 @@
-import { type Advice } from '../../errors/advice.ts';
+import type { Advice } from '../../errors/advice.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { formatUtc } from './labels.ts';
 

@@ -1,6 +1,6 @@
 /** What a rollback takes back and what stays. Plain text: escape it for display. */
 
-import { type Advice, type Step } from '../../errors/advice.ts';
+import type { Advice, Step } from '../../errors/advice.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isWholeLine, type ReportedRollback, type Stay, type StayingLine, stayNote } from '../../model/run/rollback.ts';
 import { rollbackStep } from '../../model/run/run-steps.ts';

@@ -1,8 +1,8 @@
 /** The rows of an environment's status, which the terminal, the dashboard and the console lay out. */
 
-import { type Step } from '../../errors/advice.ts';
+import type { Step } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { type CommitSummary } from '../../model/run/commit-summary.ts';
+import type { CommitSummary } from '../../model/run/commit-summary.ts';
 import {
   type DifferingLine,
   type EnvironmentStatus,

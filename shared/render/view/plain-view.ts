@@ -1,16 +1,16 @@
 /** A run's view as plain text with code in backticks, for notifications and the console. */
 
 import { hintSentences } from '../../advice/problem.ts';
-import { type Reader } from '../../advice/reader.ts';
+import type { Reader } from '../../advice/reader.ts';
 import { type Sentence, sentencesOf } from '../../advice/sentences.ts';
 import { plain } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';
 import { verdictText } from '../text/ruling-text.ts';
-import { type ReadReport } from '../text/shown-report.ts';
+import type { ReadReport } from '../text/shown-report.ts';
 import { howToDecide } from './decide.ts';
-import type { Rows } from './fit.ts';
 import { viewOf } from './run-view.ts';
 import { type Item, layOut, type Markup, type ProblemItem, type Section } from './section.ts';
+import type { Rows } from './shorten.ts';
 
 const maxMessageLength = 2000;
 

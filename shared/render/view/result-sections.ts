@@ -59,8 +59,14 @@ export function resultSections(report: ReadReport, markup: Markup): Section[] {
   const { kind, status, rollback, notUndone, stays = [], kept, warnings, next = [], reader, started } = report;
   const isUndecided = status === 'awaiting' || kind === 'plan';
   const texts = (labels: readonly string[]): string[] => labels.map((label) => message(label));
+  // An undo leaves a stack that existed before. A cancelled run's problem has its own step.
+  const mayRemove = report.lines.some((line) => !isToolLine(line) && (line.status === 'applied' || line.earlier));
   const undo =
-    stays.length > 0 && !rollback && ({ verb: 'undo', to: 'remove the resources that this run created' } as const);
+    stays.length > 0 &&
+    mayRemove &&
+    !rollback &&
+    status !== 'cancelled' &&
+    ({ verb: 'undo', to: 'remove the resources that this run created' } as const);
   return [
     manualSection(report, markup),
     problemsSection(report),

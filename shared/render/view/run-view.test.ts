@@ -31,7 +31,9 @@ const request: RunReport = reportOf({
     heldBy: [{ id: 'h', environment: 'production', cause: 'person', text: 'Held for the camel.' }],
     unreleased: { commits: [{ sha: commit, subject: 'dingo', authors: ['kim'] }], authors: ['kim'], changeAuthors: [] },
   },
-  overwrites: [{ line: 'vars', key: 'K', label: 'egret', kind: 'changed', action: 'update', paths: [], fingerprints: [] }],
+  overwrites: [
+    { line: 'vars', key: 'K', label: 'egret', kind: 'changed', action: 'update', paths: [], fingerprints: [] },
+  ],
   frozen: { environment: 'production', reason: 'ferret', until: at, by: 'robin' },
   hotfixes: [{ by: 'robin', through: 'github', reason: 'gecko', at, skipped: [] }],
   done: many((n) => `heron${n}`),
@@ -76,7 +78,10 @@ describe('a channel that can approve', () => {
   });
 
   it.each<[string, () => string]>([
-    ['terminal', () => renderTerminal(request, { reader: readIn('terminal', request).reader, colour: false, width: 200 })],
+    [
+      'terminal',
+      () => renderTerminal(request, { reader: readIn('terminal', request).reader, colour: false, width: 200 }),
+    ],
     ['comment', () => renderComment(request).body],
     [
       'check',

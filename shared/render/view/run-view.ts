@@ -19,11 +19,12 @@ export function viewOf(whole: ReadReport, markup: Markup): Section[] {
     ...detailSections(report, markup),
   ];
   // The hints of a stored report of 0.3.0 or earlier spell their own steps.
-  const isOffered = report.next === undefined || stepsOf(sections.filter(isImportant)).length > 0;
-  const step = isOffered ? undefined : fallbackStep(report);
+  const step = report.next && fallbackStep(report, stepsOf(sections.filter(isImportant)));
   return sections
     .map((section) =>
-      step && section.name === 'next' ? listSection(section, [{ text: '', advice: [step] }]) : section,
+      step && section.name === 'next' && section.kind === 'list'
+        ? listSection(section, [...section.items, { text: '', advice: [step] }])
+        : section,
     )
     .filter(({ items }) => items.length > 0);
 }

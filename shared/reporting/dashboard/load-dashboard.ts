@@ -1,12 +1,13 @@
 import type { Policy } from '../../model/config/policy.ts';
 import { rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
-import { hasEnded } from '../../model/phase/phase.ts';
+import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
 import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
 import { inConsole } from '../../render/text/console-page.ts';
+import { type ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import {
   currentCheckboxNumbers,
@@ -19,13 +20,18 @@ import { readFreeze } from '../../store/freezes/freeze.ts';
 import { livePreviews } from '../../store/ledger/head.ts';
 import { runningScans } from '../../store/runs/latest-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
+import { inBatches } from '../../table/in-batches.ts';
 import { rowKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { withInstallationName } from '../publish/published.ts';
 import { readStatus } from '../status/read-status.ts';
+import { findReport } from '../status/waits.ts';
+
+type DashboardPorts = Pick<Ports, 'mode' | 'installation' | 'consoleUrl' | 'table' | 'objects' | 'clock' | 'ids'>;
 
 /** Loads everything needed to render the dashboard. */
 export async function loadDashboard(
-  ports: Pick<Ports, 'mode' | 'installation' | 'consoleUrl' | 'table' | 'objects' | 'clock' | 'ids'>,
+  ports: DashboardPorts,
   repository: Repository,
   policy: Policy,
   requests: readonly DashboardRequest[],
@@ -47,6 +53,7 @@ export async function loadDashboard(
       .filter(({ scan }) => scan.onDashboard)
       .map(({ plan, environment }) => ({ plan: plan.name, environment })),
     environments: await readStatus(ports, repository.id, policy),
+    requests: await openRequests(ports, rows),
     freezes: await freezesOf(ports, repository, rows),
     rescan: { run: rescanRun, digest: rescanDigest(repository.id) },
     ...(lastRescan ? { lastRescan: { at: lastRescan.at, ...(lastRescan.by ? { by: lastRescan.by.login } : {}) } } : {}),
@@ -58,6 +65,16 @@ export async function loadDashboard(
     },
     ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),
   };
+}
+
+async function openRequests(ports: DashboardPorts, rows: readonly Row[]): Promise<ShownReport[]> {
+  const ids = new Set(rows.flatMap(({ open }) => (open?.rests === 'asking' ? open.run : [])));
+  const reports = await inBatches([...ids], async (id) => {
+    const run = await readIntactRun(ports.table, id);
+    const report = run && isAwaitingApproval(run) && (await findReport(ports, run));
+    return report ? [withInstallationName(ports, run, report)] : [];
+  });
+  return reports.flat();
 }
 
 const newer = (a: DashboardRequest | undefined, b: DashboardRequest): DashboardRequest => (a && a.at >= b.at ? a : b);

@@ -1,11 +1,14 @@
+import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
+import { type ShownChange } from '../../model/op/resource.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
 import { overwritesOf } from '../../model/run/overwrites.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { overwriteText } from '../../render/text/overwrite-text.ts';
+import { isOutput } from '../../render/text/planned-changes.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import {
   type Drift,
@@ -102,14 +105,17 @@ function listOf(lines: readonly RunLine[]): Pick<Pending, 'counts' | 'changes' |
     (result?.changes ?? []).filter(({ kind }) => kind !== 'unchanged').map((change) => ({ line: spec.id, change })),
   );
   const effects = lines.flatMap(({ spec, result }) =>
-    counted(spec.stack !== undefined, (result?.effects ?? []).filter(isWrite)),
+    counted(spec.stack !== undefined, (result?.effects ?? []).filter(isWrite), result?.changes ?? []),
   );
   const { listed, more } = truncateChanges(lines.some(({ spec }) => spec.stack) ? groupPending(changes) : changes);
   return { counts: countByKind(effects.map(countedAs)), changes: listed, ...more };
 }
 
 /** Counts a stack's resources, or the tool run itself if the resources are not known yet. */
-function counted(isStack: boolean, effects: readonly Effect[]): readonly Effect[] {
-  const resources = isStack ? effects.filter(({ action }) => action !== 'run') : effects;
+function counted(isStack: boolean, effects: readonly Effect[], changes: readonly ShownChange[]): readonly Effect[] {
+  const outputs = new Set(changes.filter(isOutput).map(({ key }) => key));
+  const resources = isStack
+    ? effects.filter((effect) => effect.action !== 'run' && !outputs.has(resourceOf(effect)))
+    : effects;
   return resources.length === 0 ? effects : resources;
 }

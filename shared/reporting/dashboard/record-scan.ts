@@ -1,8 +1,9 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import { isWrite } from '../../model/approval/effect.ts';
+import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { firstCause } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
+import { isOutput } from '../../render/text/planned-changes.ts';
 import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
 import {
   type Drift,
@@ -124,8 +125,8 @@ function fullScanPatch(before: RowContent, findings: Findings, source: Source, u
 }
 
 /**
- * Whether the pending changes may involve an unscanned line. If so, all are kept, because they share a checkbox. Manual steps and one-time
- * requests are only counted, so they could belong to any line.
+ * Whether the pending changes may involve an unscanned line. If so, all are kept, because they share a checkbox. Older rows only count
+ * manual steps and one-time requests, so those could belong to any line.
  */
 const involvesUnscannedLine = (pending: Pending | undefined, unscanned: UnscannedLines): boolean =>
   pending !== undefined &&
@@ -206,14 +207,19 @@ function withUnlistedDrift(
 const nameOf = (line: string, label: string): string => JSON.stringify([line, label]);
 
 function pendingOf(before: Pending | undefined, { lines, apply }: Findings, source: Source): Pending | undefined {
-  const changes = lines.flatMap(({ id, resources }) =>
-    resources.filter(({ pending }) => pending).flatMap((one) => changeOf(id, one)),
-  );
-  const effects = lines.flatMap(({ resources, deeds }) => [
-    ...resources.flatMap((one) => (one.pending && one.effect ? [one.effect] : [])),
-    ...deeds,
+  const changes = lines.flatMap((line) => [
+    ...line.resources.filter(({ pending }) => pending).flatMap((one) => changeOf(line.id, one)),
+    ...workOf(line),
   ]);
-  const counts = countByKind(effects.filter(isWrite).map(countedAs));
+  const writesOf = (isCounted: (one: { readonly label: string }) => boolean): Effect[] =>
+    lines
+      .flatMap(({ resources, deeds }) => [
+        ...resources.flatMap((one) => (one.pending && one.effect && isCounted(one) ? [one.effect] : [])),
+        ...deeds,
+      ])
+      .filter(isWrite);
+  const ofResources = writesOf((one) => !isOutput(one));
+  const counts = countByKind((ofResources.length > 0 ? ofResources : writesOf(isOutput)).map(countedAs));
   if (changes.length === 0 && Object.keys(counts).length === 0) return undefined;
   const { listed, more } = truncateChanges(isOfStack(lines) ? groupPending(changes) : changes);
   return {
@@ -223,6 +229,12 @@ function pendingOf(before: Pending | undefined, { lines, apply }: Findings, sour
     changes: listed,
     ...more,
   };
+}
+
+/** A scan cannot read a command, a request or a manual step, but the checkbox runs it, so the row must list it. */
+function workOf({ id, adapter, op, deeds }: Findings['lines'][number]): PendingChange[] {
+  const change = { key: id, label: `${adapter}.${op}`, kind: 'update', as: 'run', fields: [] } as const;
+  return deeds.some(isWrite) ? [{ line: id, change }] : [];
 }
 
 const changeOf = (line: string, { change, ...one }: KnownResource): PendingChange[] =>

@@ -1,4 +1,4 @@
-import { type Step } from '../../errors/advice.ts';
+import type { Step } from '../../errors/advice.ts';
 import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { findEffects } from '../../model/approval/effects-document.ts';
 import type { Run } from '../../model/run/run.ts';

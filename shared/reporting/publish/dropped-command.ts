@@ -1,7 +1,7 @@
 import { flagWords } from '../../advice/command.ts';
 import { topicOfRun } from '../../advice/topic.ts';
-import { type Step } from '../../errors/advice.ts';
-import { type Problem } from '../../errors/error.ts';
+import type { Step } from '../../errors/advice.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';

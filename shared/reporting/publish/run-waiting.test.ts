@@ -47,12 +47,12 @@ test('each manual step asks once, although the run waits for it in two rounds', 
   expect(webhookEvents(harness)[0]).toMatchObject({ type: 'run.waiting', data: { reason: 'manual-step', run: id } });
 });
 
-test('a manual step’s message has a command and a comment that can be copied', async () => {
+test('a manual step’s message has a command that can be copied', async () => {
   const registry = createRegistry([things as Op, step as Op]);
   const harness = createHarness('installation', { registry, overridePorts: () => ({ installation: 'Lockkeeper' }) });
   await subscribe(harness, ['approval']).release(7, 'one', [manual('a')]);
   expect(JSON.stringify(acceptedBy(harness, 'slack'))).toMatch(
-    /comment `\/lockkeeper confirm a` on pull request 7, or run `lockkeeper run confirm a --pr 7 --installation Lockkeeper`/,
+    /run `lockkeeper run confirm a --pr 7 --installation Lockkeeper`/,
   );
 });
 

@@ -1,6 +1,6 @@
 import { isPlanLine, withRedeployResult } from '../../engine/redeploy/line-results.ts';
 import { withRestoreRedeploy } from '../../engine/restore/report.ts';
-import { type Advice, type Step } from '../../errors/advice.ts';
+import type { Advice, Step } from '../../errors/advice.ts';
 import { hasOwnAdvice, type Problem, withAdvice } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
@@ -194,8 +194,9 @@ const failureOfLine = (run: Run, { status, lines }: ReportInput): Problem | unde
     : undefined;
 
 /** The next step after an error whose code alone does not tell it. */
-function adviceOfRun(run: Run, reason: Problem, results: readonly LineResult[], { stays }: ReportInput): Advice {
-  if (reason.code === 'CANCELLED') return cancelledAdvice(run, results, stays);
+function adviceOfRun(run: Run, reason: Problem, results: readonly LineResult[], { stays, lines }: ReportInput): Advice {
+  const hasOnlyStacks = lines.every(({ spec }) => spec.stack !== undefined);
+  if (reason.code === 'CANCELLED') return cancelledAdvice(run, results, stays, hasOnlyStacks);
   return reason.code === 'SUPERSEDED' ? supersededAdvice(run, reason) : [];
 }
 

@@ -1,6 +1,6 @@
 /** A run that needs approval writes nothing while any line is blocked, so several edited lines must be reconciled in one run. */
 
-import { type Step } from '../../errors/advice.ts';
+import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';

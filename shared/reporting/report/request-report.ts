@@ -1,3 +1,4 @@
+import { withSpelledHints } from '../../advice/report.ts';
 import { reportedFindings } from '../../model/approval/gate-findings.ts';
 import { among } from '../../model/run/possible-approvers.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
@@ -56,7 +57,7 @@ export async function storeRequestReport(
     ...(done.length > 0 ? { done } : {}),
   };
   const key = `runs/${run.id}/question-${request.q}-${run.progress.step?.attempt ?? 0}.json`;
-  await ports.objects.put(key, reportJson(ports.redactor.maskJson(report)), { ifAbsent: true });
+  await ports.objects.put(key, reportJson(withSpelledHints(ports.redactor.maskJson(report))), { ifAbsent: true });
   return key;
 }
 

@@ -1,6 +1,6 @@
-import { type Advice, type Step } from '../../errors/advice.ts';
+import type { Advice, Step } from '../../errors/advice.ts';
 import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
-import { type Verb } from '../../errors/verbs.ts';
+import type { Verb } from '../../errors/verbs.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { reachable } from '../../model/config/reachable.ts';

@@ -1,12 +1,12 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { type CommitSummaries } from '../../model/run/commit-summary.ts';
-import {
-  type AppliedCommit,
-  type DifferingLine,
-  type EnvironmentStatus,
-  type PartialRelease,
+import type { CommitSummaries } from '../../model/run/commit-summary.ts';
+import type {
+  AppliedCommit,
+  DifferingLine,
+  EnvironmentStatus,
+  PartialRelease,
 } from '../../model/run/environment-status.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -105,7 +105,7 @@ function contentsOf({ receipts, undone, base }: SinceRelease, head: Head): Conte
     const stay = newest?.rollback?.stays.find((one) => one.line === line.line);
     return stay && !later.some(({ run }) => run === line.run) ? { ...line, stays: stayReason(stay) } : line;
   });
-  const commits: CommitSummaries = Object.assign({}, ...receipts.map((receipt) => receipt.commits));
+  const commits: CommitSummaries = Object.assign({}, ...receipts.toReversed().map((receipt) => receipt.commits));
   return {
     current: { ...found, ...(differs.length > 0 && { differs }), ...(takenBack && { undone: appliedBy(takenBack) }) },
     partial: partialReleases(later, newest, found.state === 'unknown' ? undefined : differs),

@@ -2,7 +2,7 @@ import { together } from '../../async/together.ts';
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import { type CommitSummaries } from '../../model/run/commit-summary.ts';
+import type { CommitSummaries } from '../../model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
@@ -27,6 +27,7 @@ import { readCurrentRelease, unknownRelease } from './current-release.ts';
 import { readNext, readScopeLink } from './next-runs.ts';
 import { inPromotionOrder, upstreamOf } from './order.ts';
 import { readReleaseHolds, withReleaseHolds } from './release-holds.ts';
+import { withUnfinishedWrites } from './unfinished-writes.ts';
 import { freezeWait, type StatusPorts } from './waits.ts';
 
 /**
@@ -89,8 +90,10 @@ async function statusOfScope(
     const contents = await readCurrentRelease(ports.objects, at, head, runs);
     const link = await readScopeLink(ports, at, policy, runs, contents.current);
     const isListed = policy.plans.some(({ name }) => name === plan);
-    const next = await readNext(ports, link, runs, isListed);
-    const current = await withAccepted(ports.objects, at, withUpstreamFailure(contents.current, link), acceptances);
+    const { current, next } = await withUnfinishedWrites(ports.table, scopeKey(at), runs, {
+      next: await readNext(ports, link, runs, isListed),
+      current: await withAccepted(ports.objects, at, withUpstreamFailure(contents.current, link), acceptances),
+    });
     const isMentioned = next.some(({ waits }) => waits.some(({ reason }) => reason === 'freeze'));
     return { ...place, ...contents, current, holds: freeze && !isMentioned ? [freezeWait(freeze)] : [], next };
   } catch (error) {

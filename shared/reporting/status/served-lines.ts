@@ -41,13 +41,17 @@ export function differingLines(
       const isWhole =
         isCompleteRelease(receipt) && !undone.has(run)
           ? line.notes?.[stayNote] === undefined
-          : writers.has(run) && isApplied(line) && !lostResources.has(run);
+          : writers.has(run) && isApplied(line) && !lostResources.has(run) && !isTargeted(receipt, id);
       if (isWhole) return commit === current || entries.every(isOrphan) ? [] : { line: id, commit, run };
       if (writers.has(run) || isHalfReplaced(line)) return { line: id, commit, run, partly: true as const };
     }
     return [];
   });
 }
+
+/** `--target` leaves out the stack's other changes. */
+const isTargeted = ({ selection }: Receipt, line: string): boolean =>
+  selection?.target !== undefined && selection.only[0] === line;
 
 const idOf = ({ id }: LineReport): string => id;
 

@@ -1,6 +1,6 @@
 /** Says why a run has not released its commit. Uses only stored state, because the CLI cannot ask GitHub. */
 
-import { type Step } from '../../errors/advice.ts';
+import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasCode } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -14,15 +14,19 @@ import { stillNeeded } from '../../model/run/possible-approvers.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { ruleNames, shortageTexts } from '../../render/text/approval-text.ts';
 import { checkWaitText } from '../../render/text/check-wait.ts';
 import { count, sentence } from '../../render/text/labels.ts';
 import { runAhead } from '../../render/text/lock-waits.ts';
 import { endingOf, failedLines } from '../../render/text/outcome.ts';
+import { waitingLines } from '../../render/text/progress-summary.ts';
+import { askAgain, retryFailed } from '../../render/view/fallback-step.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.ts';
 import { noEnd } from '../../store/freezes/freeze.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
+import { formatUtc, isoTime } from '../../time/timestamps.ts';
 import { reportedRequest } from '../report/request-report.ts';
 
 export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock' | 'mode'>;
@@ -30,14 +34,14 @@ export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock' | 'mode'>;
 export async function waitsOf(ports: StatusPorts, run: Run): Promise<Wait[]> {
   if (hasEnded(run)) return [await whyEnded(ports, run)];
   if (isAwaitingApproval(run)) return approvalWaits(run, await findActiveFreeze(ports, run), ports);
-  if (isWaitingForEvent(run)) return [eventWait(await findReport(ports, run))];
+  if (isWaitingForEvent(run)) return [eventWait(run, await findReport(ports, run))];
   const checks = checkWaitOf(run);
   if (checks) return [{ reason: 'checks', text: checkWaitText(checks) }];
   const reason = run.phase === 'preparing' || run.phase === 'planning' ? 'planning' : 'applying';
   const ahead = runAhead(run);
-  return [
-    { reason, text: ahead ? `Waits for ${ahead}, which holds the lease.` : `The run is ${phaseLabels[run.phase]}.` },
-  ];
+  // Without timers, nothing notices that the run's process has died.
+  const phase = `${modeOf(ports).hasTimers ? 'The run is' : 'The run was last seen'} ${phaseLabels[run.phase]}.`;
+  return [{ reason, text: ahead ? `Waits for ${ahead}, which holds the lease.` : phase }];
 }
 
 export const freezeWait = (freeze: Freeze): Wait => ({
@@ -49,6 +53,12 @@ export const freezeWait = (freeze: Freeze): Wait => ({
 function approvalWaits(run: RunWithRequest, freeze: Freeze | undefined, ports: StatusPorts): Wait[] {
   const { id, environment, approval, settings } = run;
   const { hasTimers, runsInJobs, countsApprovals } = modeOf(ports);
+  if (approval.request.expiresAt <= ports.clock.now() && !freeze) {
+    // Without timers, only the next command ends the run.
+    const retry: Step = { verb: 'retry', run: id, scope: { environment }, to: 'plan it again' };
+    const text = `Its request expired at ${formatUtc(isoTime(approval.request.expiresAt))}.`;
+    return [{ reason: 'expired', text, advice: [retry] }];
+  }
   const evaluated = approval.partial?.q === approval.request.q ? approval.partial : undefined;
   const { by, required, allowedBy, waitsFor }: Approvals = evaluated ?? { by: [], required: settings.required ?? 1 };
   const approved = by.length > 0 ? ` Approved by ${by.join(', ')}.` : '';
@@ -84,13 +94,20 @@ const alternatives = new Intl.ListFormat('en', { type: 'disjunction' });
 const approversText = (approvers: readonly string[] | undefined): string =>
   approvers ? alternatives.format(approvers) : 'repository maintainers';
 
-function eventWait(report: RunReport | undefined): Wait {
-  const events = (report?.lines ?? []).flatMap(({ id, status, manual, waitingFor }) => {
-    if (status !== 'waiting') return [];
+function eventWait(run: Run, report: RunReport | undefined): Wait {
+  const waiting = report ? waitingLines(report) : [];
+  const events = waiting.flatMap(({ id, manual, waitingFor }) => {
     if (manual) return [`the manual step “${manual.title}” (${id})`];
     return waitingFor === undefined ? [] : [`${waitingFor} (${id})`];
   });
-  return { reason: 'event', text: `Waits for ${events.join(', ') || 'an event'}.` };
+  const text = `Waits for ${events.join(', ') || 'an event'}.`;
+  const line = waiting.find(({ manual }) => manual)?.id;
+  if (line === undefined) return { reason: 'event', text };
+  return {
+    reason: 'event',
+    text,
+    advice: [{ verb: 'confirm', line, scope: stepScope(run), when: 'When the step is done' }],
+  };
 }
 
 /** Says nothing of what the run left, since that may have been replaced. */
@@ -103,9 +120,13 @@ export async function whyEnded(ports: StatusPorts, run: Run): Promise<Wait> {
   const head = run.outcome === 'rejected' && by.length > 0 ? `${title} ${by.join(', and ')}` : title;
   const text = [head, ...(problem ? [pastText(problem)] : [])].map(sentence).join(' ');
   const isFrozen = problem?.code === 'FROZEN';
-  if (!isFrozen && run.outcome !== 'expired' && run.outcome !== 'cancelled') return { reason: stopReason(run), text };
+  const reason = stopReason(run);
+  if (!isFrozen && reason === 'failed' && run.outcome === 'failed' && problem?.code !== 'USAGE')
+    return { reason, text, advice: [{ ...retryFailed, run: run.id }] };
+  if (run.outcome === 'rejected') return { reason, text, advice: [{ ...askAgain, run: run.id }] };
+  if (!isFrozen && run.outcome !== 'expired' && run.outcome !== 'cancelled') return { reason, text };
   const retry: Step = { verb: 'retry', run: run.id, when: isFrozen ? 'After that' : undefined, to: 'plan it again' };
-  return { reason: stopReason(run), text, advice: [retry] };
+  return { reason, text, advice: [retry] };
 }
 
 /** The freeze may have ended since, or the branch moved on. */
@@ -118,7 +139,7 @@ function stopReason({ outcome, progress }: Run): WaitReason {
 }
 
 /** Reports expire, and the run item says enough without one. */
-async function findReport(ports: StatusPorts, run: Run): Promise<RunReport | undefined> {
+export async function findReport(ports: Pick<Ports, 'objects'>, run: Run): Promise<RunReport | undefined> {
   try {
     return await readCurrentReport(ports, run);
   } catch (error) {

@@ -1,8 +1,8 @@
 import { detailsOf } from '../../errors/details.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { type Table } from '../../ports/table.ts';
+import type { Table } from '../../ports/table.ts';
 import { recentRuns } from '../runs/latest-runs.ts';
 import { isNewer } from '../runs/open-runs.ts';
 import { readIntactRun } from '../runs/run-store.ts';

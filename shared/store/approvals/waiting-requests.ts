@@ -1,5 +1,5 @@
 import { together } from '../../async/together.ts';
-import { type BasePorts } from '../../runtime/ports.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { listOpenReviews, listPendingApprovals, type PendingApproval } from './find-request.ts';
 

@@ -1,3 +1,4 @@
+import { withSpelledHints } from '../../advice/report.ts';
 import { together } from '../../async/together.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
@@ -45,7 +46,7 @@ export async function storeReceipt(
   const readTop = (): ReturnType<Objects['get']> => objects.get(latestKey(at.path));
   // Only the link has to follow the receipt. If the top changes after this read, the link's condition fails.
   const [own, first] = await together([
-    storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), receipt),
+    storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), withSpelledHints(receipt)),
     readTop(),
   ]);
   for (let top = first; ; top = await readTop()) {

@@ -1,3 +1,4 @@
+import { withSpelledHints } from '../../advice/report.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportJson } from '../../model/run/report-codec.ts';
@@ -32,7 +33,7 @@ export async function storeEndedRun(
     ...definedFields({ triggeredBy: run.request.triggeredBy, localUser: run.request.options.localUser }),
   });
   const key = `receipts/${scopePath(runAddress(run))}/${endedRunFolder}/${run.id}-${report.round}.json`;
-  await objects.put(key, reportJson(record), { ifAbsent: true });
+  await objects.put(key, reportJson(withSpelledHints(record)), { ifAbsent: true });
 }
 
 /** Leaves out runs that had nothing to do, and those that a newer commit replaced before anyone was asked. */

@@ -34,7 +34,7 @@ export const awaitedFor = (run: Run, ms: number, now: number): string[] =>
 export function limitDeployWait(run: Run, result: LineResult, now: number): LineResult {
   const line = awaitedLine(result);
   if (line === undefined || !awaitedFor(run, longestDeployWait, now).includes(waitKey(run, line))) return result;
-  const message = `No deployment of ${run.commit.slice(0, 7)} gave the outputs of line ${line} within ${HOURS} hours. Applied changes stay in place.`;
+  const message = `No deployment of ${run.commit.slice(0, 7)} gave the outputs of line ${line} within ${HOURS} hours. Nothing was rolled back.`;
   const first = 'check that the provider builds this commit and that the token can read its deployments';
   const next: Step[] = [{ verb: 'retry', run: run.id, first }];
   return { status: 'skipped', changes: [], outputs: {}, problem: { code: 'WAIT_TIMEOUT', message, next } };

@@ -1,3 +1,4 @@
+import { withSpelledHints } from '../../advice/report.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { findingsOf, reportedFindings } from '../../model/approval/gate-findings.ts';
@@ -16,7 +17,7 @@ const reportKey = (run: string, round: number): string => `runs/${run}/report-${
 /** Stores a report outside the receipt chain, for a plan or a run that ended without a lease. The first write wins. */
 export async function storeReport(ports: Pick<Ports, 'objects'>, report: RunReport): Promise<string> {
   const key = reportKey(report.run, report.round);
-  await ports.objects.put(key, reportJson(report), { ifAbsent: true });
+  await ports.objects.put(key, reportJson(withSpelledHints(report)), { ifAbsent: true });
   return key;
 }
 

@@ -1,5 +1,5 @@
 /** Known drift and the approval of a Pulumi stack, whose plan reads no live resources. */
-import { readIn } from '../../render/text/shown-report.ts';
+
 import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { commitOf, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
@@ -10,6 +10,7 @@ import { renderCheck } from '../../render/github/check.ts';
 import { renderComment } from '../../render/github/comment.ts';
 import { runNotice } from '../../render/notice.ts';
 import { openCard } from '../../render/slack/card.ts';
+import { readIn } from '../../render/text/shown-report.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 
 const bucket = (properties: object) => ({ type: 'aws:s3/bucket:Bucket', properties });

@@ -315,8 +315,8 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
   });
 
   it.for<[object, RegExp]>([
-    [{}, /To lift it, run `lockkeeper env unhold production`/],
-    [{ allow_self: false }, /To lift it, 1 approver other than kim/],
+    [{}, /To lift it, an approver can run `lockkeeper env unhold production`/],
+    [{ allow_self: false }, /Lifting it needs 1 approver other than kim/],
   ])('says who must lift a hold under %j', async ([policy, text]) => {
     const { plan, run } = await startRepository(policy);
     await run(`reject ${await plan()}`, gitlabJob('ada'));

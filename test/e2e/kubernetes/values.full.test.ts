@@ -72,9 +72,9 @@ describe.skipIf(!hasCluster())('a release', { timeout: 600_000 }, () => {
     });
 
     const secret = await planned('{ secret: env://TAG }');
-    expect(secret.match(/image: \(sensitive\) → \(sensitive\)/g)).toHaveLength(2);
+    expect(secret.match(/image: changed \(sensitive\)/g)).toHaveLength(2);
     expect(secret).not.toContain('CANARY');
     for (const drift of ['show_workloads: false', 'show: []'])
-      expect((await planned('second', drift)).match(/image: \(not shown\) → \(not shown\)/g)).toHaveLength(2);
+      expect((await planned('second', drift)).match(/image: changed \(not shown\)/g)).toHaveLength(2);
   });
 });

@@ -35,7 +35,7 @@ test('a reclaimed database warns that its history is lost, and can be rebuilt', 
   const restore = backUp(root, url);
   const { id } = await apply('a');
   restore();
-  expect(await apply('b')).toMatchObject({ id, warnings: [{ hint: expect.stringContaining('recreate db') }] });
+  expect(await apply('b')).toMatchObject({ id, warnings: [{ next: [{ verb: 'recreate', line: 'db' }] }] });
   const rebuilt = await apply('c');
   expect([rebuilt.id === id, rebuilt.warnings]).toEqual([false, []]);
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import { stateFolderWarnings } from '../../../functions/cli/state-init/warnings.ts';
+import { hintOf } from '../../../shared/advice/problem.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { readIn } from '../../../shared/render/text/shown-report.ts';
 import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';
@@ -215,7 +216,7 @@ test('production’s runner leaves a last check that reads a provider to a runne
   expect(JSON.stringify((await run('status --env production')).document)).toMatch(
     /lockkeeper run retry \w+` in a job of staging/,
   );
-  await run(/`lockkeeper (.*?)`/.exec(problem?.hint ?? '')?.[1] ?? '');
+  await run(/`lockkeeper (.*?)`/.exec(problem ? hintOf(problem) : '')?.[1] ?? '');
   expect(readFileSync(log, 'utf8')).toBe('\n\n');
   expect((await run('apply --env production')).report).toMatchObject({ status: 'awaiting' });
 });
@@ -236,8 +237,8 @@ test('a job freezes under its user’s name, and is told who must approve and wh
 
   const applied = await job('kim', 'apply --env production');
   const [digest, run] = [digestOf(applied), applied.report?.run.slice(0, 12)];
-  expect(textOf(await job('kim', 'status'))).toContain('Needs 2 approvals from kim, robin, or alex.');
-  expect(textOf(applied)).toMatch(/kim, robin, alex, through the approval job\n.*0 of 2/);
+  expect(textOf(await job('kim', 'status'))).toContain('Needs 2 approvals from robin or alex.');
+  expect(textOf(applied)).toMatch(/robin, alex, through the approval job\n.*0 of 2/);
 
   expect(textOf(await job('robin', freeze))).toMatch(/by robin: sale\..* every job and user of this state database/);
   expect(await lastEvent()).toMatchObject({ kind: 'freeze', by: { name: 'robin', through: 'ci' } });

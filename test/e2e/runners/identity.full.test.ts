@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { declareState } from '../../../functions/cli/checkout/declare-state.ts';
+import { hintOf } from '../../../shared/advice/problem.ts';
 import { startPullRequestHost } from './pull-request-host.ts';
 import { failureOf, sqlAs } from './roles.ts';
 import { type JobOptions, onStateServer, planFile, planOf, type Runners, startRunners } from './runners.ts';
@@ -82,7 +83,7 @@ test('a repository that was created again does not get the earlier one’s previ
   expect(await cleanUpAfterClose(runners, job)).toMatchObject([{ action: 'kept', reason: 'inherited' }]);
   expect(runners.live()).toEqual(['test-preview-pr-7']);
 
-  await runners.run(String(/`lockkeeper (.*?)`/.exec(refusal?.hint ?? '')?.[1]), job);
+  await runners.run(String(/`lockkeeper (.*?)`/.exec(refusal ? hintOf(refusal) : '')?.[1]), job);
   expect(runners.live()).toEqual([]);
   await runners.run('apply', { ...job, variables: { ...job.variables, GITHUB_REPOSITORY_ID: '' } });
   for (const line of ['apply', 'plan']) expect((await runners.run(line, job)).exit).toBe(0);

@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { demo } from '../../../infra/simulator/seed.ts';
+import { hintOf } from '../../../shared/advice/problem.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import { openPostgres } from '../../../shared/platform/postgres/database.ts';
 import { otherSideOf } from '../../../shared/platform/postgres/roles/other-side.ts';
@@ -279,9 +280,9 @@ describe('the two roles', () => {
       code: 'STATE_ROLE',
       message: expect.stringContaining('preview role has its ledger'),
     });
-    expect((await as('preview', /`lockkeeper (resource forget .*?)`/.exec(refusal?.hint ?? '')?.[1] ?? '')).exit).toBe(
-      0,
-    );
+    expect(
+      (await as('preview', /`lockkeeper (resource forget .*?)`/.exec(refusal ? hintOf(refusal) : '')?.[1] ?? '')).exit,
+    ).toBe(0);
     expect(await failureOf(as('production', 'apply --env production'))).toMatchObject({ code: 'PROMOTION_PENDING' });
     expect((await as('production', 'apply --env staging')).exit).toBe(0);
     expect(live()).toEqual(['shared', 'test-staging-main']);

@@ -11,7 +11,7 @@ const page = 'README.md';
 /** The README leaves out some details of the run. */
 const shorten = (text: string): string =>
   text.replaceAll(
-    /^(\d+ unmanaged .*\n| {4}[a-z]+: .*| {2}(Plan|Digest|Expires|Approver) .*| {2}Commits .*\n.*)\n/gm,
+    /^(\d+ unmanaged .*\n| {4}[a-z]+: .*| {2}(Plan|Digest|Expires|Approvers) .*|1 commit .*\n.*\n)\n/gm,
     '',
   );
 

@@ -1,7 +1,7 @@
 /** Collects what each step newly shows to users, on every channel. */
 
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import { type CommandResult } from '../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import { buildEnvelope, failureEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { errorText } from '../../../functions/cli/output/problem-text.ts';
 import { readerOf } from '../../../functions/cli/output/reader.ts';

@@ -4,7 +4,12 @@ plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:
   - main: true
-    expect: { status: awaiting, check: { conclusion: action_required, says: "press Approve or Reject on the check" }, writes: 0 }
+    expect:
+      {
+        status: awaiting,
+        check: { conclusion: action_required, says: "press Approve or Reject on the check" },
+        writes: 0,
+      }
   - press: approve
     as: robin
     expect:

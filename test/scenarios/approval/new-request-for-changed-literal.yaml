@@ -13,5 +13,4 @@ steps:
     plan:
       - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: modern } }
   - command: apply --env production
-    expect:
-      { exit: 2, code: ENV_NOT_APPROVED, says: [Changed since plan, '"classic", now "modern"'], writes: 0 }
+    expect: { exit: 2, code: ENV_NOT_APPROVED, says: [Changed since plan, '"classic", now "modern"'], writes: 0 }

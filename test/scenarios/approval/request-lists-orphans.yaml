@@ -15,7 +15,10 @@ steps:
       status: awaiting
       drift: [{ kind: orphan, line: old, key: "~old.acme" }, { kind: orphan, line: cb, key: "~one.acme" }]
       check:
-        { title: "1 to create", says: ["kept until pruned**\n\n- `Clerk redirect https", "lockkeeper resource prune old"] }
+        {
+          title: "1 to create",
+          says: ["kept until pruned**\n\n- `Clerk redirect https", "lockkeeper resource prune old"],
+        }
       writes: 0
   - command: prune old --env production --branch main
     expect: { code: USAGE, problem: { says: "old" } }

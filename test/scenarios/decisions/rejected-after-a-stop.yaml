@@ -31,6 +31,6 @@ steps:
       exit: 0
       status: complete
       kind: prune
-      says: Undo removed resources
+      says: Undo removed 1 resource
       clerk: []
       vercel: { APP_MODE@production: theirs }

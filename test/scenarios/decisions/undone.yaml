@@ -16,7 +16,7 @@ steps:
       exit: 0
       status: complete
       kind: prune
-      says: Undo removed resources
+      says: Undo removed 1 resource
       writes: 1
       clerk: [https://one.acme.example/]
   - command: undo $run

@@ -12,8 +12,7 @@ steps:
       status: failed
       neon: []
       managed: 0
-      lines:
-        { db: { status: failed, notes: { deleted: "~feat (not recreated)" } } }
+      lines: { db: { status: failed, notes: { deleted: "~feat (not recreated)" } } }
       says: [deleted but not recreated, "deleted: "]
       comment: [deleted but not recreated]
   - command: apply

@@ -9,5 +9,7 @@ steps:
       {
         exit: 2,
         says:
-          ["When the step is done, run:\n    lockkeeper run confirm invite --env production --branch main --installation lockkeeper"],
+          [
+            "When the step is done, run:\n    lockkeeper run confirm invite --env production --branch main --installation lockkeeper",
+          ],
       }

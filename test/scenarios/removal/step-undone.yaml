@@ -20,7 +20,13 @@ steps:
     expect: { status: complete }
   - command: destroy --env production --branch main
     as: kim
-    expect: { exit: 2, status: awaiting, lines: { invite: todo, db: delete }, says: "Manual undo for line invite: Invite the bot" }
+    expect:
+      {
+        exit: 2,
+        status: awaiting,
+        lines: { invite: todo, db: delete },
+        says: "Manual undo for line invite: Invite the bot",
+      }
   - command: approve $digest
     as: robin
     expect:

@@ -30,7 +30,11 @@ steps:
     expect: { status: complete, dashboard: [Released at, "!Next", "!frozen"] }
   - command: destroy --env production --branch main
     as: ada
-    expect: { status: awaiting, dashboard: [Destroy, "Nobody can approve this plan: ada wrote the commit or started the run"] }
+    expect:
+      {
+        status: awaiting,
+        dashboard: [Destroy, "Nobody can approve this plan: ada wrote the commit or started the run"],
+      }
   - command: reject $digest
     as: robin
     expect: { dashboard: [Released at, "!Needs"] }

@@ -27,7 +27,8 @@ steps:
     expect:
       {
         runs: [failed, complete],
-        dashboard: [Released at, Since then, this commit’s changes, Stopped, lockkeeper run receipt, "!sk-status-canary"],
+        dashboard:
+          [Released at, Since then, this commit’s changes, Stopped, lockkeeper run receipt, "!sk-status-canary"],
       }
   - command: status
     expect:

@@ -9,8 +9,22 @@ policy:
         - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
         - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan:
-  - &web { id: web, adapter: vercel, op: env, custom_environment: staging, environments: [staging], values: { WEB: one } }
-  - &api { id: api, adapter: vercel, op: env, custom_environment: staging, environments: [staging], values: { API: one } }
+  - &web {
+      id: web,
+      adapter: vercel,
+      op: env,
+      custom_environment: staging,
+      environments: [staging],
+      values: { WEB: one },
+    }
+  - &api {
+      id: api,
+      adapter: vercel,
+      op: env,
+      custom_environment: staging,
+      environments: [staging],
+      values: { API: one },
+    }
 steps:
   - main: true
   - main: true

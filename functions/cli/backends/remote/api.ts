@@ -9,7 +9,14 @@ import type {
 import { repeatUntil } from '../../../../shared/async/retry.ts';
 import type { Advice } from '../../../../shared/errors/advice.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
-import { codedError, LockkeeperError, type Problem, withHint, withAdvice, ownAdviceOf } from '../../../../shared/errors/error.ts';
+import {
+  codedError,
+  LockkeeperError,
+  ownAdviceOf,
+  type Problem,
+  withAdvice,
+  withHint,
+} from '../../../../shared/errors/error.ts';
 import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';

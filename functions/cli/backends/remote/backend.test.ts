@@ -185,8 +185,7 @@ describe('with two plans that have a line of the same name', () => {
       expect(scan.text(screen)).toContain('Removed, and not checked: api.');
       expect(scan.document['warnings']).toEqual(status.document['warnings']);
       const advised = new RegExp(`\`lockkeeper (${verb} .*?)\``).exec(scan.text(screen))?.[1] ?? '';
-      expect(advised.includes('--to <plan>')).toBe(verb === 'resource move');
-      expect((await run(advised.replace('<plan>', 'main'))).exit).toBe(0);
+      expect((await run(advised)).exit).toBe(0);
       expect(harness.provider.names().some((name) => name.includes('api-tip'))).toBe(verb !== 'destroy');
       expect((await run('status --installation lockkeeper')).text(screen)).not.toContain('api');
     },

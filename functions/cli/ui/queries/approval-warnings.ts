@@ -3,9 +3,9 @@
 import { bindingHolds, holdsOfRun, isShown } from '../../../../shared/approvals/gate/holds-of-run.ts';
 import { holdText } from '../../../../shared/model/approval/hold.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { countFrom, type Rows } from '../../../../shared/render/view/fit.ts';
 import type { SectionName } from '../../../../shared/render/view/section.ts';
-import { type View } from '../../queries/view.ts';
+import { countFrom, type Rows } from '../../../../shared/render/view/shorten.ts';
+import type { View } from '../../queries/view.ts';
 
 const maxRows = 20;
 

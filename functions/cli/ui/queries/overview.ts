@@ -1,7 +1,7 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { scopeOwner } from '../../../../shared/plan/scope.ts';
 import { policyOf } from '../../../../shared/policy/policy.ts';
-import { type PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
+import type { PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
 import { listWaitingRequests } from '../../../../shared/store/approvals/waiting-requests.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';

@@ -1,4 +1,4 @@
-import { hasCode, LockkeeperError, withHint } from '../../../errors/error.ts';
+import { hasCode, type LockkeeperError, withHint } from '../../../errors/error.ts';
 import { goneOrHidden, orAbsent } from '../../../http/absent.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { apiOf, baseOf } from '../api-block.ts';

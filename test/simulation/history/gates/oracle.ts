@@ -18,6 +18,7 @@ import { type Rule, Violation } from '../oracle.ts';
 import type { Act } from './acts.ts';
 import { declaredIn, declaredValue, isLiveIn, originOf, pullRequestOf, type Value } from './changes.ts';
 import { createPeople, type Turn } from './people.ts';
+import { createStatementOracle } from './statements.ts';
 import { createStatusOracle } from './status.ts';
 
 /** A time for which a plan's commit was green before production, and nothing else was written there. */
@@ -75,6 +76,7 @@ export function createGateOracle(
   let live = initial;
   const people = createPeople(repository, now);
   const status = createStatusOracle(repository, count);
+  const statements = createStatementOracle(count);
   const stays: Stay[] = [];
   const releases = new Map<string, Release>();
   /** By plan and by resource: the apply that last wrote in production. */
@@ -254,6 +256,7 @@ export function createGateOracle(
   function worked(actor: Actor | undefined, resources: Resources): void {
     const writes = writesTo(resources);
     if (!actor || !repository.gated) return;
+    if (writes.length > 0) statements.wrote(actor);
     status.wrote(
       actor,
       writes.map(({ key }) => key),
@@ -322,6 +325,7 @@ export function createGateOracle(
     if (!repository.gated) return;
     people.reported(result, live);
     status.reported(result);
+    statements.reported(result);
     if (actor.scope !== 'main' || actor.does === 'read') return;
     if (report.problem?.code === 'RULE_DENIED') count('denied');
     if (report.status === 'awaiting') asked.set(actor.run, now());
@@ -363,7 +367,10 @@ export function createGateOracle(
     },
     settled(statuses) {
       people.settled((run) => releases.has(run));
-      for (const one of statuses) status.check(one, live);
+      for (const one of statuses) {
+        status.check(one, live);
+        statements.check(one);
+      }
     },
     behind: () => main.tip.tree.flatMap(({ name }) => behindIn(name)),
   };

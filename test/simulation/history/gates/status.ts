@@ -59,8 +59,13 @@ export function createStatusOracle(repository: Repository, count: (what: string)
       fail(`${one.key} ${found}${write?.actor ? ` after a ${write.actor.purpose}` : ''}`);
     }
     const since = release?.turn ?? (current.state === 'destroyed' ? destroyed.get(`${environment} ${plan}`) : 0) ?? 0;
+    // Each environment has a password of its own, and the providers show them under one name.
+    const other = environment === 'staging' ? 'production' : 'staging';
+    const namesakes = declaredIn(repository, commits.get(current.undone?.commit ?? ''), plan, other).filter(({ key }) =>
+      key.startsWith('password '),
+    );
     for (const [key, { actor, turn: when }] of writes) {
-      const isLeft = when > since && live.has(key) && !declared.some((one) => one.key === key);
+      const isLeft = when > since && live.has(key) && ![...declared, ...namesakes].some((one) => one.key === key);
       if (isLeft && isOwn(actor) && actor.does === 'apply' && !actor.rollsBack && !isListed(actor))
         fail(`a ${actor.purpose} has written ${key} since`);
     }

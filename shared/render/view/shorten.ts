@@ -21,7 +21,7 @@ export interface Room {
  * Gives each important section a row before any gets a second, so that a long one hides no other. Normal sections share what is left.
  * @returns the leading rows of each section that fit.
  */
-export function fit(all: readonly Rows[], { total, cost, most }: Room): Rows[] {
+export function shortenView(all: readonly Rows[], { total, cost, most }: Room): Rows[] {
   const kept = all.map((): string[] => []);
   let left = total;
   for (const importance of ['important', 'normal']) {
@@ -48,4 +48,18 @@ export const countFrom = (section: Section, first: number): number =>
 export function leftOutText({ noun }: Section, n: number): string {
   const [, head = noun, rest = ''] = /^(.*?)( (?:of|on|not) .*)$/.exec(noun) ?? [];
   return `${count(n, head, head.endsWith('x') ? `${head}es` : undefined)}${rest}`;
+}
+
+/** For plain text, in which a section's title opens its first row. */
+export const titledRows = (shown: readonly Rows[]): string[] =>
+  shown.flatMap(({ section: { title, kind }, rows }) =>
+    rows.map((row, at) => (at === 0 && title !== undefined && kind !== 'request' ? `${title}: ${row}` : row)),
+  );
+
+/** Empty if `shown` has all rows. */
+export function omissionsText(all: readonly Rows[], shown: readonly Rows[]): string[] {
+  const omitted = shown.flatMap(({ section, rows }, at) =>
+    rows.length < (all[at]?.rows.length ?? 0) ? [leftOutText(section, countFrom(section, rows.length))] : [],
+  );
+  return omitted.length > 0 ? [`Not shown here: ${omitted.join(', ')}.`] : [];
 }
