@@ -26,6 +26,8 @@ export interface Topic extends StepScope, Omit<Subject, 'name'> {
   readonly stacks?: readonly string[] | undefined;
   /** A dashboard checkbox started the run, and only that starts it again. */
   readonly isDashboardRun?: boolean | undefined;
+  /** The policy protects an environment that the run writes to. */
+  readonly isProtected?: boolean | undefined;
   readonly isAwaiting?: boolean | undefined;
   readonly isMergePreview?: boolean | undefined;
   /** The dashboard has a checkbox that approves the run's request. */

@@ -5,6 +5,7 @@ import { adviceFrom } from '../errors/advice.ts';
 import { type VerbRow, verbs } from '../errors/verbs.ts';
 import { modeTraits } from '../model/run/mode.ts';
 import { capitalize } from '../text/quoted.ts';
+import { scopeOf } from './command.ts';
 import type { Comment } from './comment.ts';
 import { type ButtonPlace, type Offer, offersFor } from './offers.ts';
 import type { Reader } from './reader.ts';
@@ -51,11 +52,17 @@ function lossOf(step: Step): string | undefined {
 }
 
 /** Empty if the reader can do it. */
-function actor({ verb }: Step, { mode, channel, isApprover }: Reader): string {
-  const { by }: VerbRow = verbs[verb];
-  const isChecked = modeTraits[mode].verifiesPeople || channel === 'job';
-  if (by === undefined || !isChecked || isApprover) return '';
-  return isApprover === false ? 'ask an approver to ' : 'an approver can ';
+function actor(step: Step, reader: Reader): string {
+  if (reader.isApprover || !needsApprover(step, reader)) return '';
+  return reader.isApprover === false ? 'ask an approver to ' : 'an approver can ';
+}
+
+function needsApprover(step: Step, reader: Reader): boolean {
+  const { by }: VerbRow = verbs[step.verb];
+  const { mode, channel, environment, isProtected = false } = reader;
+  const { verifiesPeople } = modeTraits[mode];
+  if (by === 'approver') return verifiesPeople || channel === 'job';
+  return by !== undefined && verifiesPeople && isProtected && scopeOf(step, reader).environment === environment;
 }
 
 const buttonPlaces: Readonly<Record<ButtonPlace, string>> = {

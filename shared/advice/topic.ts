@@ -4,6 +4,7 @@ import { defaultPlanPath } from '../model/config/plan.ts';
 import type { RunReport } from '../model/run/report.ts';
 import { isDashboardRun, type Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
+import { protectedIn } from '../model/run/run-settings.ts';
 import { mainScope, scopeOwner } from '../plan/scope.ts';
 import type { Topic } from './reader.ts';
 
@@ -39,6 +40,7 @@ export function topicOfRun(run: Run): Topic {
     digest: approval.request?.digest,
     takesLineComments: takesLineComments(run),
     isDashboardRun: isDashboardRun(run),
+    isProtected: protectedIn(settings).length > 0,
   };
 }
 
@@ -56,6 +58,7 @@ export function topicOfReport(report: RunReport, plans?: Plans): Topic {
     digest: approvalRequest?.digest,
     takesLineComments: takesLineComments(report),
     isDashboardRun: report.dashboardRequest !== undefined,
+    isProtected: report.protected,
     isAwaiting: report.status === 'awaiting',
     isMergePreview: report.review !== undefined,
     // A rollback shows its request wherever it was asked for.

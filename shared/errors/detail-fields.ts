@@ -65,6 +65,8 @@ export const fieldsByCode = {
   PARAM_INVALID: { param: text, missing: text },
   /** The first changed resource, and `edits` if there are several. `ways` are the commands that resolve the drift. */
   DRIFT_CHANGED: { key: text, wantsOther: flag, edits, ways: textMap },
+  /** `deployment`: a build that failed or was canceled, and so never went live. */
+  EXTERNAL_FAILED: { deployment: text },
   /** `digest`: of the files that differ from the commit. */
   FILES_UNCOMMITTED: { digest: text },
   /** `scope`: the key of the scope that the item belongs to. */

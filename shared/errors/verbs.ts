@@ -26,8 +26,8 @@ export interface VerbRow {
   readonly notOnStacks?: string;
   /** It changes nothing, so it is no way out of a stopped state. */
   readonly reads?: true;
-  /** Only an approver may do it. */
-  readonly by?: 'approver';
+  /** Only an approver may do it: anywhere, or if an installation's policy protects the environment. */
+  readonly by?: 'approver' | 'approver-if-protected';
 }
 
 const writesSecrets = { refused: 'it can write secrets to a file' } as const;
@@ -38,6 +38,8 @@ const ofScope = { selects: 'scope', inJob: 'form' } as const;
 const ofLine = { ...ofScope, takes: ['line'] } as const;
 const ofEnvironment = { takes: ['environment'], selects: 'environment', inJob: 'form' } as const;
 
+const guarded = { by: 'approver-if-protected' } as const;
+
 export const verbs = {
   plan: { command: 'plan', ...ofScope, flags: ['reconcile', 'unmanaged'] },
   apply: { command: 'apply', ...ofScope, flags: ['only', 'replace', 'recreate'], comment: 'releasing' },
@@ -46,17 +48,18 @@ export const verbs = {
   recover: { command: 'state recover', ...ofScope, flags: ['yes'] },
   'list-resources': { command: 'show', ...ofScope },
   'list-orphans': { command: 'resource prune', ...ofScope, comment: 'releasing' },
-  'prune-all': { command: 'resource prune --all', ...ofScope, comment: 'releasing' },
-  'forget-all': { command: 'resource forget --all', ...ofScope, comment: 'own' },
-  'move-all': { command: 'resource move --all', ...ofScope, flags: ['to'], comment: 'own' },
+  'prune-all': { command: 'resource prune --all', ...ofScope, ...guarded, comment: 'releasing' },
+  'forget-all': { command: 'resource forget --all', ...ofScope, ...guarded, comment: 'own' },
+  'move-all': { command: 'resource move --all', ...ofScope, ...guarded, flags: ['to'], comment: 'own' },
   'reconcile-all': { command: 'apply --reconcile', ...ofScope },
   'latest-receipt': { command: 'run receipt', ...ofScope },
 
-  confirm: { command: 'run confirm', ...ofLine, comment: 'releasing' },
-  reconcile: { command: 'drift reconcile', ...ofLine, comment: 'releasing' },
+  confirm: { command: 'run confirm', ...ofLine, ...guarded, comment: 'releasing' },
+  reconcile: { command: 'drift reconcile', ...ofLine, ...guarded, comment: 'releasing' },
   accept: {
     command: 'drift accept',
     ...ofLine,
+    ...guarded,
     needs: { until: '7d', reason: 'why' },
     comment: 'releasing',
     notOnStacks: 'a stack’s tool cannot leave single resources out of an apply',
@@ -67,17 +70,18 @@ export const verbs = {
     inJob: { refused: 'it edits the plan file' },
     notOnStacks: 'a stack’s resources are defined in its own files',
   },
-  adopt: { command: 'resource adopt', ...ofLine, comment: 'releasing' },
+  adopt: { command: 'resource adopt', ...ofLine, ...guarded, comment: 'releasing' },
   recreate: {
     command: 'resource recreate',
     loses: 'delete the line’s resources and create them again',
     ...ofLine,
+    ...guarded,
     comment: 'releasing',
     notOnStacks: 'only a stack’s own tool can replace its resources',
   },
-  prune: { command: 'resource prune', ...ofLine, comment: 'releasing' },
-  forget: { command: 'resource forget', ...ofLine, flags: ['orphans'], comment: 'own' },
-  move: { command: 'resource move', ...ofLine, flags: ['to', 'as'], comment: 'own' },
+  prune: { command: 'resource prune', ...ofLine, ...guarded, comment: 'releasing' },
+  forget: { command: 'resource forget', ...ofLine, ...guarded, flags: ['orphans'], comment: 'own' },
+  move: { command: 'resource move', ...ofLine, ...guarded, flags: ['to', 'as'], comment: 'own' },
 
   approve: { command: 'approve', ...ofRequest, comment: 'request', by: 'approver' },
   reject: { command: 'reject', ...ofRequest, comment: 'request' },
@@ -86,8 +90,15 @@ export const verbs = {
   'show-full': { command: 'show --full', ...ofRequest, inJob: { refused: 'it can print secrets' } },
 
   retry: { command: 'run retry', ...ofRun, comment: 'any' },
-  cancel: { command: 'run cancel', ...ofRun, comment: 'any' },
-  undo: { command: 'run undo', loses: 'remove what the run created', ...ofRun, flags: ['restore'], comment: 'any' },
+  cancel: { command: 'run cancel', ...ofRun, ...guarded, comment: 'any' },
+  undo: {
+    command: 'run undo',
+    loses: 'remove what the run created',
+    ...ofRun,
+    ...guarded,
+    flags: ['restore'],
+    comment: 'any',
+  },
   hotfix: { command: 'run hotfix', ...ofRun, needs: { reason: 'why' }, comment: 'any', by: 'approver' },
   log: { command: 'run log', reads: true, ...ofRun },
   receipt: { command: 'run receipt', reads: true, ...ofRun },

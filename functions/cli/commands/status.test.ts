@@ -96,3 +96,26 @@ it('says that the policy is invalid, since it then shows no order', async () => 
   expect(result).toMatchObject({ exit: 0, document: { warnings: [{ code: 'POLICY_INVALID' }] } });
   expect(result.text({ paint: painter(false), colour: false, width: 100 })).toContain('after.soak');
 });
+
+it('says that a request has expired before anything has ended its run', async () => {
+  const harness = harnessWithDashboard('{ protected: true }');
+  await pushed(harness, 'a', [{ id: 'a', things: { x: '1' } }]);
+  expect((await shown(harness)).terminal).toContain('approval');
+  harness.clock.advance(25 * 3_600_000);
+  const { terminal } = await shown(harness);
+  expect(terminal).toContain('Its request expired at');
+  expect(terminal).toContain('lockkeeper run retry');
+});
+
+it('says that a release used a plan file with uncommitted edits', async () => {
+  const project = await localProject({ 'release.plan.yaml': planOf('a') });
+  const shownStatus = async () =>
+    (await project.run('status')).text({ paint: painter(false), colour: false, width: 200 });
+  await project.run('apply', '', []);
+  expect(await shownStatus()).not.toContain('uncommitted');
+  project.commit({});
+  project.write({ 'release.plan.yaml': planOf('a', 'b') });
+  await project.run('apply', '', []);
+  expect(project.live()).toEqual(['a', 'b']);
+  expect(await shownStatus()).toContain('with uncommitted edits');
+});

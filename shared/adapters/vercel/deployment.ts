@@ -86,7 +86,8 @@ export async function withBranchUrl(outputs: Outputs, listed: Deployment, call: 
 export const deploymentFailed = (deployment: Deployment): LockkeeperError =>
   new LockkeeperError({
     code: 'EXTERNAL_FAILED',
-    message: `Vercel deployment ${deployment.id} ended as ${deployment.state}. Redeploy it at Vercel, or push again.`,
+    message: `Vercel deployment ${deployment.id} ended as ${deployment.state}.`,
+    hint: 'Read its build log at Vercel. Then push a fix, or redeploy it there.',
     details: { adapter: 'vercel', deployment: deployment.id },
   });
 

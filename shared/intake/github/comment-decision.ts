@@ -5,7 +5,7 @@ import { storedReason } from '../../approvals/stored-reason.ts';
 import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
-import { hasRequest } from '../../model/run/run.ts';
+import { hasRequest, type Run } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import { pullRequestOfOwnComment } from '../../reporting/publish/partial-comment.ts';
@@ -81,7 +81,7 @@ const decisionOf = (event: CommentEvent, verdict: CommentDecision['verdict']) =>
   at: event.receivedAt,
 });
 
-/** Returns `answered` if the user already gave the same decision and the run has continued. */
+/** Returns `answered` if the user already gave the same decision here and the run has continued. */
 async function findPendingRequest(
   ports: Pick<Ports, 'codeHost' | 'table'>,
   event: CommentEvent,
@@ -97,7 +97,9 @@ async function findPendingRequest(
       problem.code === 'QUESTION_UNKNOWN'
         ? await findPreviousDecision(ports, repository.id, digest, { person: personOf(event) })
         : undefined;
-    return before?.decision.verdict === verdict ? 'answered' : problem;
+    if (before?.decision.verdict !== verdict) return problem;
+    // On another pull request, the user has pasted an old digest and takes the plan there for decided.
+    return (await checkPullRequest(ports, event, before, repository)) ? problem : 'answered';
   }
 }
 
@@ -125,7 +127,7 @@ async function checkCommentTime(
 async function checkPullRequest(
   ports: Pick<Ports, 'codeHost'>,
   { comment }: CommentEvent,
-  { run, digest }: PendingApproval,
+  { run, digest }: Pick<PendingApproval, 'digest'> & { readonly run: Run },
   repository: Repository,
 ): Promise<Problem | undefined> {
   // A partial run shows its plan where it was requested, which can be any merged pull request.

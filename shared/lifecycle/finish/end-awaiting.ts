@@ -46,7 +46,7 @@ export const approvalExpiredProblem = (run: RunWithRequest, freeze?: Freeze): Pr
     ? frozenProblem(freeze, isDashboardRun(run) ? undefined : run)
     : {
         code: 'EXPIRED',
-        message: `The approval of plan ${run.approval.request.digest.slice(0, 12)} expired before all changes were applied.`,
+        message: `The approval of plan ${run.approval.request.digest.slice(0, 12)} expired before ${run.approval.consumed ? 'all changes were applied' : 'the plan could be applied'}.`,
         ...(isDashboardRun(run) ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
       };
 

@@ -1,5 +1,6 @@
 import { danglingValues, leftByUndo, stepsAfterUndo, supersededUpdates } from '../../engine/restore/report.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
+import { detailsOf } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -195,7 +196,7 @@ function buildFinalReport(
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {
     notUndone: [
-      ...notUndone(run, meantToUndo(run, ledger, lines)),
+      ...notUndone(run, meantToUndo(run, withoutUnbuilt(ledger, lines), lines)),
       ...leftByUndo(run, ledger),
       ...danglingValues(run, ledger, removed),
     ],
@@ -232,6 +233,16 @@ function meantToUndo(run: Run, ledger: readonly LedgerLine[], lines: readonly Ru
   if (!continuesOnFailure(run)) return ledger;
   const failed = new Set(lines.filter((line) => hasFailed(mergedResult(line))).map(({ spec }) => spec.id));
   return ledger.filter(({ line }) => failed.has(line));
+}
+
+/** A promotion records its intent before the build. If that fails, the write was never sent. */
+function withoutUnbuilt(ledger: readonly LedgerLine[], lines: readonly RunLine[]): readonly LedgerLine[] {
+  const unbuilt = lines.filter((line) => detailsOf(mergedResult(line).problem, 'EXTERNAL_FAILED').deployment);
+  return ledger.map((line) =>
+    unbuilt.some(({ spec }) => spec.id === line.line)
+      ? { ...line, entries: line.entries.filter(({ expectedFingerprint }) => expectedFingerprint === undefined) }
+      : line,
+  );
 }
 
 /** Updates and one-time actions that were not rolled back. */

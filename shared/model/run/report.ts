@@ -256,6 +256,8 @@ export interface RunReport {
   readonly commit: string;
   /** Describes the commits that the report names. */
   readonly commits?: CommitSummaries;
+  /** The policy protects an environment that the run writes to. Absent in older reports. */
+  readonly protected?: true;
   /** Only without a pull request. Absent in older reports. */
   readonly branch?: string;
   readonly pullRequest?: number;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Side } from '../../model/op/value.ts';
 import { code as slackCode } from '../slack/mrkdwn.ts';
 import { code, plain } from './escape.ts';
-import { sideMarkup, sideText } from './side.ts';
+import { pairText, sideMarkup, sideText } from './side.ts';
 
 const literal = (value: string | number): Side => ({ state: 'literal', value });
 const inMarkup =
@@ -108,3 +108,8 @@ it.each(['https://u:pw@npm.example/@scope/a', 'pg://u:pw@h/d?user=a@b', 'a://u:p
     expect(plain(url)).toBe(url.replaceAll('pw', '[REDACTED]'));
   },
 );
+
+it('shows an equal pair once, and a change of type as a change', () => {
+  expect(pairText(literal('1'), literal('1'))).toBe('"1" (unchanged)');
+  expect(pairText(literal('1'), literal(1))).toContain('→');
+});

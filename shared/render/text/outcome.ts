@@ -245,8 +245,8 @@ function applyOutcome(report: RunReport): Outcome {
       glyph: '⏳',
       title: `${applied === 0 ? 'Nothing new applied' : `Applied: ${appliedText(report)}`}, ${[awaited(report), ...leftOutCounts(report)].join(', ')}`,
     };
-  if (report.rollback) return { glyph: '✅', title: rolledBackTitle(report) };
   const done = appliedText(report);
+  if (report.rollback) return { glyph: '✅', title: rolledBackTitle(report, done) };
   return { glyph: '✅', title: done === undefined ? unchangedTitle(report) : `Applied: ${done}` };
 }
 

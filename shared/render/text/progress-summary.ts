@@ -42,13 +42,17 @@ export function failureSummary(report: RunReport): string {
   if (report.kept.length > 0) return keptText(report);
   const undone = tally(report, 'rolled_back');
   if (undone > 0) return `${count(undone, 'line')} rolled back`;
-  return tally(report, 'failed') > 0 ? 'nothing else applied' : 'no changes made';
+  return nothingApplied(report);
 }
+
+/** A line that failed may have written a part of its changes. */
+const nothingApplied = (report: RunReport): string =>
+  tally(report, 'failed') > 0 ? 'nothing else applied' : 'no changes made';
 
 /** With `on_failure: continue` and in a rollback, finished lines are meant to stay. */
 function continuedSummary(report: RunReport): string {
   const applied = report.lines.filter(({ status, earlier }) => status === 'applied' || earlier).length;
-  const done = applied === 0 ? 'nothing else applied' : `${count(applied, 'line')} applied`;
+  const done = applied === 0 ? nothingApplied(report) : `${count(applied, 'line')} applied`;
   return [done, ...leftOutCounts(report).slice(1)].join(', ');
 }
 

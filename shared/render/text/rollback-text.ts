@@ -123,10 +123,8 @@ function ranFirstSteps(report: RunReport, rollback: ReportedRollback): Step[] {
   return [{ ...step, when, to: 'deploy it' }];
 }
 
-/** The title of a rollback that has finished. */
-export function rolledBackTitle({ lines, commit }: RunReport): string {
-  const changed = lines.filter(({ status, earlier }) => status === 'applied' || earlier).length;
+/** The title of a rollback that has finished. @param done counts what it changed. */
+export function rolledBackTitle({ lines, commit }: RunReport, done = 'nothing changed'): string {
   const staying = lines.filter(({ notes }) => notes?.[stayNote]).length;
-  const left = staying === 0 ? '' : `, ${staying} left out`;
-  return `Rolled back to ${commit.slice(0, 7)}: ${changed === 0 ? 'nothing' : count(changed, 'line')} changed${left}`;
+  return `Rolled back to ${commit.slice(0, 7)}: ${done}${staying === 0 ? '' : `, ${count(staying, 'line')} left out`}`;
 }

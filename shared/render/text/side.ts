@@ -39,9 +39,12 @@ export function isHiddenPair(before: Side, after: Side): boolean {
   return 'mark' in one && 'mark' in other && one.mark === other.mark;
 }
 
-/** For example `"a" → "b"`, or `changed (not shown)`. @param show formats one side for the channel. */
-export const pairText = (before: Side, after: Side, show: (side: Side, other: Side) => string = sideText): string =>
-  isHiddenPair(before, after) ? `changed ${show(after, before)}` : `${show(before, after)} → ${show(after, before)}`;
+/** For example `"a" → "b"`, `changed (not shown)` or `"a" (unchanged)`. @param show formats one side for the channel. */
+export function pairText(before: Side, after: Side, show: (side: Side, other: Side) => string = sideText): string {
+  if (isHiddenPair(before, after)) return `changed ${show(after, before)}`;
+  const isSame = before.state === 'literal' && after.state === 'literal' && before.value === after.value;
+  return isSame ? `${show(after, before)} (unchanged)` : `${show(before, after)} → ${show(after, before)}`;
+}
 
 /** A channel's formatters for literals and placeholders. Both must escape their input. */
 export interface SideMarkup {

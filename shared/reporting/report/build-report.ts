@@ -15,6 +15,7 @@ import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { protectedIn } from '../../model/run/run-settings.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import { supersededAdvice } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
@@ -221,6 +222,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     scope: run.scope,
     commit: run.commit,
     ...definedFields({ commits: run.settings.commits }),
+    ...(protectedIn(run.settings).length > 0 && { protected: true }),
     ...(run.pullRequest === undefined ? { branch: run.branch } : { pullRequest: run.pullRequest }),
     startedAt: run.request.startedAt,
     finishedAt: input.finishedAt,

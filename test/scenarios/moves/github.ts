@@ -5,7 +5,7 @@ import { parseButtonId } from '../../../events/check-button.ts';
 import { mergeMethods } from '../../../infra/simulator/github/merge-methods.ts';
 import { queueBot } from '../../../infra/simulator/github/merge-queue.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
-import { filesOf, type Outcome, pullOf, type ScenarioFixture, sendWebhook } from '../fixture.ts';
+import { filesOf, type Outcome, pullOf, requestedDigests, type ScenarioFixture, sendWebhook } from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../options.ts';
 
@@ -178,12 +178,13 @@ export const code = {
     fixture.house.sim.control.edit('github.push', { branch: 'main', files: Object.fromEntries(files) });
     return {};
   }),
-  /** Comments on the current or most recently merged pull request. `$digest` is the newest approval request's short digest. */
+  /** Comments on the current or most recently merged pull request. `$digest` is the newest approval request's short digest, `$digest1` the first one's. */
   comment: move(z.string(), async (fixture, body, step) => {
     const pending = fixture.house.runs().findLast((run) => run.approval.request !== undefined);
     const number =
       pullOf(fixture).number || (repositoryOf(fixture).pulls.findLast(({ merged }) => merged)?.number ?? 0);
     const written = body
+      .replace(/\$digest(\d+)/, (_, nth) => requestedDigests(fixture)[Number(nth) - 1]?.slice(0, 12) ?? '')
       .replace('$digest', pending?.approval.request?.digest.slice(0, 12) ?? '')
       .replace('$run', fixture.house.runs().at(-1)?.id.slice(0, 12) ?? '');
     return sendWebhook(

@@ -22,7 +22,10 @@ steps:
     as: kim
     plan:
       - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
-    expect: { status: complete, drift: [{ kind: orphan, line: old }] }
+    expect:
+      status: complete
+      drift: [{ kind: orphan, line: old }]
+      comment: an approver can comment `/lockkeeper prune old`
   - command: prune --all
     as: alex
     expect: { code: NOT_AN_APPROVER, says: "In preview", writes: 0 }

@@ -30,7 +30,7 @@ steps:
   - main: true
     plan: [{ <<: *web, values: { WEB: two } }, { <<: *api, values: { API: two } }]
   - command: rollback --env staging --exclude api
-    expect: { exit: 0, says: Rolled back }
+    expect: { exit: 0, says: [Rolled back to, ": 1 updated, 1 line left out"] }
   - command: status
     expect: { says: [Rolled back from, Differs, "`api` has this commit’s changes.", "which is excluded", "!`web` has"] }
   - command: unhold staging

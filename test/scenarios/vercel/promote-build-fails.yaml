@@ -16,3 +16,4 @@ steps:
       lines: { release: { code: EXTERNAL_FAILED } }
       writes: [POST /**/env, POST /**/deployments, DELETE /**/env/*]
       live: { code: none }
+      notUndone: []

@@ -44,11 +44,10 @@ async function missingState(
   if (!former && !names.declared && !needState.has(command)) return undefined;
   return {
     code: 'STATE_MISSING',
-    message:
-      'This database has no state of this repository. Resources that were applied with another state are still live.',
+    message: `This database has no state of this repository. ${former ? 'Resources that were applied with another state are still live.' : 'That is expected only before its first apply.'}`,
     hint: former
       ? `It has state for these commits under another name. If the repository was renamed, set LOCKKEEPER_STATE_REPOSITORY=id:${former}.`
-      : 'Unless nothing was applied yet, check that the secret names the right database. If the repository was renamed, set LOCKKEEPER_STATE_REPOSITORY to its old address.',
+      : 'If it has had one, its resources are still live. Check that the secret names the right database. If the repository was renamed, set LOCKKEEPER_STATE_REPOSITORY to its old address.',
   };
 }
 
