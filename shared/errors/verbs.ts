@@ -180,3 +180,7 @@ export const verbs = {
 } as const satisfies Record<string, VerbRow>;
 
 export type Verb = keyof typeof verbs;
+
+/** False also for a verb of a newer version, which no channel can spell. */
+export const changesSomething = ({ verb }: { readonly verb: Verb }): boolean =>
+  Object.hasOwn(verbs, verb) && !(verbs[verb] as VerbRow).reads;

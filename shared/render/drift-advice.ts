@@ -20,6 +20,8 @@ export interface AdvisedDrift {
   readonly isStack: boolean;
   readonly isMissing: boolean;
   readonly hasParts: boolean;
+  /** One of its live values may be shown, and so written to the plan file. */
+  readonly absorbs: boolean;
   /** An apply would leave some or all of the edit. */
   readonly stays: boolean;
   /** Undefined if no apply reverts any of it. */
@@ -63,7 +65,9 @@ export function stepsToKeep(news: readonly AdvisedDrift[]): Advice {
   const lines = [...new Set(reverted.filter((one) => !one.isStack && !one.isMissing).map(({ line }) => line))];
   if (lines.length === 0) return ['If a missing resource is no longer needed, remove it from the plan file.'];
   return adviceFrom(
-    { verb: 'absorb', line: lines[0], to: 'copy it into the plan file' },
+    reverted.some(({ line, absorbs }) => line === lines[0] && absorbs)
+      ? { verb: 'absorb', line: lines[0], to: 'copy it into the plan file' }
+      : 'To keep it, edit the line to match.',
     { verb: 'accept', line: lines[0], to: 'allow it temporarily' },
     lines.length > 1 && likewise,
   );

@@ -63,3 +63,13 @@ test('a receiver gets every step, however many resources have drifted', () => {
     expect.stringContaining('run `lockkeeper drift reconcile l2 --env production --branch main`'),
   ]);
 });
+
+test.each([
+  [{ state: 'literal', value: 'by hand' }, 'lockkeeper drift absorb app'],
+  [{ state: 'unshown' }, 'To keep it, edit the line to match.'],
+])('a live value that is %j is kept with: %s', (before, advice) => {
+  const change = { fields: [{ path: 'values.MODE', before, after: { state: 'literal', value: 'ours' } }] };
+  const { body } = renderDriftNotice(noticeOf([lineOf('app', { change })], { app: 'repair' }));
+  expect(body).toContain(advice);
+  expect(body.includes('absorb')).toBe(before.state === 'literal');
+});

@@ -1,5 +1,6 @@
 import type { Channel } from '../advice/reader.ts';
 import { say } from '../advice/sentences.ts';
+import { isAbsorbable } from '../model/op/resource.ts';
 import type { ChatMessage } from '../ports/chat.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
 import { driftedLabels, driftedText } from './dashboard/row-text.ts';
@@ -52,7 +53,8 @@ function findNewDrift({ lines, remedies }: DriftNotice): NewDrift[] {
         const remedy = remedies.get(fingerprint);
         const isMissing = drifted === 'missing';
         const what = driftedText(isMissing ? 'gone' : drifted, cause);
-        const advised = { line: id, isStack: stack !== undefined, isMissing, hasParts, remedy };
+        const absorbs = change?.fields.some(isAbsorbable) ?? false;
+        const advised = { line: id, isStack: stack !== undefined, isMissing, hasParts, absorbs, remedy };
         return [{ ...advised, stays: stays !== undefined || remedy === undefined, label, what, paths }];
       },
     );

@@ -4,7 +4,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
+import { isAbsorbable, type LiveResource, type ResourceChange } from '../../model/op/resource.ts';
 import { adoptionAdvice } from '../../model/run/run-steps.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
@@ -199,10 +199,7 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
     ...(wantsOther ? { wantsOther } : {}),
     ...(!replaced && isUnverifiable(evidence) && { keyLost: true }),
     ...(!replaced && entry.expectedFingerprint && { updateFailed: true }),
-    absorbs:
-      !replaced &&
-      !wantsOther &&
-      change.fields.some(({ before, after }) => before.state === 'literal' && after.state === 'literal'),
+    absorbs: !replaced && !wantsOther && change.fields.some(isAbsorbable),
   };
   return buildDriftProblem(line, stepScope, [edit]);
 }

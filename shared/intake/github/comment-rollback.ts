@@ -1,6 +1,7 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import type { Step } from '../../errors/advice.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
+import { rollbackStep } from '../../model/run/run-steps.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
 import { inConsole } from '../../render/text/console-page.ts';
@@ -53,7 +54,8 @@ export async function handleRollbackComment(
   );
 }
 
-const refused = (message: string): LockkeeperError => codedError('ROLLBACK_REFUSED', message, chooseRelease);
+const refused = (message: string, ...steps: Step[]): LockkeeperError =>
+  codedError('ROLLBACK_REFUSED', message, ...steps, chooseRelease);
 
 async function requireMerge(ports: Ports, request: CommentRequest): Promise<string> {
   const commit = (await mergedCommit(ports, request))?.commit;
@@ -91,5 +93,6 @@ async function checkRun(ports: Ports, request: CommentRequest, run: NewRun, merg
   if (await isOnBranch(ports, run, merge, commit))
     throw refused(
       `${environment} has had later releases. Going back from ${live} to ${commit.slice(0, 7)} would leave this pull request in place.`,
+      { ...rollbackStep(run, commit), to: 'take back only the latest release' },
     );
 }

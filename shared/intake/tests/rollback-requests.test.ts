@@ -147,7 +147,9 @@ describe('/lockkeeper rollback', () => {
   it('takes back the pull request that it is posted on, and only once', async () => {
     await release(harness, 3);
     expect(await comment(harness, 3, 'sam', 'rollback')).toContain('NOT_AN_APPROVER');
-    expect(await comment(harness, 2, 'kim', 'rollback')).toContain('would leave this pull request in place');
+    expect(await comment(harness, 2, 'kim', 'rollback')).toMatch(
+      /would leave this pull request in place.*`\/lockkeeper rollback --to \w{7} --env production`/,
+    );
     expect(await comment(harness, 3, 'kim', 'rollback')).toContain('was accepted');
     await comment(harness, 3, 'robin', `approve ${digest()}`);
     expect(await comment(harness, 3, 'robin', 'rollback')).toContain('already rolled back');

@@ -160,3 +160,7 @@ export interface Remembered {
   /** For a redeploy: the provider's time of the write, epoch ms, if the response was recorded. */
   readonly changedAt?: number;
 }
+
+/** Whether `drift absorb` can copy the live value into the plan file. */
+export const isAbsorbable = ({ before, after }: Pick<FieldChange, 'before' | 'after'>): boolean =>
+  before.state === 'literal' && after.state === 'literal';

@@ -36,13 +36,20 @@ export function failureSummary(report: RunReport): string {
   if (report.lines.some(isHalfReplaced)) return 'deleted but not recreated';
   if (tally(report, 'rollback_failed') > 0) return 'rollback incomplete';
   if (report.onFailure === 'continue' || report.rollback) return continuedSummary(report);
-  if (report.notUndone.length > 0) return `${count(report.notUndone.length, 'update')} not undone`;
+  if (report.notUndone.length > 0) return notUndoneSummary(report);
   const applied = tally(report, 'applied');
   if (applied > 0) return `${count(applied, 'line')} still applied`;
   if (report.kept.length > 0) return keptText(report);
   const undone = tally(report, 'rolled_back');
   if (undone > 0) return `${count(undone, 'line')} rolled back`;
   return nothingApplied(report);
+}
+
+/** The list has one entry for a whole stack or command, so its length is then no count of updates. */
+function notUndoneSummary({ lines, notUndone }: RunReport): string {
+  const ran = lines.filter(({ status, earlier }) => status === 'applied' || status === 'failed' || earlier);
+  const hasTool = ran.some((line) => isToolLine(line) || line.adapter === 'command');
+  return `${hasTool ? 'changes' : count(notUndone.length, 'update')} not undone`;
 }
 
 /** A line that failed may have written a part of its changes. */

@@ -1,5 +1,5 @@
 import type { Step } from '../../errors/advice.ts';
-import { type VerbRow, verbs } from '../../errors/verbs.ts';
+import { changesSomething } from '../../errors/verbs.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -35,7 +35,7 @@ export function fallbackStep(
   offered: readonly Step[],
 ): Step | undefined {
   const step = started || isReadOnly(kind) || problem?.code === 'USAGE' ? undefined : steps[status];
-  const leadsOn = ({ verb }: Step): boolean => step?.verb !== 'retry' || !(verbs[verb] as VerbRow | undefined)?.reads;
+  const leadsOn = (one: Step): boolean => step?.verb !== 'retry' || changesSomething(one);
   if (offered.some(leadsOn)) return undefined;
   return step === seeStatus && scope !== mainScope ? { verb: 'list-runs', to: 'see the later runs' } : step;
 }

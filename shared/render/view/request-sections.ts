@@ -215,7 +215,8 @@ function whoDecides(request: ReportedApprovalRequest, reader: Reader): string {
     return listed
       ? `${listed} by policy, but a local run needs only your approval`
       : 'you (a local run needs only your approval)';
-  const who = `${listed === undefined ? 'whoever the CI host allows' : listed || 'nobody'}, through the approval job`;
+  const perChange = request.barred ? '. Each unreleased change needs approval from others than its author' : '';
+  const who = `${listed === undefined ? 'whoever the CI host allows' : listed || 'nobody'}, through the approval job${perChange}`;
   return reader.channel === 'terminal' ? `${who}. Outside CI, your own approval is enough` : who;
 }
 

@@ -1,8 +1,10 @@
 /** Says why a run has not released its commit. Uses only stored state, because the CLI cannot ask GitHub. */
 
-import type { Step } from '../../errors/advice.ts';
+import { type Advice, type Step, type StepScope } from '../../errors/advice.ts';
+import { lineOfProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
-import { hasCode } from '../../errors/error.ts';
+import { adviceOf, hasCode } from '../../errors/error.ts';
+import { changesSomething, type VerbRow, verbs } from '../../errors/verbs.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
@@ -122,11 +124,30 @@ export async function whyEnded(ports: StatusPorts, run: Run): Promise<Wait> {
   const isFrozen = problem?.code === 'FROZEN';
   const reason = stopReason(run);
   if (!isFrozen && reason === 'failed' && run.outcome === 'failed' && problem?.code !== 'USAGE')
-    return { reason, text, advice: [{ ...retryFailed, run: run.id }] };
+    return { reason, text, advice: adviceAfterFailure(run, report) };
   if (run.outcome === 'rejected') return { reason, text, advice: [{ ...askAgain, run: run.id }] };
   if (!isFrozen && run.outcome !== 'expired' && run.outcome !== 'cancelled') return { reason, text };
   const retry: Step = { verb: 'retry', run: run.id, when: isFrozen ? 'After that' : undefined, to: 'plan it again' };
   return { reason, text, advice: [retry] };
+}
+
+/** The error's own advice, and a retry if that has no step. Reports of 0.3.0 and earlier spell their steps for another reader. */
+function adviceAfterFailure(run: Run, report: RunReport | undefined): Advice {
+  const [failed] = report ? failedLines(report) : [];
+  const problem = report?.next && (failed?.problem ?? report.problem);
+  const own = (problem ? adviceOf(problem) : []).filter((part) => typeof part === 'string' || changesSomething(part));
+  const advice = own.some((part) => typeof part !== 'string') ? own : [...own, retryFailed];
+  const about = { run: run.id, line: (problem && lineOfProblem(problem)) ?? failed?.id };
+  // A status is about many runs, so each step names its own place.
+  const scopes: Partial<Record<VerbRow['selects'], StepScope>> = {
+    scope: stepScope(run),
+    environment: { environment: run.environment },
+  };
+  return advice.map((part) =>
+    typeof part === 'string'
+      ? part
+      : ({ ...about, scope: scopes[verbs[part.verb].selects], ...definedFields(part) } as Step),
+  );
 }
 
 /** The freeze may have ended since, or the branch moved on. */

@@ -23,7 +23,7 @@ export async function explainClosedRequest(
     if (message === undefined) continue;
     if (run.approval.review) return { message, ...advised(...closedPreviewAdvice) };
     const later = await laterRunOf(store.table, run);
-    return { message, ...advised(...(later ? [laterStep(later)] : closedRequestAdvice(run))) };
+    return { message, ...advised(...(later ? laterAdvice(later) : closedRequestAdvice(run))) };
   }
   return undefined;
 }
@@ -47,10 +47,17 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? phaseLabels[run.phase]}.`;
 }
 
-const laterStep = (later: Run): Step =>
-  isAwaitingApproval(later) && later.approval.request
-    ? { verb: 'show', digest: later.approval.request.digest, to: 'see the plan that waits in its place' }
-    : { verb: 'log', run: later.id, to: 'see the run that followed' };
+function laterAdvice(later: Run): Advice {
+  const { id, approval, commit, pullRequest, request, settings } = later;
+  if (!isAwaitingApproval(later) || !approval.request)
+    return [{ verb: 'log', run: id, to: 'see the run that followed' }];
+  const { digest } = approval.request;
+  const shownOn = request.options.localUser === undefined && (pullRequest ?? settings.commits?.[commit]?.pullRequest);
+  return adviceFrom(
+    !!shownOn && `Plan ${short(digest)} waits in its place. Review and decide it on pull request ${shownOn}.`,
+    { verb: 'show', digest, to: shownOn ? 'see it in a terminal' : 'see the plan that waits in its place' },
+  );
+}
 
 const listPending: Step = { verb: 'list-runs', to: 'list pending approvals' };
 

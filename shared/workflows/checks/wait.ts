@@ -7,6 +7,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
+import { describeRelease } from '../../lifecycle/prepare/describe-release.ts';
 import { type CheckWait, checkWaitOf } from '../../model/run/check-wait.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -37,7 +38,8 @@ export async function waitOrStop(
   const since = earlier?.since ?? ports.clock.now();
   const details = definedFields({ found, job: ports.codeHost.job });
   const wait = { round: initial.round, phase: initial.phase, since, until: since + timeoutMs, unmet, ...details };
-  const run = await saveRunOrRetry(ports, initial, { timers: { checkWait: wait } }, [
+  const settings = await describeRelease(ports, initial);
+  const run = await saveRunOrRetry(ports, initial, { settings, timers: { checkWait: wait } }, [
     'progress.passedChecks',
     'timers.leaseWait',
     'timers.leaseRetryAt',

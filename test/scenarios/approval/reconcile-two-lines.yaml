@@ -15,6 +15,8 @@ steps:
   - comment: /lockkeeper reconcile one --env production
     as: robin
     expect: { status: failed, writes: 0, lines: { two: { says: lockkeeper apply --reconcile } } }
+  - command: status
+    expect: { says: [Stopped, lockkeeper apply --reconcile --env production, "!run retry"] }
   - press: reconcile
     as: kim
     expect: { status: awaiting, writes: 0 }

@@ -1,4 +1,4 @@
-name: An approval that is repeated gets no reply, unless it is pasted on the next pull request
+name: An old digest is refused and leads to the waiting plan, unless it only repeats a decision on its own pull request
 plan: [&env { id: env, adapter: vercel, op: env, values: { MODE: one } }]
 steps:
   - open: feat
@@ -16,3 +16,10 @@ steps:
   - comment: /lockkeeper approve $digest1
     as: robin
     expect: { runs: [], writes: 0, comment: [was not accepted, is no longer waiting for approval] }
+  - open: last
+    plan: [{ <<: *env, values: { MODE: three } }]
+  - merge: true
+  - comment: /lockkeeper approve $digest2
+    on: next
+    as: robin
+    expect: { runs: [], writes: 0, comments: { next: [was not accepted, Review and decide it on pull request 3] } }

@@ -21,7 +21,7 @@ steps:
   - command: approve $digest
     as: robin
     expect:
-      says: rolled back in part
+      says: [rolled back in part, changes not undone]
       card: ["not undone: update `Vercel variable MODE", "rolled back: create `Vercel variable NEW"]
   - schedule: 60
     expect: { dashboard: ["1 to run", "runs 1", "run `command.run`, line `deploy`"] }

@@ -10,6 +10,6 @@ steps:
         exit: 2,
         says:
           [
-            "When the step is done, run:\n    lockkeeper run confirm invite --env production --branch main --installation lockkeeper",
+            "When the step is done, an approver can run:\n    lockkeeper run confirm invite --env production --branch main --installation lockkeeper",
           ],
       }

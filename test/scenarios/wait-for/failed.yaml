@@ -12,16 +12,16 @@ policy:
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }
 steps:
-  - main: true
+  - main: { author: kim, message: Add the database }
   - command: status
-    expect: { says: [Waits for checks, "`test` has not started"] }
+    expect: { says: [“Add the database”, Waits for checks, "`test` has not started"] }
   - ciCheck: { name: test, state: failure, title: canary-in-a-check-title-0001 }
     expect:
       status: failed
       problem: { code: CHECKS_FAILED, says: "`test` failed", hint: starts again by itself }
-      check: { conclusion: failure, title: Checks did not pass }
+      check: { conclusion: failure, title: Checks did not pass, says: “Add the database” }
   - command: status
-    expect: { says: [Stopped, "`test` failed"] }
+    expect: { says: [Stopped, "`test` failed", starts again by itself] }
   - ciCheck: { name: image }
     expect: { check: failure }
   - ciCheck: { name: test }

@@ -10,7 +10,7 @@ import { validate } from '../../../../functions/cli/commands/validate.ts';
 import type { CommandResult } from '../../../../functions/cli/model/result.ts';
 import { createConsole } from '../../../../functions/cli/output/console.ts';
 import { printDiagnostics } from '../../../../functions/cli/output/print-result.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { hasOwnAdvice, LockkeeperError } from '../../../../shared/errors/error.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
 import { canaryIn, carried } from './canaries.ts';
@@ -88,8 +88,7 @@ function parsed(random: Random): InputResult {
     return { answer: 'text' in line ? 'help' : 'understood' };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code !== 'USAGE') throw error;
-    const { message, hint } = error.problem;
-    if (/\S/.test(message) && /\S/.test(hint ?? '')) return { answer: error.code };
+    if (/\S/.test(error.problem.message) && hasOwnAdvice(error.problem)) return { answer: error.code };
     return { answer: error.code, wrong: `${JSON.stringify(argv)}: the error has no next step` };
   }
 }
