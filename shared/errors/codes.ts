@@ -449,10 +449,11 @@ export const codes = {
     'the line’s changes were applied, but the redeployment failed',
     'The changes were not rolled back. Run again to retry the deployment, or redeploy at the provider.',
   ),
-  WAIT_TIMEOUT: line(
-    'the wait for a provider, an event or another run timed out',
-    { verb: 'retry', first: 'check the provider', to: 'continue' },
-  ),
+  WAIT_TIMEOUT: line('the wait for a provider, an event or another run timed out', {
+    verb: 'retry',
+    first: 'check the provider',
+    to: 'continue',
+  }),
   MANUAL_STEP_PENDING: refused('a line is waiting for a manual step', {
     verb: 'confirm',
     first: 'follow the instructions',
@@ -461,10 +462,10 @@ export const codes = {
     'a manual step is back at its confirmed instructions, but a run showed others, or its undo, in between',
     'If anyone followed the other instructions, do the step again.',
   ),
-  INTENT_UNRESOLVED: line(
-    'Lockkeeper could not check whether an interrupted create succeeded',
-    { verb: 'retry', when: 'When the provider has recovered' },
-  ),
+  INTENT_UNRESOLVED: line('Lockkeeper could not check whether an interrupted create succeeded', {
+    verb: 'retry',
+    when: 'When the provider has recovered',
+  }),
   ROLLBACK_REFUSED: refused(
     '`rollback` has no release to return to, can take nothing back, or the environment has changed since it was requested',
     { verb: 'status', flags: { history: true }, to: 'see the releases' },
@@ -564,7 +565,10 @@ export const codes = {
     'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows.',
     { verb: 'doctor', when: 'For details' },
   ),
-  PROVIDER_TRANSIENT: line('the provider is overloaded or failing', { verb: 'retry', when: 'When the provider has recovered' }),
+  PROVIDER_TRANSIENT: line('the provider is overloaded or failing', {
+    verb: 'retry',
+    when: 'When the provider has recovered',
+  }),
   PROVIDER_CONFLICT: line(
     'the request conflicts with an existing resource at the provider',
     'Check the conflicting resource at the provider.',

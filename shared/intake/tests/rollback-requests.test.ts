@@ -148,7 +148,7 @@ describe('/lockkeeper rollback', () => {
     await release(harness, 3);
     expect(await comment(harness, 3, 'sam', 'rollback')).toContain('NOT_AN_APPROVER');
     expect(await comment(harness, 2, 'kim', 'rollback')).toMatch(
-      /would leave this pull request in place.*`\/lockkeeper rollback --to \w{7} --env production`/,
+      /would leave this pull request in place.*`\/lockkeeper rollback --to \w{7} --env production/,
     );
     expect(await comment(harness, 3, 'kim', 'rollback')).toContain('was accepted');
     await comment(harness, 3, 'robin', `approve ${digest()}`);

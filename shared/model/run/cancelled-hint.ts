@@ -18,11 +18,13 @@ const touched: ReadonlySet<LineStatus> = new Set([
 /** Describes what a cancelled run left behind and what to do next. @param stays changes applied in earlier rounds. @param hasOnlyStacks an undo leaves a stack that existed before. */
 export function cancelledAdvice(
   { id, kind }: Pick<Run, 'id' | 'kind'>,
-  results: readonly Pick<LineResult, 'status' | 'manual'>[],
+  results: readonly Pick<LineResult, 'status' | 'manual' | 'waitingOn'>[],
   stays: readonly string[] = [],
   hasOnlyStacks = false,
 ): Advice {
-  if (stays.length === 0 && !results.some(({ status, manual }) => touched.has(status) && !manual))
+  // A line that waits for another has not begun.
+  const begun = results.filter(({ status, manual, waitingOn }) => !manual && !(status === 'waiting' && waitingOn));
+  if (stays.length === 0 && !begun.some(({ status }) => touched.has(status)))
     return ['No changes were made.', { verb: 'retry', run: id, to: 'start again' }];
   if (hasOnlyStacks && !isRemoval(kind))
     return [

@@ -3,7 +3,7 @@ import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { InConsole } from '../text/console-page.ts';
-import { type ShownReport } from '../text/shown-report.ts';
+import type { ShownReport } from '../text/shown-report.ts';
 
 /** The input for rendering the dashboard. */
 export interface DashboardData {

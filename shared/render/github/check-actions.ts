@@ -4,6 +4,7 @@ import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { CheckAction } from '../../ports/code-host.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { offersChannel, shortDigest } from '../text/approval-text.ts';
+import { isRejectedPreview } from '../text/review-text.ts';
 
 /**
  * The buttons of a check run. GitHub allows three, with 20 characters for labels and identifiers and 40 for descriptions. Approval buttons
@@ -11,7 +12,7 @@ import { offersChannel, shortDigest } from '../text/approval-text.ts';
  */
 export function checkActions(report: RunReport): readonly CheckAction[] {
   if ((report.status === 'awaiting' || report.review) && report.approvalRequest) {
-    if (!offersChannel(report, 'check')) return [];
+    if (!offersChannel(report, 'check') || isRejectedPreview(report)) return [];
     const request = { run: report.run, q: report.approvalRequest.q ?? 1 };
     const names = { digest: shortDigest(report.approvalRequest.digest), requestTag: approvalRequestTag(request) };
     return [

@@ -87,7 +87,7 @@ export function approvalsText(request: ReportedApprovalRequest): string | undefi
 }
 
 /** For example `2 from team acme/security (rule "access")`. Undefined unless a review rule asks for particular approvals. */
-export function missingApprovalsText(request: AskedApprovals): string | undefined {
+function missingApprovalsText(request: AskedApprovals): string | undefined {
   const texts = (request.waitsFor ? stillNeeded(request) : []).map(
     ({ rule, approvers, missing }) =>
       `${missing} from ${approvers ? approvers.join(' or ') || 'nobody who is left' : 'the environment’s approvers'}${rule === undefined ? '' : ` (${ruleNames([rule])})`}`,

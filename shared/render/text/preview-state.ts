@@ -24,15 +24,11 @@ function stateTitle(preview: WithheldPreview, { lines }: Pick<RunReport, 'lines'
   return `${lines.length === 0 ? 'No preview' : 'Preview removed'}: ${causes[preview.reason]}`;
 }
 
-/** What counts as activity on the pull request. */
-/** A preview that has a state belongs to an open pull request. */
-const activity = (reader: Reader): string =>
-  [
-    'push a commit',
-    ...offersFor({ verb: 'apply' }, { ...reader, takesLineComments: true })
-      .slice(0, 1)
-      .map((offer) => phraseOf(offer, reader)),
-  ].join(' or ');
+/** What counts as activity on the pull request, which is open if its preview has a state. A run that waits for approval cannot be repeated. */
+function activity(reader: Reader): string {
+  const [offer] = reader.isAwaiting ? [] : offersFor({ verb: 'apply' }, { ...reader, takesLineComments: true });
+  return offer ? `push a commit or ${phraseOf(offer, reader)}` : 'push a commit';
+}
 
 /** Explains a preview's state and how to change it. Empty if there is nothing to say. Escape it for display. */
 export function previewText(preview: PreviewState, reader: Reader): string {

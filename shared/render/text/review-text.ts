@@ -69,3 +69,7 @@ export function reviewTexts(report: Pick<RunReport, 'review' | 'approvalRequest'
     ...against,
   ];
 }
+
+/** No approval outweighs a rejection, so such a preview offers none. */
+export const isRejectedPreview = ({ review }: Pick<RunReport, 'review'>): boolean =>
+  review !== undefined && 'rejectedBy' in review && Boolean(review.rejectedBy?.length);

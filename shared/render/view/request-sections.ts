@@ -28,7 +28,7 @@ import { leftOutText } from '../text/left-out.ts';
 import { effectOf, removalOf } from '../text/outcome.ts';
 import { overwritesTitle, overwriteText } from '../text/overwrite-text.ts';
 import { listedChanges } from '../text/planned-changes.ts';
-import { objectionTexts, placeText, reviewTexts } from '../text/review-text.ts';
+import { isRejectedPreview, objectionTexts, placeText, reviewTexts } from '../text/review-text.ts';
 import type { ReadReport } from '../text/shown-report.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
 import { type Fact, type Item, listSection, type Markup, type Section } from './section.ts';
@@ -177,8 +177,7 @@ function decisionSection(report: ReadReport, request: ReportedApprovalRequest, m
   const { name, prose, time } = markup;
   const { digest, expiresAt, channels: through, approvedBy = [] } = request;
   const blocked = blockingFreeze(report);
-  const isRejected = report.review && 'rejectedBy' in report.review && Boolean(report.review.rejectedBy?.length);
-  const isDecided = blocked !== undefined || needsNobody(report) || isRejected;
+  const isDecided = blocked !== undefined || needsNobody(report) || isRejectedPreview(report);
   const approved = approvalsText(request) ?? (blocked && `by ${approvedBy.join(', ')}`);
   const facts: (Fact | false | undefined)[] = [
     !isDecided && { name: 'Approvers', text: prose(whoDecides(request, report.reader)) },

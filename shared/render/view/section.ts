@@ -45,7 +45,7 @@ export interface ProblemItem {
   readonly reader: Reader;
 }
 
-export interface ManualItem extends Item {
+interface ManualItem extends Item {
   /** The plan author's, row by row and not escaped. Shown verbatim, so that they cannot imitate Lockkeeper. */
   readonly instructions: readonly string[];
 }

@@ -7,7 +7,7 @@ import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
 import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
 import { inConsole } from '../../render/text/console-page.ts';
-import { type ShownReport } from '../../render/text/shown-report.ts';
+import type { ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import {
   currentCheckboxNumbers,

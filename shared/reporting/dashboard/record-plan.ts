@@ -1,7 +1,7 @@
 import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
-import { type ShownChange } from '../../model/op/resource.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
 import { overwritesOf } from '../../model/run/overwrites.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';

@@ -13,9 +13,10 @@ export async function announceExpiry(ports: OutboxPorts, { target, preview, warn
   const { repository, pullRequest, environment, plan, commit } = target;
   const place = { repository, pullRequest, environment, topic: 'result' } as const;
   const active = preview.state === 'active' ? preview : undefined;
-  const reader = readerAt({ mode: 'installation' }, 'comment', { environment, pullRequest, takesLineComments: true });
-  const note = warned && active ? expiryWarning(active, reader) : previewNote(preview, reader);
   const stored = await readSection(ports, place, plan.name);
+  const isAwaiting = active && stored?.section.glyph === '⏳';
+  const reader = readerAt({ mode: 'installation' }, 'comment', { environment, pullRequest, isAwaiting });
+  const note = warned && active ? expiryWarning(active, reader) : previewNote(preview, reader);
   const headline = `### ✅ Lockkeeper, ${code(environment, 60)}: Preview of ${code(plan.path)}.`;
   const texts = [`${commentMarker(plan.name, environment)}\n${headline}\n`];
   const section: PlanSection = stored?.section ?? { plan: plan.name, commit, glyph: '✅', title: 'Active', texts };

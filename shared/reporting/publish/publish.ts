@@ -130,8 +130,14 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
   return tryPublish(ports, run, async () => {
     if (report.kind === 'prune') return show(run.pullRequest ?? (await pullRequestOfPrune(ports, run)), 'prune');
     await commentOnMergedPullRequest(ports, run, report);
-    if (!hasNothingToReport(report)) await show(run.pullRequest, 'result');
+    if (!hasNothingToReport(report) || (await endsShownWait(ports, run, report))) await show(run.pullRequest, 'result');
   });
+}
+
+/** A removal that finds nothing still ends the waiting run, whose comment would go on offering its steps. */
+async function endsShownWait(ports: Ports, run: Run, { status }: RunReport): Promise<boolean> {
+  if (status !== 'complete' || run.pullRequest === undefined) return false;
+  return (await readSection(ports, placeOf(run, run.pullRequest, 'result'), run.plan.name))?.section.glyph === '⏳';
 }
 
 /** A GitHub user's prune on the default branch is answered on the pull request that merged its commit. */

@@ -85,7 +85,7 @@ export async function repairApprovedCard(ports: Ports, run: Run): Promise<void> 
 const approverNames = (decisions: readonly Decision[]): string[] => decisions.map(({ person }) => person.name);
 
 const hasWayBack = async ({ objects }: Ports, run: Run, report: RunReport): Promise<boolean> =>
-  rollbackOffer(report) !== undefined && !(await isFirstRelease(objects, runAddress(run), run.id));
+  rollbackOffer(report) !== undefined && !(await isFirstRelease(objects, runAddress(run), run.commit));
 
 /** Shows the round's result on the card. A failed release that has no card gets one. Returns false if it must be repeated. */
 export async function showResultOnCard(ports: Ports, run: Run, report: RunReport): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Says why a run has not released its commit. Uses only stored state, because the CLI cannot ask GitHub. */
 
-import { type Advice, type Step, type StepScope } from '../../errors/advice.ts';
+import type { Advice, Step, StepScope } from '../../errors/advice.ts';
 import { lineOfProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { adviceOf, hasCode } from '../../errors/error.ts';

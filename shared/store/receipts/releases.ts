@@ -86,9 +86,9 @@ export async function lineCommitsAfter(
   return commits;
 }
 
-/** Whether no complete release came before the run's, so that a rollback has nowhere to go. */
-export async function isFirstRelease(objects: Objects, at: ScopeAddress, run: string): Promise<boolean> {
+/** Whether no other commit has had a complete release, so that a rollback has nowhere to go. */
+export async function isFirstRelease(objects: Objects, at: ScopeAddress, commit: string): Promise<boolean> {
   for await (const { receipt, isComplete } of releasesOf(objects, at))
-    if (isComplete && receipt.run !== run) return false;
+    if (isComplete && receipt.commit !== commit) return false;
   return true;
 }

@@ -139,7 +139,9 @@ it.skipIf(missing.length > 0)(
     const plan = JSON.parse(readFileSync(join(trial.clone, 'release.plan.yaml'), 'utf8'));
     commitFiles(trial.clone, { 'release.plan.yaml': JSON.stringify({ ...plan, on_failure: 'continue' }) });
     const request = await trial.lockkeeper(2, 'apply', '--env', 'production');
-    expect(request).toMatch(/Left out Failed: unplannable \(TOOL_FAILED\)\.\s+Blocked\s+by\s+that:\s+dependant/);
+    expect(request).toMatch(
+      /Some lines are left out:\s+- Failed: unplannable \(TOOL_FAILED\)\.\s+Blocked\s+by\s+that:\s+dependant/,
+    );
     await trial.lockkeeper(1, 'approve', /approve ([0-9a-f]{12})/.exec(request)?.[1] ?? '');
     expect(trial.snapshot()).toEqual(expected);
   },

@@ -70,7 +70,10 @@ const histories: Readonly<Record<string, readonly Step[]>> = {
     { program: `${one('', `text: 'one', note: ${secret('3')}`)} exports.key = ${secret('1')};`, shows: ['note'] },
     { program: `${one('', `text: 'one', note: ${secret('3')}`)} exports.key = ${secret('4')};`, shows: ['output.key'] },
     { program: one("additionalSecretOutputs: ['mode']", `text: ${secret('5')}`), shows: ['additionalSecretOutputs'] },
-    { program: one("additionalSecretOutputs: ['mode']", `text: ${secret('6')}`), shows: [/text: \(sensitive\)/] },
+    {
+      program: one("additionalSecretOutputs: ['mode']", `text: ${secret('6')}`),
+      shows: [/text: changed \(sensitive\)/],
+    },
   ],
   'a resource that is only read from now on': [
     { program: one(''), shows: ['Resource::a'] },

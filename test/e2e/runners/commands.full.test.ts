@@ -238,7 +238,7 @@ test('a job freezes under its user’s name, and is told who must approve and wh
   const applied = await job('kim', 'apply --env production');
   const [digest, run] = [digestOf(applied), applied.report?.run.slice(0, 12)];
   expect(textOf(await job('kim', 'status'))).toContain('Needs 2 approvals from robin or alex.');
-  expect(textOf(applied)).toMatch(/robin, alex, through the approval job\. Each unreleased change needs[^]*0 of 2/);
+  expect(textOf(applied)).toMatch(/robin, alex, through the approval job\. Each unreleased change needs.*0 of 2/s);
 
   expect(textOf(await job('robin', freeze))).toMatch(/by robin: sale\..* every job and user of this state database/);
   expect(await lastEvent()).toMatchObject({ kind: 'freeze', by: { name: 'robin', through: 'ci' } });
@@ -251,7 +251,7 @@ test('a job freezes under its user’s name, and is told who must approve and wh
   await job('sam', freeze);
   expect((await job('alex', `approve ${digest}`)).problem?.hint).toContain('Nothing resumes the run by itself');
   await expect(job('kim', `retry ${run}`)).rejects.toThrow(/needs no more approvals/);
-  expect(textOf(await job('alex', `withdraw ${digest}`))).toMatch(/through the approval job[^]*1 of 2/);
+  expect(textOf(await job('alex', `withdraw ${digest}`))).toMatch(/through the approval job.*1 of 2/s);
   expect(textOf(await job('kim', 'status'))).toContain('Needs 1 more approval');
   await job('alex', `approve ${digest}`);
   await job('robin', 'hold production --reason errors');

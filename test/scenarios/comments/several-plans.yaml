@@ -38,4 +38,6 @@ steps:
       changes:
         [{ id: other, adapter: clerk, op: redirect_allow, url: "https://acme.example/b", environments: [staging] }]
   - merge: true
-    expect: { comment: "`/lockkeeper prune --all --env staging --plan release.plan.yaml`" }
+    expect:
+      comment: "`/lockkeeper prune --all --env staging --plan release.plan.yaml`"
+      comments: { drop: "!confirm dns" }

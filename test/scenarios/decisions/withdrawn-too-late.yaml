@@ -14,7 +14,7 @@ steps:
     expect: { exit: 2, code: TOO_LATE, says: lockkeeper run cancel, writes: 0 }
   - command: cancel $run
     as: robin
-    expect: { exit: 0, status: cancelled, writes: 0, neon: [] }
+    expect: { exit: 0, status: cancelled, says: No changes were made, writes: 0, neon: [] }
   - command: confirm invite --env production --branch main
     as: robin
     expect: { exit: 2, code: USAGE, writes: 0, neon: [] }

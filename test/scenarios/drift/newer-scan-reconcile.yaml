@@ -28,4 +28,4 @@ steps:
   - schedule: 60
   - click: Approve
     as: robin
-    expect: { status: complete, vercel: { MODE@production: one, SIZE@production: small } }
+    expect: { status: complete, vercel: { MODE@production: one, SIZE@production: small }, card: "!Roll back" }

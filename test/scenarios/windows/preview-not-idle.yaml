@@ -17,7 +17,7 @@ steps:
         preview: { previews: { idle: 2h }, windows: [{ allow: "Mon 16:00-23:00", zone: UTC }] }
   - schedule: 60
   - schedule: 180
-    expect: { runs: [awaiting] }
+    expect: { runs: [awaiting], comment: "!/lockkeeper retry" }
   - schedule: 115
     on: feat
     expect: { status: complete, neon: [feat], comment: "!14:00 UTC" }

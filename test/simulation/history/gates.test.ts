@@ -86,7 +86,15 @@ const asRobin = faultyHost(({ command }) => ({
   command: (repository, branch, words) => command(repository, branch, words, 'robin'),
 }));
 const forgettingUndos = faultyHost(({ channels }) => ({
-  channels: { ...channels, status: async () => (await channels.status()).map((one) => ({ ...one, partial: [] })) },
+  channels: {
+    ...channels,
+    status: async () =>
+      (await channels.status()).map((one) => ({
+        ...one,
+        current: { ...one.current, ...one.current.undone },
+        partial: [],
+      })),
+  },
 }));
 const proposed = ['propose', 'veto', 'merge'].map((move) => ({ ...topic, move, deliver: 'all' }));
 
