@@ -6,7 +6,7 @@ import type { RunApproval } from '../model/run/run-approval.ts';
 import type { RunSettings } from '../model/run/run-settings.ts';
 import type { Ports } from '../runtime/ports.ts';
 
-/** The logins that GitHub counts as authors of the run's commit. None on a checkout. */
+/** The logins that GitHub counts as authors of the run's commit. Empty in a local or CI run, which does not ask GitHub. */
 export const commitAuthorsOf = (ports: Pick<Ports, 'codeHost' | 'mode'>, run: Run): Promise<readonly string[]> =>
   modeOf(ports).verifiesPeople ? ports.codeHost.authorsOf(run.repository, run.commit) : Promise.resolve([]);
 

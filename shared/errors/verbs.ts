@@ -16,7 +16,13 @@ export interface VerbRow {
   readonly flags?: readonly string[];
   /** Flags that it cannot do without, with example values. */
   readonly needs?: { readonly until?: string; readonly reason?: string };
-  /** The pull requests that take it as a comment: any, those whose commit is released to the scope, the scope's own, or the one that shows the request. */
+  /**
+   * Which pull requests accept it as a comment.
+   * - `any`: all of them
+   * - `releasing`: those whose commit is released to the scope
+   * - `own`: the one that the scope belongs to
+   * - `request`: the one that shows the approval request
+   */
   readonly comment?: 'any' | 'releasing' | 'own' | 'request';
   /** What it deletes. It is the goal of a step that names none, so that no advice hides a loss. */
   readonly loses?: string;

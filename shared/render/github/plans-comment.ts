@@ -33,6 +33,9 @@ export interface PlanSection {
   readonly texts: readonly string[];
 }
 
+/** Whether the section shows a run or a preview that still waits. */
+export const showsWait = (section: Pick<PlanSection, 'glyph'> | undefined): boolean => section?.glyph === '⏳';
+
 const markers: Readonly<Record<CommentTopic, typeof commentMarker>> = {
   result: commentMarker,
   merge: mergeCommentMarker,
@@ -104,7 +107,7 @@ export function renderPlansComment(topic: CommentTopic, environment: string, all
 
 const [failed, waiting, other] = [0, 1, 2];
 const urgencyOf = ({ glyph }: PlanSection): number =>
-  glyph === '❌' || glyph === '⛔' ? failed : glyph === '⏳' ? waiting : other;
+  glyph === '❌' || glyph === '⛔' ? failed : showsWait({ glyph }) ? waiting : other;
 
 function headline(environment: string, sections: readonly PlanSection[]): string {
   const labels = { '❌': 'failed', '⛔': 'stopped', '⏳': 'waiting' };

@@ -42,7 +42,7 @@ export function contextSections(report: ReadReport, { name, message, prose }: Ma
     ]),
     listSection({ name: 'outlook', importance, noun: 'note on the promotion' }, outlookTexts(report, name, message)),
     { name: 'previews', kind: 'previews', importance: 'normal', noun: 'preview link', items: previews },
-    // The state is the main news only if there is no preview.
+    // A preview's state is important only if it explains why the pull request has no preview.
     listSection(
       {
         name: 'preview-state',

@@ -1,6 +1,6 @@
 import { readerAt } from '../../advice/reader.ts';
 import { commentMarker } from '../../render/github/comment.ts';
-import type { PlanSection } from '../../render/github/plans-comment.ts';
+import { type PlanSection, showsWait } from '../../render/github/plans-comment.ts';
 import { expiryWarning, previewNote, withPreviewNote } from '../../render/github/preview-note.ts';
 import { code } from '../../render/text/escape.ts';
 import type { PreviewRecord } from '../../store/previews/preview-record.ts';
@@ -14,7 +14,7 @@ export async function announceExpiry(ports: OutboxPorts, { target, preview, warn
   const place = { repository, pullRequest, environment, topic: 'result' } as const;
   const active = preview.state === 'active' ? preview : undefined;
   const stored = await readSection(ports, place, plan.name);
-  const isAwaiting = active && stored?.section.glyph === '⏳';
+  const isAwaiting = active && showsWait(stored?.section);
   const reader = readerAt({ mode: 'installation' }, 'comment', { environment, pullRequest, isAwaiting });
   const note = warned && active ? expiryWarning(active, reader) : previewNote(preview, reader);
   const headline = `### ✅ Lockkeeper, ${code(environment, 60)}: Preview of ${code(plan.path)}.`;

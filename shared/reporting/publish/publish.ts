@@ -12,7 +12,7 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { isPartialRun, isVerification } from '../../model/run/selection.ts';
 import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../render/github/check.ts';
-import { type CommentTopic, renderPlanSection } from '../../render/github/plans-comment.ts';
+import { type CommentTopic, renderPlanSection, showsWait } from '../../render/github/plans-comment.ts';
 import { checkWaitText, checkWaitTitle } from '../../render/text/check-wait.ts';
 import { message, plain, prose } from '../../render/text/escape.ts';
 import { lockWaits } from '../../render/text/lock-waits.ts';
@@ -137,7 +137,8 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
 /** A removal that finds nothing still ends the waiting run, whose comment would go on offering its steps. */
 async function endsShownWait(ports: Ports, run: Run, { status }: RunReport): Promise<boolean> {
   if (status !== 'complete' || run.pullRequest === undefined) return false;
-  return (await readSection(ports, placeOf(run, run.pullRequest, 'result'), run.plan.name))?.section.glyph === '⏳';
+  const stored = await readSection(ports, placeOf(run, run.pullRequest, 'result'), run.plan.name);
+  return showsWait(stored?.section);
 }
 
 /** A GitHub user's prune on the default branch is answered on the pull request that merged its commit. */

@@ -39,7 +39,7 @@ export function withoutTimerAdvice(wait: Progress, next: string): Advice {
   return [start, `That command runs the last check first${unless}.`];
 }
 
-/** Repeats a soak's last check, which no timer does. */
+/** The step that repeats the check at the end of a soak. Lockkeeper does not repeat it by itself. */
 export const verifierStep = (run: string | undefined, environment: string): Step => ({
   verb: 'retry',
   run,

@@ -45,7 +45,7 @@ const isEarly = ({ name, conditional }: Suggestion, about: Run | undefined): boo
 /** The problem may well be reported again after these. */
 export const noRemedy: readonly string[] = [...onlyShows, 'cancel', 'reject', 'withdraw'];
 
-/** These have done their work if the run gets further. Any other step must change something besides. */
+/** These succeed if the run's status changes. Any other step must change a provider, the ledger or a decision. */
 const resumes: readonly string[] = ['apply', 'approve', 'cancel', 'confirm', 'destroy', 'hotfix', 'reject', 'retry'];
 
 /** Refusals that depend on who follows the advice. */
