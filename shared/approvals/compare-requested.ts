@@ -5,6 +5,7 @@ import { areEffectsApproved, type Effect } from '../model/approval/effect.ts';
 import { findEffects, type LineEffects, normalizeWrites } from '../model/approval/effects-document.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { RequestedChanges } from '../model/dashboard/requested-changes.ts';
+import { isAppliedWhole } from '../model/run/line-spec.ts';
 import { dashboardRequestOf } from '../model/run/purpose.ts';
 import type { Run } from '../model/run/run.ts';
 import type { RunLine } from '../model/run/run-line.ts';
@@ -58,11 +59,13 @@ export function staleRequestProblem({ request }: Pick<Run, 'request'>, lines: re
   const dashboardRequest = dashboardRequestOf({ request });
   if (dashboardRequest === undefined) return undefined;
   const stopped = lines.flatMap(({ spec, result }) =>
-    result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, stack: spec.stack, result }] : [],
+    result?.status === 'blocked' || result?.status === 'error'
+      ? [{ id: spec.id, isWhole: isAppliedWhole(spec), result }]
+      : [],
   );
   // A scan does not refuse a stack for its ownership, so the same checkbox would come back.
   const refused = stopped.filter(
-    ({ stack, result: { problem } }) => !stack && problem !== undefined && staleCodes.has(problem.code),
+    ({ isWhole, result: { problem } }) => !isWhole && problem !== undefined && staleCodes.has(problem.code),
   );
   const others = stopped.filter(
     ({ result: { problem } }) =>

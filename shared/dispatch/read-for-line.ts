@@ -1,3 +1,4 @@
+import { usesToolJob } from '../model/run/line-spec.ts';
 import type { RunLine } from '../model/run/run-line.ts';
 import type { Table } from '../ports/table.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -17,7 +18,7 @@ export async function readForLine(
 ): Promise<Table> {
   if (result) return ports.table;
   const secrets = runSecretsKey(run);
-  if (scope === undefined || phase !== 'applying' || spec.stack || spec.command || spec.redeploy)
+  if (scope === undefined || phase !== 'applying' || usesToolJob(spec) || spec.redeploy)
     return readAhead(ports, [secrets]);
   return readWithLease(ports, scope, run, [secrets, providerPauseKey(spec), ledgerKey(scope, spec.id)]);
 }

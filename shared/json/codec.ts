@@ -51,3 +51,38 @@ function converted(value: unknown, conversions: Conversions): unknown {
   }
   return result;
 }
+
+/** How a union's cases are stored: `{ kind: 'stack', record }` as `{ stack: record }`. */
+interface Cases {
+  /** The member that holds a case's own data. */
+  readonly member: string;
+  /** The kinds that have it. If a record is stored with several, the first counts and the others stay as they are. */
+  readonly kinds: readonly string[];
+  /** The kind of a record that has none. */
+  readonly otherwise?: string;
+}
+
+/** For a union on `kind`. @param fields translates the other names, and sees a case's data under the name of its kind. */
+export function unionCodec<T>({ member, kinds, otherwise }: Cases, fields: Codec<Stored>): Codec<T> {
+  function underKind({ kind, ...value }: Stored): Stored {
+    return Object.fromEntries(Object.entries(value).map(([key, data]) => [key === member ? kind : key, data]));
+  }
+  function withKind(value: Stored): Stored {
+    const kind = kinds.find((name) => value[name] !== undefined);
+    if (kind === undefined) return otherwise === undefined ? value : { kind: otherwise, ...value };
+    return Object.fromEntries([
+      ['kind', kind],
+      ...Object.entries(value).map(([key, data]) => [key === kind ? member : key, data]),
+    ]);
+  }
+  return {
+    encode: (value) => fields.encode(eachRecord(value, underKind) as Stored),
+    decode: (stored) => eachRecord(fields.decode(stored), withKind) as T,
+    attribute: fields.attribute,
+  };
+}
+
+function eachRecord(value: unknown, convert: (record: Stored) => Stored): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  return Array.isArray(value) ? value.map((element) => eachRecord(element, convert)) : convert(value as Stored);
+}

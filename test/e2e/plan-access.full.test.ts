@@ -108,7 +108,7 @@ describe.skipIf(!isInstalled('terraform'))('with real Terraform', () => {
     await deliverPull(harness, { number, sha, branch: 'feat' }, 'opened');
     const [planned] = await linesOf(harness, await harness.runOf(sha));
 
-    const { toolOutput, diff } = planned?.result?.stack ?? {};
+    const { toolOutput, diff } = planned?.result?.record ?? {};
     let printed = '';
     for (const object of [toolOutput, diff])
       if (object) printed += decryptObject((await harness.objects.get(object.object))?.body ?? '', object);

@@ -11,13 +11,13 @@ import { runScope } from '../../shared/model/run/run-scope.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePartition } from '../../shared/table/keys.ts';
+import { entriesOfItem } from '../support/invariants/entries.ts';
 import { decryptableRunItems } from '../support/invariants/run-secrets.ts';
 import { withoutUses } from '../support/invariants/uses.ts';
 import { drainQueues, type ScenarioFixture } from './fixture.ts';
 
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');
-const entriesIn = (items: readonly Item[]): Entry[] =>
-  items.filter(isLedger).flatMap((item) => item['entries'] as Entry[]);
+const entriesIn = (items: readonly Item[]): Entry[] => items.filter(isLedger).flatMap((item) => entriesOfItem(item));
 
 /** Provider resources and ledger contents at one point in time. */
 export interface Snapshot {
@@ -117,15 +117,13 @@ export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): 
       ({ spec, result, applied }) =>
         (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key} ${canonicalJson(spec.account ?? {})}`) ?? [],
     );
-  const orphans = items
-    .filter(isLedger)
-    .flatMap((item) =>
-      item.pk === scopePartition(runScope(run))
-        ? (item['entries'] as Entry[])
-            .filter(({ orphan }) => orphan)
-            .map(({ key, account }) => `${String(item['line'])} ${key} ${canonicalJson(account)}`)
-        : [],
-    );
+  const orphans = items.filter(isLedger).flatMap((item) =>
+    item.pk === scopePartition(runScope(run))
+      ? entriesOfItem(item)
+          .filter(({ orphan }) => orphan)
+          .map(({ key, account }) => `${String(item['line'])} ${key} ${canonicalJson(account)}`)
+      : [],
+  );
   return orphans.filter((one) => named.includes(one)).map((one) => `a planned resource became an orphan: ${one}`);
 }
 

@@ -22,7 +22,9 @@ const ledger = {
     left: { seen: 5 },
   },
   code: {
-    entries: [{ expectedFingerprint: 1, ...later, stack: { observed: 2, ...later, before: { observed: 3 } } }],
+    entries: [
+      { kind: 'stack', expectedFingerprint: 1, ...later, record: { observed: 2, ...later, before: { observed: 3 } } },
+    ],
     undoOutcome: 4,
     left: { observed: 5 },
   },
@@ -33,7 +35,8 @@ const result = {
     unchangedEffects: 1,
     planStale: 2,
     ...later,
-    stack: { observed: 3, toolOutput: 4 },
+    kind: 'stack',
+    record: { observed: 3, toolOutput: 4 },
     outputs: { seen: 5, observed: 6 },
   },
 };
@@ -54,7 +57,30 @@ describe.each<[string, Pick<Codec<never>, 'encode'> & { decode(stored: unknown):
     'a run line',
     runLineCodec,
     { spec: { stack: { seen: 1 } }, result: result.stored, applied: result.stored },
-    { spec: { stack: { observed: 1 } }, result: result.code, applied: result.code },
+    { spec: { kind: 'stack', settings: { observed: 1 } }, result: result.code, applied: result.code },
+  ],
+  [
+    'a line with an entry of each other kind',
+    ledgerLineCodec,
+    { entries: [{ key: 1 }, { action: { run: 2 } }, { manual: { how: 3 } }, { command: {} }] },
+    {
+      entries: [
+        { kind: 'resource', key: 1 },
+        { kind: 'action', record: { run: 2 } },
+        { kind: 'manual', record: { how: 3 } },
+        { kind: 'command', record: {} },
+      ],
+    },
+  ],
+  [
+    'the removal of a line that was a command and a stack',
+    runLineCodec,
+    { spec: { command: { role: 1 }, stack: {} }, result: { command: { words: 2 } }, applied: { status: 3 } },
+    {
+      spec: { kind: 'stack', command: { role: 1 }, settings: {} },
+      result: { kind: 'command', record: { toolOutput: 2 } },
+      applied: { status: 3 },
+    },
   ],
   ['a receipt', receiptCodec, receipt.stored, receipt.code],
   ['a head', headCodec, { supersededBy: { told: 1 } }, { supersededBy: { hasReceipt: 1 } }],

@@ -2,7 +2,7 @@ import { typedRepositoryPattern } from '../../../events/retire-command.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import { type Advice, adviceFrom } from '../../../shared/errors/advice.ts';
 import { usageError, withAdvice } from '../../../shared/errors/error.ts';
-import { hasDestroyCommand } from '../../../shared/model/ledger/command-entry.ts';
+import { describeEntry } from '../../../shared/model/kinds/entry-kinds.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -44,9 +44,9 @@ const fates = {
 } as const;
 
 function fateOf(entry: Entry): keyof typeof fates {
-  const { createdBy, stack, manual } = entry;
-  if (createdBy === 'adopted') return 'keep';
-  return stack || hasDestroyCommand(entry) ? 'stack' : manual?.undo ? 'manual' : 'delete';
+  if (entry.createdBy === 'adopted') return 'keep';
+  const { removal } = describeEntry(entry);
+  return removal === 'program' ? 'stack' : removal === 'person' ? 'manual' : 'delete';
 }
 
 export async function retireResult(

@@ -1,5 +1,6 @@
 import { originsInSharedLedger } from '../../../shared/lifecycle/transfer/last-plan-file.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../../shared/model/ledger/entry.ts';
+import { traitsOfKind } from '../../../shared/model/op/line-kind.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { assertEnvironmentDeclared } from '../../../shared/plan/activate.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -143,7 +144,7 @@ async function readOwnLedger(
 
 /** The ledger has one entry for a whole stack. */
 function managedCount(entries: number, ledger: readonly LedgerLine[]): string {
-  const stacks = ledger.flatMap((line) => line.entries).filter(({ stack, use }) => stack && !use).length;
+  const stacks = ledger.flatMap((line) => line.entries).filter((entry) => traitsOfKind(entry).isWhole).length;
   const others = count(entries - stacks, 'resource');
   if (stacks === 0) return others;
   return stacks === entries ? count(stacks, 'stack') : `${count(stacks, 'stack')} and ${others}`;

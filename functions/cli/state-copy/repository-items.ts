@@ -1,12 +1,11 @@
 /** Copies what a repository has outside its scopes: freezes, holds and their records, promotion and the log of `exec`. */
 
 import { identityIn } from '../../../shared/lifecycle/transfer/rehome-entry.ts';
-import { knownState } from '../../../shared/model/ledger/stack-entry.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { absent, always, any, below } from '../../../shared/ports/condition.ts';
 import { recordFreezeCommand } from '../../../shared/store/freezes/freeze.ts';
 import { copyAdoptions } from '../../../shared/store/lease/adoption-record.ts';
-import { listStack, stateKeys } from '../../../shared/store/lease/state-index.ts';
+import { listRecordedStacks } from '../../../shared/store/lease/state-index.ts';
 import { stageId } from '../../../shared/store/promotion/stage.ts';
 import { holdEnvironment } from '../../../shared/store/sides/environment-side.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
@@ -77,10 +76,7 @@ async function copyStage(transfer: Transfer, { at, part }: StoredScope): Promise
 async function listStacks(transfer: Transfer, { at, part, ledger }: StoredScope): Promise<void> {
   const repository = transfer.target.repository.id;
   const { store } = partFor(transfer, part, at.environment);
-  for (const entry of ledger.flatMap(({ entries }) => entries)) {
-    const keys = entry.stack ? stateKeys(knownState(entry.stack), scopeKey({ ...at, repository })) : [];
-    await listStack(store, keys, identityIn(repository, entry));
-  }
+  await listRecordedStacks(store, scopeKey({ ...at, repository }), ledger, (entry) => identityIn(repository, entry));
 }
 
 /** Without them, the clean-up would take a forgotten branch for a lost preview's. Previews can read production's. */

@@ -1,7 +1,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import { valuesJson } from '../../iac/kubernetes/line-values.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { chartFormatOf } from '../../model/run/run-line-codec.ts';
 import { planJsonSchema } from '../../plan/json-schema.ts';
 import { readPlan } from '../../plan/read.ts';
@@ -73,7 +73,7 @@ test('only a Helm line takes `null` and literal keys, and an editor agrees about
 
 test('only a line that an older version would misread is stored in a newer format', () => {
   const formatOf = (values: string): number | undefined =>
-    chartFormatOf({ ...readChartPlan(values).plan?.lines[1], stack: {} } as unknown as LineSpec).format;
+    chartFormatOf({ ...readChartPlan(values).plan?.lines[1], kind: 'stack' } as unknown as LineSpec).format;
   expect(['a: [null]', '${literal.from}: a', 'a: "null"'].map(formatOf)).toEqual([3, 3, undefined]);
 });
 

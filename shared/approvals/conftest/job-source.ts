@@ -8,8 +8,8 @@ import { sourcesPrefix, storeEncryptedObject, unwrapObjectKey } from '../../iac/
 import { sha256 } from '../../json/sha256.ts';
 import type { ConftestPolicy } from '../../model/config/policy.ts';
 import { planInputPath, stackInputPath } from '../../model/iac/conftest-work.ts';
+import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { EncryptedArtifact } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PlanInputs } from './plan-input.ts';
 

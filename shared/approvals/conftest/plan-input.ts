@@ -3,9 +3,11 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite, sortEffects } from '../../model/approval/effect.ts';
 import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
+import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
+import { stackJobOf } from '../../model/kinds/stack.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { EncryptedArtifact, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { withDetails } from '../../store/runs/line-detail.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
@@ -32,7 +34,7 @@ export async function collectInputs(ports: Ports, run: Run, document: PlanDocume
   });
   const writing = lines.filter(({ planned }) => planned.effects.some(isWrite));
   const lacksJson = ({ spec, result }: RunLine): boolean =>
-    spec.adapter === stackTools.terraform.adapter && result?.stack !== undefined && !result.stack.json;
+    spec.adapter === stackTools.terraform.adapter && result?.kind === 'stack' && !result.record.json;
   return {
     plan: {
       format: 'lockkeeper.plan.v1',
@@ -44,9 +46,10 @@ export async function collectInputs(ports: Ports, run: Run, document: PlanDocume
       commit: document.commit,
       lines: lines.map(({ planned, line }) => lineInput(ports, planned, line, document.environment)),
     },
-    stacks: writing.flatMap(({ planned, line }) =>
-      line?.result?.stack?.json ? [{ line: planned.id, json: line.result.stack.json }] : [],
-    ),
+    stacks: writing.flatMap(({ planned, line }) => {
+      const json = stackJobOf(line?.result)?.json;
+      return json ? [{ line: planned.id, json }] : [];
+    }),
     missing: writing.filter(({ line }) => !line || lacksJson(line)).map(({ planned }) => planned.id),
   };
 }

@@ -2,10 +2,12 @@ import { entryEffect } from '../../engine/remove/removal-effects.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LineFacts } from '../../model/approval/plan-facts.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
-import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 
 export const opsOf = ({ adapter, op, recipe }: Pick<LineSpec, 'adapter' | 'op' | 'recipe'>): string[] => [

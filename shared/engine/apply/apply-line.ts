@@ -5,10 +5,11 @@ import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { areEffectsApproved, type Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, OutputReasons, Outputs } from '../../model/op/resource.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { reconciles } from '../../model/run/run.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
 import { stepScope } from '../../model/run/run-steps.ts';
 import { isUser, takeClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
@@ -262,7 +263,11 @@ async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, re
 }
 
 /** Builds the entry for a resource that matches the plan and is newly found, left by an interrupted create, or recorded differently. */
-function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElsewhere: Relied): Entry | undefined {
+function observedEntry(
+  job: ApplyContext,
+  resource: EvaluatedResource,
+  ownedElsewhere: Relied,
+): ResourceEntry | undefined {
   const { verdict, live, ownership, change } = resource;
   if (!live || ownedElsewhere.has(change.key)) return undefined;
   if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.lease.fence);

@@ -2,7 +2,8 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { pauseProvider } from '../../runtime/provider-pause.ts';
 import {
   addressFields,

@@ -1,4 +1,4 @@
-import type { JobOutcome } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { planStale } from '../values/job-outcomes.ts';

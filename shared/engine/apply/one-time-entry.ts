@@ -1,14 +1,19 @@
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { CommonEntry } from '../../model/ledger/common-entry.ts';
+import type { Entry, EntryOf, LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOfKind } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { LineKindName } from '../../model/op/line-kind.ts';
+import { isOutsideSelection } from '../../model/run/selection.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
-import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
 import type { Writer } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import type { ApplyContext } from '../inspect/context.ts';
+import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 
-/** A completed manual step or one-time action. */
-export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
+/** A manual step, action or command that has happened. */
+interface OneTimeEvent {
   readonly identity: Identity;
   readonly label: string;
   readonly fingerprint: Fingerprint | undefined;
@@ -16,10 +21,10 @@ export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
   readonly before: Entry | undefined;
 }
 
-export function buildOneTimeEntry(
+export function oneTimeFields(
   { ports, op, line, run, lease }: ApplyContext,
-  { identity, label, fingerprint, before, ...kind }: OneTimeRecord,
-): Entry {
+  { identity, label, fingerprint, before }: OneTimeEvent,
+): CommonEntry {
   return {
     adapter: op.adapter,
     op: op.name,
@@ -35,15 +40,7 @@ export function buildOneTimeEntry(
     fence: lease.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
     cleanAt: isoNow(ports.clock),
-    ...kind,
   };
-}
-
-/** A user may follow other instructions, or the undo, without confirming them. An apply of the confirmed step must then warn. */
-export function withOtherShown(entry: Entry): Entry {
-  const { manual } = entry;
-  const isMarked = manual?.otherShown !== undefined && manual.otherShown.warnedIn === undefined;
-  return manual?.how !== 'confirmed' || isMarked ? entry : { ...entry, manual: { ...manual, otherShown: {} } };
 }
 
 export interface LedgerWriteContext {
@@ -78,3 +75,27 @@ function upsertEntry(entries: readonly Entry[], updated: Entry): Entry[] {
 }
 
 const isSame = (a: Identity, b: Identity): boolean => identityHash(a) === identityHash(b);
+
+/**
+ * Finds the entry of a manual step or one-time action in this line or, after a rename, in a removed line (P4). These entries have no claim. If
+ * a crash left the entry in both lines, `from` is returned so that the caller finishes the move.
+ */
+export async function findOneTimeEntry<Kind extends LineKindName>(
+  kind: Kind,
+  { ports, run, scope, ledger }: InspectContext,
+  identity: Identity,
+): Promise<{ entry: EntryOf<Kind> | undefined; from?: LedgerLine }> {
+  const entryOf = (line: LedgerLine | undefined) => entryOfKind(kind, line, identity);
+  const isInRemovedLine = async (from: LedgerLine) =>
+    entryOf(from) !== undefined &&
+    !isOutsideSelection(run.settings.coverage, from.line) &&
+    (await readRunLine(ports.table, run.id, from.line))?.round !== run.round;
+  const own = entryOf(ledger);
+  if (own) {
+    const from = own.takenFrom === undefined ? undefined : await readLedgerLine(ports.table, scope, own.takenFrom);
+    return from && (await isInRemovedLine(from)) ? { entry: own, from } : { entry: own };
+  }
+  for (const from of await readLedger(ports.table, scope))
+    if (await isInRemovedLine(from)) return { entry: entryOf(from), from };
+  return { entry: undefined };
+}

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orUndefined } from '../../errors/or-undefined.ts';
-import type { Entry, Original } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { originalContext } from '../../model/kinds/resource.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Original } from '../../model/ledger/resource-entry.ts';
 import type { Previous } from '../../model/op/resource.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -12,9 +13,6 @@ import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/c
 import { toLookupTarget } from './intents.ts';
 
 const previousSchema = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
-
-/** Binds the encrypted value to one resource. */
-export const originalContext = (identity: Identity): string => `original ${identityHash(identity)}`;
 
 /**
  * Captures the value of a resource that Lockkeeper is about to overwrite for the first time: one that is adopted, or was recreated outside

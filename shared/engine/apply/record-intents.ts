@@ -3,6 +3,7 @@ import { storedSize } from '../../model/ledger/codec.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { withinSize, withoutRestoreState } from '../../model/ledger/previous-value.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { recordAdoption } from '../../store/lease/adoption-record.ts';
@@ -23,7 +24,7 @@ export async function recordIntents(
   const { ports, lease } = job;
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
-  const intents = writes.map((resource): Entry => {
+  const intents = writes.map((resource): ResourceEntry => {
     const { hash } = resource.change;
     const expected = hash === undefined ? {} : { expectedFingerprint: fingerprint(ports.keys.fingerprint, hash) };
     const known = resource.ownership.entry;
@@ -77,7 +78,7 @@ function adoptionEntry(
   { lift }: Inspection,
   resource: EvaluatedResource,
   live: LiveResource,
-): Entry {
+): ResourceEntry {
   const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
   return { ...entryFor(job, resource, live, 'adopted', job.lease.fence), ...by };
 }

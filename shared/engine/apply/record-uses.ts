@@ -1,5 +1,6 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
@@ -93,10 +94,11 @@ async function acceptHandover(job: ApplyContext, resource: EvaluatedResource): P
 }
 
 /** Holds what the line needs to find the resource if it becomes the owner, and none of the owner's values. */
-function useEntry(job: ApplyContext, { identity }: EvaluatedResource, live: LiveResource): Entry {
+function useEntry(job: ApplyContext, { identity }: EvaluatedResource, live: LiveResource): ResourceEntry {
   const { ports, op, line, run, lease, ledger, parent } = job;
   const before = entryOf(ledger, identity);
   return {
+    kind: 'resource',
     ...identity,
     op: op.name,
     opVersion: op.version,

@@ -1,15 +1,13 @@
 /** After a key rotation, an apply moves each line's ledger entries to the current keys, so that the previous keys can be retired. */
-import { withCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
+
+import { entryKindOf } from '../../model/kinds/entry-kinds.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { ApplyContext } from '../inspect/context.ts';
-import { onceOutputsContext } from '../inspect/stored-once.ts';
-import { previousContext } from '../values/encrypted-value.ts';
-import { originalContext } from './original-value.ts';
 
 /** Calls `apply`, and renews the line's entries if it succeeds. */
 export async function withRenewal<Job extends ApplyContext>(
@@ -42,21 +40,8 @@ async function renewEntries({ ports, scope, lease, run, line }: ApplyContext): P
     await saveLedgerLine(ports, scope, lease, run.id, ledger, { entries });
 }
 
-function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
-  const convert = (sealed: string, context: string): string => {
-    const text = encryptionKeyIdOf(sealed) === sealing.id ? undefined : tryDecrypt(sealing, sealed, context);
-    return text === undefined ? sealed : encrypt(sealing, text, context);
-  };
-  const renewed = <Holder extends { readonly sealed?: string }>(holder: Holder, context: string): Holder =>
-    holder.sealed === undefined ? holder : { ...holder, sealed: convert(holder.sealed, context) };
-  const { original, previous, copy, onceOutputs, command } = entry;
-  const earlier = previous?.earlier && { earlier: renewed(previous.earlier, previousContext(entry)) };
-  return {
-    ...entry,
-    ...(original && { original: renewed(original, originalContext(entry)) }),
-    ...(previous && { previous: { ...renewed(previous, previousContext(entry)), ...earlier } }),
-    ...(copy && { copy: renewed(copy, previousContext(entry)) }),
-    ...(onceOutputs && { onceOutputs: renewed(onceOutputs, onceOutputsContext(entry)) }),
-    ...(command && { command: withCiphertexts(command, convert) }),
-  };
-}
+const reencrypt = ({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry =>
+  entryKindOf(entry).withCiphertexts(entry, (sealed, context) => {
+    const text = encryptionKeyIdOf(sealed) === sealing.id ? undefined : tryDecrypt(sealing, sealed, context(entry));
+    return text === undefined ? sealed : encrypt(sealing, text, context(entry));
+  });

@@ -1,7 +1,7 @@
 /** A create that is cancelled or fails while its resource starts leaves an entry without `cleanAt`. Later applies finish the wait. */
 
 import { LockkeeperError, withHint } from '../../errors/error.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { Reading } from '../../model/op/resource.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { recreateStep } from '../inspect/recreate-advice.ts';
@@ -14,7 +14,7 @@ export const isUnready = ({ op }: ApplyContext, { live, ownership: { entry } }: 
   (entry.id ?? live.id) === live.id;
 
 /** The entry of a write whose check failed. */
-export function afterFailedCheck(job: ApplyContext, resource: EvaluatedResource, entry: Entry): Entry {
+export function afterFailedCheck(job: ApplyContext, resource: EvaluatedResource, entry: ResourceEntry): ResourceEntry {
   const { cleanAt: _never, ...unready } = entry;
   return isUnready(job, resource) || (job.op.whyNotReady && resource.verdict.do === 'create') ? unready : entry;
 }

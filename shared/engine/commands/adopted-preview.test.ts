@@ -9,7 +9,10 @@ test.each([
   ['adopted', 'branch:shop', undefined],
   ['lockkeeper', 'branch:preview/pr-3', undefined],
 ])('a first migration warns only on a preview that another state created: %s, %s', (createdBy, key, action) => {
-  const job = { run: { scope: 'pr-3', pullRequest: 3, branch: 'feat' }, line: { spec: { command: { history: {} } } } };
+  const job = {
+    run: { scope: 'pr-3', pullRequest: 3, branch: 'feat' },
+    line: { spec: { kind: 'command', settings: { history: {} } } },
+  };
   const current = {
     databases: [{ isUsed: true, entries: createdBy ? [{ createdBy }] : [], result: { changes: [{ key }] } }],
   };

@@ -2,23 +2,25 @@ import { teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
+import { commandEntryIn, commandPart } from '../../model/kinds/command.ts';
+import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import {
   type CommandAttempt,
-  type CommandEntry,
+  type CommandRecord,
   type CredentialSource,
   endAttempt,
 } from '../../model/ledger/command-entry.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { JobOutcome, ResultFields } from '../../model/run/line-result.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { markStale } from '../apply/mark-stale.ts';
-import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
+import { oneTimeFields } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
@@ -30,7 +32,7 @@ import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './
 import type { CommandContext } from './context.ts';
 import { removalAhead } from './crossing.ts';
 import { unseededWarning } from './edited-seed.ts';
-import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
+import { finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
@@ -58,8 +60,8 @@ export async function applyCommand(job: CommandApplyContext, begun: boolean): Pr
 }
 
 function beforeAttempt(job: CommandApplyContext): CommandApplyContext {
-  const entry = commandOf(job.ledger);
-  const earlier = entry && { ...entry, command: endAttempt(entry.command, 'not-run') };
+  const entry = commandEntryIn(job.ledger);
+  const earlier = entry && { ...entry, record: endAttempt(entry.record, 'not-run') };
   return { ...job, ledger: { ...job.ledger, entries: earlier ? [earlier] : [] } };
 }
 
@@ -75,7 +77,7 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
   if (last && isInterrupted) return waitForPerson(job, last, withHistoryWarnings(emptyResult, evaluation));
   if (last && !isDue) {
     const notes = confirmation && { notes: { done: `confirmed by ${confirmation.by.name}` } };
-    return resultWithOutputs(job, last, { ...unchangedCommand(job, evaluation), command: {}, ...notes });
+    return resultWithOutputs(job, last, { ...unchangedCommand(job, evaluation), ...commandPart({}), ...notes });
   }
   const { approved } = job.line.spec;
   // mutation-point: command.check-approval
@@ -109,15 +111,19 @@ async function recordKnownState(job: CommandApplyContext, evaluation: CommandEva
   return { ...job, ledger };
 }
 
-function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEvaluation, command: CommandEntry): Entry {
+function entryOf(
+  job: CommandApplyContext,
+  { found, change, inputs }: CommandEvaluation,
+  command: CommandRecord,
+): CommandEntry {
   const { op, call, ports, line } = job;
-  const built = buildOneTimeEntry(job, {
+  const built = oneTimeFields(job, {
     identity: { adapter: op.adapter, account: call.identity, key: change.key },
     label: change.label,
     fingerprint: fingerprint(ports.keys.fingerprint, inputs.definition),
     before: found?.entry,
   });
-  if (!found) return { ...built, command };
+  if (!found) return { ...built, kind: 'command', record: command };
   const { orphan: _orphan, ...kept } = found.entry;
   const moved = found.holder.line !== line.spec.id && { takenFrom: found.holder.line };
   return {
@@ -127,7 +133,7 @@ function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEva
     label: built.label,
     ...definedFields({ fingerprint: built.fingerprint }),
     ...moved,
-    command,
+    record: command,
   };
 }
 
@@ -169,17 +175,21 @@ const outputsOf = ({ op, line }: CommandApplyContext): CommandWork['outputs'] =>
   );
 
 /** Records the command as if it had run, with made-up outputs, so that the rest of the plan can be tried. */
-function simulate(job: CommandApplyContext, evaluation: CommandEvaluation, entry: Entry): Promise<JobOutcome> {
+function simulate(job: CommandApplyContext, evaluation: CommandEvaluation, entry: CommandEntry): Promise<JobOutcome> {
   const names = Object.keys(outputsOf(job));
   const outputs = Object.fromEntries(names.map((name) => [name, { value: `simulated-${name}`, sensitive: false }]));
   return finish(job, evaluation, entry, { outcome: 'succeeded', record: undefined, outputs, stored: {} });
 }
 
 /** @param begun the entry to save with the record of a job that has yet to start. */
-async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, begun?: Entry): Promise<JobOutcome> {
+async function follow(
+  job: CommandApplyContext,
+  evaluation: CommandEvaluation,
+  begun?: CommandEntry,
+): Promise<JobOutcome> {
   const { run, params } = job;
   const { path, setup, run: text, repeatable, connectsTo, migrations } = evaluation.command;
-  const entry = begun ?? commandOf(job.ledger);
+  const entry = begun ?? commandEntryIn(job.ledger);
   const ended = await runCommand(
     { ...job, ...(begun && { entries: withCommand(job.ledger, begun) }) },
     {
@@ -196,7 +206,7 @@ async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, b
       obstacle: entry && (() => removalAhead(job, entry)),
     },
   );
-  return 'later' in ended ? ended : finish(job, evaluation, commandOf(job.ledger), ended);
+  return 'later' in ended ? ended : finish(job, evaluation, commandEntryIn(job.ledger), ended);
 }
 
 const hasCreatedDatabase = ({ run }: CommandApplyContext, { databases }: CommandEvaluation): boolean =>
@@ -211,11 +221,11 @@ const isAccepted = ({ run, line }: CommandApplyContext): boolean =>
 async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
-  entry: Entry | undefined,
+  entry: CommandEntry | undefined,
   ended: EndedCommand,
 ): Promise<JobOutcome> {
   const { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [], failed } = ended;
-  const before = withLagging(withUnrecorded(entry?.command ?? {}, unrecorded), ended.lagging);
+  const before = withLagging(withUnrecorded(entry?.record ?? {}, unrecorded), ended.lagging);
   const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
   const isNewCopy = !earlier && hasCreatedDatabase(job, evaluation);
   const marked = withRepeatedVersions(
@@ -241,7 +251,7 @@ async function finish(
     );
   const command = withinLimits(endRun(job.ports, { ...ran, ...definedFields({ begun }) }, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
-  await saveCommand(job, entry && { ...entry, command }, record);
+  await saveCommand(job, entry && { ...entry, record: command }, record);
   const { last } = command;
   const { notes, ...due } = dueCommand(job, evaluation);
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
@@ -258,7 +268,7 @@ async function finish(
   const shown = {
     ...due,
     notes: { ...(before.begun && notes), ...simulated, ...unread, ...counted, ...definedFields({ teardown }) },
-    command: stored,
+    ...commandPart(stored),
     ...(added.length > 0 && { warnings: [...(due.warnings ?? []), ...added] }),
   };
   if (last && outcome === 'succeeded') return resultWithOutputs(job, last, { ...shown, status: 'applied' });
@@ -273,7 +283,7 @@ async function finish(
 function waitForPerson(
   job: CommandApplyContext,
   attempt: CommandAttempt,
-  shown: Omit<LineResult, 'status'>,
+  shown: ResultFields,
   how?: string,
 ): JobOutcome {
   const problem = interruptionProblem(job, how);

@@ -4,12 +4,14 @@ import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import { commandPart, commandSettingsOf } from '../../model/kinds/command.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
 import type { FieldChange, ShownChange } from '../../model/op/resource.ts';
 import { hashOfValue, type Side } from '../../model/op/value.ts';
+import type { CommandJobRecord } from '../../model/run/command-job.ts';
+import type { LineResult, ResultFields } from '../../model/run/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { shownChanges } from '../inspect/inspect.ts';
@@ -32,41 +34,38 @@ export function runEffect(job: CommandContext, evaluation: CommandEvaluation): E
 }
 
 /** Shows why the command runs, and what differs from its last run. An approver also sees what stays the same. */
-export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): Omit<LineResult, 'status'> {
+export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): ResultFields {
   const { inputs, last, reasons, warning } = evaluation;
   const fields = fieldsOf(evaluation, needsEffects(job.run));
   const [change] = shownChanges([{ change: { ...evaluation.change, fields } }]) as [ShownChange];
   const more = changedFiles(inputs, last).length - maxShownFiles;
   const repeated = repeatedRun(job, evaluation);
   const warnings = [warning ?? [], repeated.warnings ?? [], replacedKeyWarnings(job)].flat();
-  const due: Omit<LineResult, 'status'> = {
+  const due: ResultFields = {
     ...emptyResult,
     changes: [{ ...change, as: 'run' }],
     notes: {
       because: reasons.join('; '),
       ...repeated.notes,
-      ...definedFields({ outside: job.line.spec.command?.history?.outsideNote }),
+      ...definedFields({ outside: commandSettingsOf(job.line.spec)?.history?.outsideNote }),
       ...(more > 0 && { files: `${more} more changed` }),
       ...(inputs.watched !== undefined && !inputs.files && { files: 'too many are watched to list the changed ones' }),
     },
-    command: formerKeyOf(evaluation),
+    ...commandPart(withFormerKey(evaluation)),
     ...(warnings.length > 0 && { warnings }),
   };
   return withHistoryWarnings(due, evaluation);
 }
 
 function replacedKeyWarnings({ line, params }: CommandContext): Problem[] {
-  const role = line.spec.command?.role;
+  const role = commandSettingsOf(line.spec)?.role;
   const { env } = params;
   if (role === undefined || !isPlainMap(env) || !Object.hasOwn(env, 'AWS_ACCESS_KEY_ID')) return [];
   const message = `The credentials of the policy’s role ${role} replace the AWS key of line ${line.spec.id}.`;
   return [{ code: 'PLAN_DOUBTFUL', message, hint: 'Remove the key from `env`, or pass it under another name.' }];
 }
 
-export function withHistoryWarnings(
-  result: Omit<LineResult, 'status'>,
-  { finding, unseen }: CommandEvaluation,
-): Omit<LineResult, 'status'> {
+export function withHistoryWarnings(result: ResultFields, { finding, unseen }: CommandEvaluation): ResultFields {
   const warnings = [...(result.warnings ?? []), ...unseenWarnings(unseen, finding?.problem)];
   return withFinding({ ...result, ...(warnings.length > 0 && { warnings }) }, finding);
 }
@@ -86,7 +85,7 @@ export function unchangedCommand(job: CommandContext, evaluation: CommandEvaluat
     ...emptyResult,
     status: 'unchanged',
     changes,
-    command: formerKeyOf(evaluation),
+    ...commandPart(withFormerKey(evaluation)),
     ...(command.once &&
       ranEarlier && { notes: { once: 'it has run on this database, so later edits are not applied' } }),
     ...(command.migrations && ranEarlier && { notes: { [unreadNote]: unreadText } }),
@@ -94,7 +93,7 @@ export function unchangedCommand(job: CommandContext, evaluation: CommandEvaluat
   };
 }
 
-const formerKeyOf = ({ found, change }: CommandEvaluation): NonNullable<LineResult['command']> =>
+const withFormerKey = ({ found, change }: CommandEvaluation): CommandJobRecord =>
   found && found.entry.key !== change.key ? { formerKey: found.entry.key } : {};
 
 function fieldsOf({ change, inputs, last }: CommandEvaluation, forApproval: boolean): FieldChange[] {

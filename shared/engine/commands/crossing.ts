@@ -13,8 +13,8 @@ import { problemOf } from '../../errors/error.ts';
 import type { StartRefusal } from '../../iac/jobs/runner-limits.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import type { UsedResources } from '../../model/ledger/command-entry.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandEntry, UsedResources } from '../../model/ledger/command-entry.ts';
 import { resourcesUsedBy, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { isLive, readIntactLease } from '../../store/lease/lease.ts';
@@ -24,7 +24,6 @@ import type { HoldContext } from '../remove/release.ts';
 import { requireToolPorts } from '../stacks/job.ts';
 import type { CommandContext } from './context.ts';
 import { scriptReader } from './destroy-scripts.ts';
-import { commandOf, type FoundCommand } from './entry.ts';
 import { findProvider, type Leaver, type ProviderSearch } from './find-provider.ts';
 import { listScopes, readAwaited, readIntactLedger, readNeighbours } from './neighbours.ts';
 import { findResourceUser } from './remaining-user.ts';
@@ -51,13 +50,13 @@ const cannotLook: StartRefusal = {
 };
 
 /** Refuses a `destroy` if a line that needs its target came after the removal was prepared. Only that step can pass it on. */
-export async function lateUser(job: Job, entry: FoundCommand['entry']): Promise<StartRefusal | undefined> {
+export async function lateUser(job: Job, entry: CommandEntry): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
   const refusal = (why: string): StartRefusal => ({
     message: `${why}. Another removal leaves the command to that line.`,
     permanent: true,
   });
-  const user = await findResourceUser(job, teardownsOf(entry.command));
+  const user = await findResourceUser(job, teardownsOf(entry.record));
   if (user) return refusal(user.why);
   const neighbours = await unlessDenied(readNeighbours(ports, run, []));
   if (!neighbours) return cannotLook;
@@ -68,14 +67,14 @@ export async function lateUser(job: Job, entry: FoundCommand['entry']): Promise<
 }
 
 /** Holds a run back while another scope's `destroy` works on its target, or on a resource whose outputs it receives. */
-export async function removalAhead(job: CommandContext & Job, entry: Entry): Promise<StartRefusal | undefined> {
+export async function removalAhead(job: CommandContext & Job, entry: CommandEntry): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
   const others = ((await unlessDenied(listScopes(ports.table, run))) ?? []).filter((one) => one.scope !== scope);
   const leavers = (await inBatches(others, (one) => runningDestroys(job, one.scope))).flat();
   if (leavers.length === 0) return undefined;
   const [search, used] = [searchOf(job), namesOf(await readUsedResources(job))];
   for (const leaver of leavers) {
-    const sharesResource = namesOf(teardownsOf(leaver.entry.command).flatMap(resourcesUsedBy)).some((name) =>
+    const sharesResource = namesOf(teardownsOf(leaver.entry.record).flatMap(resourcesUsedBy)).some((name) =>
       used.includes(name),
     );
     const self = { scope, line: ledger.line, holder: ledger, entry };
@@ -96,8 +95,8 @@ async function runningDestroys({ ports }: Job, scope: string): Promise<Leaver[]>
   if (!lease || !isLive(lease, ports.clock.now())) return [];
   const leavers: Leaver[] = [];
   for (const holder of (await readIntactLedger(ports, scope)).lines) {
-    const entry = commandOf(holder);
-    if (entry?.command.destroying === undefined || !isJobOpen(holder.external)) continue;
+    const entry = commandEntryIn(holder);
+    if (entry?.record.destroying === undefined || !isJobOpen(holder.external)) continue;
     leavers.push({ scope, holder, entry, awaited: (await readAwaited(ports, scope, entry))?.entry });
   }
   return leavers;

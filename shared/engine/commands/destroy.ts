@@ -2,14 +2,15 @@ import { advised } from '../../errors/advice.ts';
 import { ownAdviceOf, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
-import type { Teardown } from '../../model/ledger/command-entry.ts';
-import { type CommandEntry, endAttempt } from '../../model/ledger/command-entry.ts';
+import { commandEntryIn, commandPart, commandSettingsOf } from '../../model/kinds/command.ts';
+import type { CommandEntry, Teardown } from '../../model/ledger/command-entry.ts';
+import { type CommandRecord, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { teardownsOf } from '../../model/ledger/teardown.ts';
-import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import type { CommandJobRecord } from '../../model/run/command-job.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { moreWarnings, previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
-import { destroyCommandEffect } from '../remove/removal-effects.ts';
 import { sourceProblem } from '../stacks/job.ts';
 import { forgetStep } from '../stacks/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';
@@ -17,8 +18,9 @@ import { unresolvedSecret } from '../values/check-inputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { recheckSources } from '../values/production-outputs.ts';
 import { lateUser } from './crossing.ts';
-import { commandOf, saveCommand, withCommand } from './entry.ts';
+import { saveCommand, withCommand } from './entry.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
+import { destroyCommandEffect } from './preview-destroy.ts';
 import { findResourceUser, notRunNote } from './remaining-user.ts';
 import { overwrittenNote, settleCommand, shownTeardown } from './teardowns.ts';
 import { type CommandValues, openValues } from './values.ts';
@@ -35,8 +37,8 @@ type Destroyed = { readonly ledger: LedgerLine } | JobOutcome;
 
 /** An entry, with the teardown that is next and those after it. */
 interface Due {
-  readonly entry: Entry;
-  readonly command: CommandEntry;
+  readonly entry: CommandEntry;
+  readonly command: CommandRecord;
   readonly teardown: Teardown;
   readonly rest: readonly Teardown[];
 }
@@ -47,11 +49,11 @@ interface Due {
  */
 export async function destroyCommand(job: DestroyJob): Promise<Destroyed | 'stale'> {
   const { ports, run, ledger, line, mayWrite, mayLeave } = job;
-  const entry = commandOf(ledger);
+  const entry = commandEntryIn(ledger);
   if (!entry || !job.removes(entry)) return { ledger };
-  const isRunning = job.begun && entry.command.destroying === run.id;
+  const isRunning = job.begun && entry.record.destroying === run.id;
   if (!isRunning) await stopEarlierJob(job);
-  const command = isRunning ? entry.command : await settleCommand(ports, entry.command, ledger);
+  const command = isRunning ? entry.record : await settleCommand(ports, entry.record, ledger);
   const [teardown, ...rest] = teardownsOf(command);
   if (!teardown || !command.last) return { ledger };
   const due = { entry, command, teardown, rest };
@@ -84,7 +86,7 @@ async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
 
   const marked = { ...command, destroying: run.id };
   const ended = await runCommand(
-    { ...job, entries: withCommand(ledger, { ...entry, command: marked }) },
+    { ...job, entries: withCommand(ledger, { ...entry, record: marked }) },
     {
       name: rest.length === 0 ? 'destroy' : `destroy ${teardown.run} ${teardown.at}`,
       source,
@@ -94,7 +96,7 @@ async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
       variables: variables.values,
       outputs: {},
       repeatable: true,
-      obstacle: () => lateUser(job, { ...entry, command }),
+      obstacle: () => lateUser(job, { ...entry, record: command }),
     },
   );
   if ('later' in ended) return ended;
@@ -127,7 +129,7 @@ function variablesFor(
   teardown: Teardown,
   source: string,
 ): { readonly values: CommandValues } | Problem {
-  if (!line.spec.command) {
+  if (!commandSettingsOf(line.spec)) {
     const message = `Commands may not be run in ${run.environment}: set \`environments.${run.environment}.commands\` in the policy.`;
     return { code: 'POLICY_DENIED', message };
   }
@@ -168,7 +170,7 @@ async function failTeardown(
 ): Promise<JobOutcome> {
   const isSkipped = outcome === 'not-run' && job.run.progress.stopping;
   const teardowns = isSkipped ? [teardown, ...rest] : [...rest, { ...teardown, hasFailed: true as const }];
-  await saveCommand(job, { ...entry, command: { ...endAttempt(command, outcome), teardowns } }, record);
+  await saveCommand(job, { ...entry, record: { ...endAttempt(command, outcome), teardowns } }, record);
   if (isSkipped) return { result: { ...emptyResult, status: 'skipped' } };
   const values = teardown.origin === 'succeeded' ? '' : shownTeardown(job.ports, teardown);
   const whose = values && ` It had the values of a run that did not succeed: ${values}.`;
@@ -178,7 +180,7 @@ async function failTeardown(
 function failed(
   job: DestroyJob,
   cause: Problem,
-  command: LineResult['command'] = {},
+  stored: CommandJobRecord = {},
   noticed: readonly Problem[] = [],
 ): JobOutcome {
   const problem: Problem = {
@@ -196,7 +198,7 @@ function failed(
     ...(kept.length > 0 && { kept }),
     ...removalWarnings([...warnings, ...noticed.map(({ message }) => message)]),
   };
-  return { result: { ...emptyResult, status: 'destroy_failed', problem, command, ...done } };
+  return { result: { ...emptyResult, status: 'destroy_failed', problem, ...commandPart(stored), ...done } };
 }
 
 interface Outcome {
@@ -218,7 +220,7 @@ async function finishTeardown(
   const remaining = { ...endAttempt({ ...command, destroying: run.id }, 'failed'), teardowns: rest };
   guard.beforeWrite(ports.timing.storeTimeout);
   const saved = await saveLedgerLine(ports, scope, lease, run.id, ledger, {
-    entries: withCommand(ledger, rest.length > 0 ? { ...entry, command: remaining } : undefined),
+    entries: withCommand(ledger, rest.length > 0 ? { ...entry, record: remaining } : undefined),
     undoOutcome: {
       ...earlier,
       destroyed: [...new Set(earlier.destroyed.concat(outcome.destroyed ?? []))],

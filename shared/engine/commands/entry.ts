@@ -2,12 +2,9 @@
 
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
-import {
-  type CommandEntry,
-  type CommandInputs,
-  type DestroyCommand,
-  hasDestroyCommand,
-} from '../../model/ledger/command-entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandEntry } from '../../model/ledger/command-entry.ts';
+import { type CommandInputs, type DestroyCommand, hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
 import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -16,13 +13,10 @@ import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import { compareKnown } from '../values/compare-known.ts';
 
 export interface FoundCommand {
-  readonly entry: Entry & { readonly command: CommandEntry };
+  readonly entry: CommandEntry;
   /** The ledger line that holds it: the line's own or, after a rename, a removed one. */
   readonly holder: LedgerLine;
 }
-
-export const commandOf = (line: LedgerLine | undefined): FoundCommand['entry'] | undefined =>
-  line?.entries.find((entry): entry is FoundCommand['entry'] => entry.command !== undefined);
 
 interface Wanted {
   readonly key: string;
@@ -37,7 +31,7 @@ interface Wanted {
  * what the line still uses. A new line continues a removed line with the same key, inputs or `destroy`.
  */
 export async function findCommand(job: InspectContext, wanted: Wanted): Promise<FoundCommand | undefined> {
-  const own = commandOf(job.ledger);
+  const own = commandEntryIn(job.ledger);
   if (own && job.ledger) return { entry: own, holder: job.ledger };
   const removed = await readRemovedCommands(job);
   return (
@@ -50,8 +44,8 @@ export async function findCommand(job: InspectContext, wanted: Wanted): Promise<
 export async function readRemovedCommands(job: InspectContext): Promise<FoundCommand[]> {
   const removed: FoundCommand[] = [];
   for (const holder of await readLedger(job.ports.table, job.scope)) {
-    const entry = commandOf(holder);
-    if (entry && !entry.command.inherited && (await isRemoved(job, holder))) removed.push({ entry, holder });
+    const entry = commandEntryIn(holder);
+    if (entry && !entry.record.inherited && (await isRemoved(job, holder))) removed.push({ entry, holder });
   }
   return removed;
 }
@@ -60,17 +54,17 @@ export async function readRemovedCommands(job: InspectContext): Promise<FoundCom
 async function isRemoved({ ports, run }: InspectContext, { line }: LedgerLine): Promise<boolean> {
   const found = await readRunLine(ports.table, run.id, line);
   if (!found && isOutsideSelection(run.settings.coverage, line)) return false;
-  return found?.round !== run.round || found.spec.command === undefined;
+  return found?.round !== run.round || found.spec.kind !== 'command';
 }
 
 /** The same command in another folder must still wait for a person. With a `destroy` of its own, it may be another app. */
-function isInterruptedElsewhere({ key, command }: FoundCommand['entry'], wanted: Wanted): boolean {
+function isInterruptedElsewhere({ key, record: command }: CommandEntry, wanted: Wanted): boolean {
   const isInterrupted = command.begun !== undefined || command.last?.outcome === 'unknown';
   const textDigest = (one: string): string => one.slice(one.lastIndexOf(':'));
-  return isInterrupted && !hasDestroyCommand({ command }) && textDigest(key) === textDigest(wanted.key);
+  return isInterrupted && !hasDestroyCommand(command) && textDigest(key) === textDigest(wanted.key);
 }
 
-function isAlike({ command }: FoundCommand['entry'], { inputs, destroy, isOnSameDatabase }: Wanted): boolean {
+function isAlike({ record: command }: CommandEntry, { inputs, destroy, isOnSameDatabase }: Wanted): boolean {
   const attempt = command.begun ?? command.last;
   if (attempt?.definition === inputs.definition && isOnSameDatabase?.(attempt)) return true;
   if (!attempt || !hasSameVariables(attempt, inputs)) return false;
@@ -85,9 +79,9 @@ export const hasSameVariables = (earlier: CommandInputs, { env }: CommandInputs)
   Object.entries(env).every(([path, now]) => compareKnown(earlier.env[path], now) === 'same');
 
 /** The line's entries with `entry` as its command. One that records no attempt is dropped. */
-export const withCommand = ({ entries }: LedgerLine, entry: Entry | undefined): Entry[] => [
-  ...entries.filter(({ command }) => command === undefined),
-  ...((entry?.command?.last ?? entry?.command?.begun) && entry ? [entry] : []),
+export const withCommand = ({ entries }: LedgerLine, entry: CommandEntry | undefined): Entry[] => [
+  ...entries.filter(({ kind }) => kind !== 'command'),
+  ...(entry && (entry.record.last ?? entry.record.begun) ? [entry] : []),
 ];
 
 /** Saves the entry if it changed. @param ended a finished job, whose record is closed in the same write. */
@@ -100,7 +94,7 @@ export async function saveCommand(
     guard,
     ledger,
   }: Pick<ApplyContext, 'ports' | 'scope' | 'lease' | 'run' | 'guard' | 'ledger'>,
-  entry: Entry | undefined,
+  entry: CommandEntry | undefined,
   ended?: ToolRecord,
 ): Promise<LedgerLine> {
   const entries = withCommand(ledger, entry);
@@ -113,6 +107,6 @@ export async function saveCommand(
 /** After a rename, removes the entry from the old line. `takenFrom` lets a retry finish this after a crash. */
 export async function finishRename(job: ApplyContext, { takenFrom, sequence }: Entry): Promise<void> {
   const old = takenFrom === undefined ? undefined : await readLedgerLine(job.ports.table, job.scope, takenFrom);
-  if (old && commandOf(old)?.sequence === sequence && (await isRemoved(job, old)))
+  if (old && commandEntryIn(old)?.sequence === sequence && (await isRemoved(job, old)))
     await saveCommand({ ...job, ledger: old }, undefined);
 }

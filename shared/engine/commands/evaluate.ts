@@ -2,9 +2,10 @@ import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
 import {
-  type CommandEntry,
   type CommandInputs,
+  type CommandRecord,
   type DestroyCommand,
   endAttempt,
 } from '../../model/ledger/command-entry.ts';
@@ -13,9 +14,9 @@ import type { CommandLine, CommandOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { Override } from '../../store/overrides/override.ts';
-import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
 import { emptyReading } from '../inspect/context.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
+import { confirmsText, readConfirmation } from '../manual/manual-step.ts';
 import type { CommandContext } from './context.ts';
 import { textOf } from './destroy-scripts.ts';
 import { type FoundCommand, findCommand } from './entry.ts';
@@ -38,9 +39,9 @@ export interface CommandEvaluation extends CurrentInputs {
   readonly change: ResourceChange;
   readonly found: FoundCommand | undefined;
   /** What `found` records, once an abandoned attempt has been ended. */
-  readonly recorded: CommandEntry;
+  readonly recorded: CommandRecord;
   /** The latest attempt that reached the command, including one that its run abandoned or that a person confirmed. */
-  readonly last: CommandEntry['last'];
+  readonly last: CommandRecord['last'];
   /** Why the command has to run. Empty if it does not. */
   readonly reasons: readonly string[];
   /** Nothing may run until a person has checked what `last` did. */
@@ -102,7 +103,7 @@ const checkSeed = async (
   job: CommandContext,
   { once }: CommandLine,
   current: CurrentInputs,
-  last: CommandEntry['last'],
+  last: CommandRecord['last'],
 ): Promise<Pick<CommandEvaluation, 'warning' | 'refusal'>> => ({
   warning: once ? await secondSeedWarning(job, current, last) : undefined,
   refusal: once ? await reusedIdProblem(job, current, last) : undefined,
@@ -124,17 +125,17 @@ function changesOnlyDatabase(job: CommandContext, command: CommandLine, { databa
   return databases.length > 0 && command.destroy === undefined && !hasOutputs(job);
 }
 
-function whyRepeated({ outcome, afterDestroy }: NonNullable<CommandEntry['last']>): string {
+function whyRepeated({ outcome, afterDestroy }: NonNullable<CommandRecord['last']>): string {
   if (afterDestroy) return 'a removal has run its `destroy` since it last ran';
   return outcome === 'failed' ? 'its last run did not succeed' : 'its last run is still in progress or was interrupted';
 }
 
-async function recordOf(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry> {
-  const { begun, destroying } = entry.command;
-  if (!begun && destroying === undefined) return entry.command;
+async function recordOf(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandRecord> {
+  const { begun, destroying } = entry.record;
+  if (!begun && destroying === undefined) return entry.record;
   // Only a plan sees another run's open job. That job's end changes the ledger, which makes the plan stale.
-  if (isJobOpen(holder.external)) return endAttempt(entry.command, 'failed');
-  return settleCommand(job.ports, entry.command, holder);
+  if (isJobOpen(holder.external)) return endAttempt(entry.record, 'failed');
+  return settleCommand(job.ports, entry.record, holder);
 }
 
 function destroyOf(
@@ -143,7 +144,7 @@ function destroyOf(
 ): DestroyCommand | undefined {
   const secrets = variablesOf(params).flatMap(({ path, secret }) => (secret === undefined ? [] : [[path, secret]]));
   if (destroy === undefined) return undefined;
-  const { destroyFiles: files, tree } = line.spec.command ?? {};
+  const { destroyFiles: files, tree } = commandSettingsOf(line.spec) ?? {};
   const digests = { files, tree: textOf({ text: destroy }).includes(`${outputVariable}_`) ? undefined : tree };
   return { path, ...definedFields({ setup, ...digests }), text: destroy, secrets: Object.fromEntries(secrets) };
 }

@@ -2,6 +2,7 @@
 
 import type { Entry } from '../../model/ledger/entry.ts';
 import { possibleTeardowns, teardownsOf } from '../../model/ledger/teardown.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { rankOf } from '../../store/lease/uses.ts';
@@ -36,17 +37,20 @@ export async function findProvider(
   const isOwn = (one: LiveEntry): boolean => scopeAddress(one.scope).scope === scopeAddress(scope).scope;
   const peers = candidates
     .filter((one) => rankOf(one.scope, one.holder, run) === rankOf(scope, holder, run))
-    .filter((one) => one.entry.command || (isOwn(one) && mayReplace(one.entry, entry)))
+    .filter((one) => one.entry.kind === 'command' || (isOwn(one) && mayReplace(one.entry, entry)))
     .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)));
-  const moved = peers.find((one) => one.entry.sequence === entry.command.inherited?.heir);
+  const moved = peers.find((one) => one.entry.sequence === entry.record.inherited?.heir);
   if (moved) return { provider: moved, similar: [] };
   const similar = new Set<string>();
-  const teardowns = [...teardownsOf(entry.command), ...possibleTeardowns(awaited?.command)];
+  const teardowns = [
+    ...teardownsOf(entry.record),
+    ...(awaited?.kind === 'command' ? possibleTeardowns(awaited.record) : []),
+  ];
   for (const teardown of peers.length > 0 ? teardowns : []) {
     const ours = await openTeardown(ports, teardown, read);
     for (const one of peers) {
       const how = { isSameScope: isOwn(one), read, ownLabel: (awaited ?? entry).label };
-      const likeness = one.entry.command && (await compareWithCommand(ports, ours, one.entry, how));
+      const likeness = one.entry.kind === 'command' && (await compareWithCommand(ports, ours, one.entry, how));
       if (likeness ? likeness === 'same' : namesResource(ports, ours, one.entry)) return { provider: one, similar: [] };
       if (likeness === 'similar' && one.scope === scope) similar.add(one.line);
     }
@@ -56,4 +60,4 @@ export async function findProvider(
 
 /** A resource, stack or action that existed when the command first ran is not what the command made. */
 const mayReplace = (resource: Entry, command: Entry): boolean =>
-  !resource.manual && resource.run !== command.run && resource.sequence > command.sequence;
+  !traitsOfKind(resource).isByHand && resource.run !== command.run && resource.sequence > command.sequence;

@@ -8,7 +8,7 @@ const uses = 'Neon branch shop, owned by pr-6 (preview, plan web)';
 
 function refusalOnSharedDatabase(message: string): string | undefined {
   const history = { ranOn: { resources: {} }, onSameDatabase: migrationsChanged('refuse', message, '') };
-  const job = { line: { spec: { command: { history } } } } as unknown as CommandContext;
+  const job = { line: { spec: { kind: 'command', settings: { history } } } } as unknown as CommandContext;
   const databases = [{ isUsed: true, marks: [], entries: [], result: { notes: { uses } } }];
   return historyFinding(job, { databases, inputs: {} } as unknown as CurrentInputs)?.problem.message;
 }

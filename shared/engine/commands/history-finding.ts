@@ -1,11 +1,12 @@
 import { adviceOf, withAdvice } from '../../errors/error.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
 import {
   type HistoryFinding,
   joinFindings,
   migrationsChanged,
   migrationsNote,
 } from '../../model/ledger/migration-record.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { isReclaimed } from '../inspect/owner-mark.ts';
 import { keptNote, needlessNote } from '../inspect/rebuild.ts';
 import { rebuildStep } from '../inspect/recreate-advice.ts';
@@ -23,7 +24,7 @@ export const historyFinding = (job: CommandContext, current: CurrentInputs): His
   );
 
 function relayFinding(job: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
-  const ranOn = job.line.spec.command?.history?.ranOn;
+  const ranOn = commandSettingsOf(job.line.spec)?.history?.ranOn;
   if (!ranOn || areDisjoint(current.inputs.addresses ?? [], ranOn.addresses ?? [])) return undefined;
   const message = relayDoubt(job, current.databases, ranOn);
   return message
@@ -32,7 +33,7 @@ function relayFinding(job: CommandContext, current: CurrentInputs): HistoryFindi
 }
 
 function adoptedFinding({ line: { spec }, run }: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
-  const history = spec.command?.history;
+  const history = commandSettingsOf(spec)?.history;
   const adopted = history && !history.ranOn && findAdoptedPreview(run, current.databases);
   if (!adopted) return undefined;
   const message = `Line ${spec.id} cannot tell which migrations ${adopted.label} has run, because it already existed.`;
@@ -40,7 +41,7 @@ function adoptedFinding({ line: { spec }, run }: CommandContext, current: Curren
 }
 
 function preparedFinding(job: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
-  const { ranOn, onSameDatabase, onNewDatabase, ifUnapplied } = job.line.spec.command?.history ?? {};
+  const { ranOn, onSameDatabase, onNewDatabase, ifUnapplied } = commandSettingsOf(job.line.spec)?.history ?? {};
   if (!ranOn || isNewDatabase(current, ranOn)) return withLostHistory(job, current, onNewDatabase);
   if (ifUnapplied && current.databases.some(({ isUsed, result }) => isUsed && result?.notes?.[needlessNote]))
     return ifUnapplied;
@@ -67,7 +68,7 @@ function switchFinding(
   { line, run }: CommandContext,
   { databases, inputs }: CurrentInputs,
 ): HistoryFinding | undefined {
-  const ranOn = line.spec.command?.history?.ranOn;
+  const ranOn = commandSettingsOf(line.spec)?.history?.ranOn;
   if (!ranOn || !areDisjoint(inputs.addresses ?? [], ranOn.addresses ?? [])) return undefined;
   const existing = databases
     .filter((one) => one.isUsed && !isRenewedSince(ranOn, one))
@@ -89,7 +90,7 @@ function withLostHistory(
   finding: HistoryFinding | undefined,
 ): HistoryFinding | undefined {
   const reclaimed = databases.find((one) => one.isUsed && !one.isPlanned && one.entries.some(isReclaimed));
-  if (!reclaimed || !spec.command?.history) return finding;
+  if (!reclaimed || !commandSettingsOf(spec)?.history) return finding;
   const message = `Line ${spec.id} cannot tell which migrations have run, because the state had lost its database.`;
   const rebuild = { ...rebuildStep([reclaimed.line], run), when: 'If you changed one that had run' };
   return joinFindings(finding, migrationsChanged('warn', message, rebuild));

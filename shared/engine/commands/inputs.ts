@@ -5,11 +5,13 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Params } from '../../model/config/plan.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
 import type { CommandAttempt, CommandInputs } from '../../model/ledger/command-entry.ts';
-import { type Entry, isOneTimeEntry } from '../../model/ledger/entry.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import { type ResourceMark, resourceMarks } from '../../model/ledger/resource-marks.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { hashOfValue, type Value } from '../../model/op/value.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import { leaves } from '../../plan/resolve.ts';
@@ -43,7 +45,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
   const before = await linesBefore(job);
   const dependencies = await together(before.map((needed) => dependencyOf(job, needed)));
   const marks = dependencies.flatMap((one) => one.marks);
-  const { tree, watched, links, files, scripts, history } = line.spec.command ?? {};
+  const { tree, watched, links, files, scripts, history } = commandSettingsOf(line.spec) ?? {};
   const values = env.flatMap(({ value }) => (value.kind === 'known' ? String(value.value) : []));
   const upstream = dependencies.flatMap((one) => one.database ?? []);
   const databases = withRelays(job, command, upstream, before);
@@ -73,7 +75,9 @@ export function definitionOf(op: CommandContext['op'], params: Params, command: 
 
 /** The line's dependencies, and the databases that it depends on through them. */
 async function linesBefore({ ports, run, line, needs }: CommandContext): Promise<LineDependency[]> {
-  const indirect = (line.spec.command?.databases?.upstream ?? []).filter((id) => !line.spec.needs.includes(id));
+  const indirect = (commandSettingsOf(line.spec)?.databases?.upstream ?? []).filter(
+    (id) => !line.spec.needs.includes(id),
+  );
   const found = await together(indirect.map((id) => readProducer(ports, run.id, id)));
   return [...needs, ...found.flatMap((one) => (one?.result ? one : []))];
 }
@@ -83,7 +87,7 @@ async function dependencyOf(
   { spec, result }: LineDependency,
 ): Promise<{ readonly marks: DependencyMark[]; readonly database?: CommandDatabase }> {
   const ledger = await readLedgerLine(ports.table, scope, spec.id);
-  const entries = (ledger?.entries ?? []).filter((entry) => !entry.orphan && !entry.stack && !isOneTimeEntry(entry));
+  const entries = (ledger?.entries ?? []).filter((entry) => !entry.orphan && traitsOfKind(entry).hasObjects);
   const changes = result?.changes ?? [];
   const planned = isPlanning(run) ? changes.filter(({ kind, replaces }) => kind === 'create' || replaces) : [];
   const declared = declaredOutputs(opOf(ports, spec), spec.params);
@@ -93,7 +97,7 @@ async function dependencyOf(
     const replacedIn = spec.rebuilds && (isReplaced ? run.id : entry.replaces?.run);
     return marks.map((mark) => ({ ...mark, replacedIn, ...(isReplaced && { reason: `${entry.label} is new` }) }));
   };
-  const { upstream = [], used = [] } = line.spec.command?.databases ?? {};
+  const { upstream = [], used = [] } = commandSettingsOf(line.spec)?.databases ?? {};
   const marks = entries.flatMap(marksOf);
   if (!upstream.includes(spec.id)) return { marks };
   // After a change of name, the ledger still has the former database too.

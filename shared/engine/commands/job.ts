@@ -6,12 +6,14 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { CommandText, CommandWork } from '../../model/iac/command-work.ts';
+import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import { limitUnderRole, roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { FailedMigrations } from '../../model/iac/tool-work.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
+import type { CommandJobRecord, CommandSettings } from '../../model/run/command-job.ts';
 import { isCancelled } from '../../model/run/run.ts';
-import type { CommandSpec, EncryptedArtifact, LineResult } from '../../model/run/run-line.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { deriveCacheKey } from '../stacks/cache-key.ts';
@@ -51,7 +53,7 @@ export interface EndedCommand {
   readonly lagging?: readonly string[] | undefined;
   readonly recordedEarlier?: readonly string[] | undefined;
   readonly failed?: FailedMigrations | undefined;
-  readonly stored: NonNullable<LineResult['command']>;
+  readonly stored: CommandJobRecord;
 }
 
 /** Stops a job that an earlier run left open. @throws RetryLater if there was one, so the ledger is read again. */
@@ -71,7 +73,7 @@ export async function runCommand(
   job: StackContext & LeasedLine,
   request: CommandRequest,
 ): Promise<{ readonly later: number } | EndedCommand> {
-  const { role, timeLimitMs, image, size } = job.line.spec.command as CommandSpec;
+  const { role, timeLimitMs, image, size } = commandSettingsOf(job.line.spec) as CommandSettings;
   const limit = limitUnderRole(role, timeLimitMs);
   const asked: StackRequest = {
     purpose: 'apply',

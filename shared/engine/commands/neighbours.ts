@@ -1,7 +1,9 @@
 /** Reads what stays in a removal's environment. Others have other secrets and roles, so the same command can mean something else there. */
 
 import { isUnreadable, type Problem, problemOf } from '../../errors/error.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
+import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -69,7 +71,8 @@ export async function readNeighbours(ports: Reader, run: Run, selected: readonly
   const found = await inBatches([...new Set([own, ...others])], async (scope) => {
     const { lines, damage } = await readIntactLedger(ports, scope);
     const stays = (one: Entry): boolean =>
-      !one.command?.inherited && (scope === own ? !one.orphan && !removed.has(one.sequence) : isHeld(one));
+      describeEntry(one).awaits === undefined &&
+      (scope === own ? !one.orphan && !removed.has(one.sequence) : isHeld(one));
     const live = lines.flatMap((holder) =>
       holder.entries.filter(stays).map((entry) => ({ scope, line: holder.line, holder, entry })),
     );
@@ -79,7 +82,8 @@ export async function readNeighbours(ports: Reader, run: Run, selected: readonly
 }
 
 /** Another scope's orphaned command still counts as having run, so a revert there would not bring its app back. */
-const isHeld = (entry: Entry): boolean => !entry.orphan || hasDestroyCommand(entry);
+const isHeld = (entry: Entry): boolean =>
+  !entry.orphan || (entry.kind === 'command' && hasDestroyCommand(entry.record));
 
 export interface Awaited {
   readonly holder: LedgerLine;
@@ -87,9 +91,13 @@ export interface Awaited {
 }
 
 /** For inherited teardowns: the entry that they wait for, if it is still in the ledger. */
-export async function readAwaited(ports: Reader, scope: string, { command }: Entry): Promise<Awaited | undefined> {
-  const ledger = command?.inherited ? (await readIntactLedger(ports, scope)).lines : [];
+export async function readAwaited(
+  ports: Reader,
+  scope: string,
+  { record: command }: CommandEntry,
+): Promise<Awaited | undefined> {
+  const ledger = command.inherited ? (await readIntactLedger(ports, scope)).lines : [];
   return ledger
     .flatMap((holder) => holder.entries.map((entry) => ({ holder, entry })))
-    .find(({ entry }) => entry.sequence === command?.inherited?.heir);
+    .find(({ entry }) => entry.sequence === command.inherited?.heir);
 }

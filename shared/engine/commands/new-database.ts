@@ -6,7 +6,7 @@ import type { Identity } from '../../model/ledger/identity.ts';
 import type { DatabaseMarks } from '../../model/ledger/migration-record.ts';
 import type { ResourceMark } from '../../model/ledger/resource-marks.ts';
 import { databasesIn } from '../../model/op/database.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 
 /** A line whose resource holds the command's data. */
 export interface CommandDatabase {

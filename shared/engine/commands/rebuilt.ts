@@ -6,10 +6,11 @@
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
+import { mayBuildFor, usesToolJob } from '../../model/run/line-spec.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isStaying } from '../../model/run/rollback.ts';
-import { mayBuildFor, type RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { isWrittenSince, writersOf } from '../../store/ledger/ran-first.ts';
 import { writerOf } from '../../store/ledger/written-by.ts';
@@ -30,7 +31,9 @@ export async function afterEarlierBuilds(job: CommandContext, own: CommandAttemp
       result?.status === 'pending' ||
       (result?.changes ?? []).some(({ kind }) => kind !== 'unchanged') ||
       (ledger?.entries ?? []).some(
-        (entry) => writerOf(entry) === run.id || (entry.command?.last?.inRollback && entry.command.last.at > own.at),
+        (entry) =>
+          writerOf(entry) === run.id ||
+          (entry.kind === 'command' && entry.record.last?.inRollback && entry.record.last.at > own.at),
       ));
   return (await readBuilds(job))
     .filter((build) => comesFirst(build) || (build.ledger && isWrittenSince(own, build.ledger)))
@@ -49,7 +52,7 @@ async function readBuilds({ ports, scope, run, line }: CommandContext): Promise<
   for (const id of earlier) {
     const found = await readRunLine(ports.table, run.id, id);
     for (const needed of found?.spec.needs ?? []) earlier.add(needed);
-    if (found?.spec.command || found?.spec.stack)
+    if (found && usesToolJob(found.spec))
       builds.push({ ...found, ledger: await readLedgerLine(ports.table, scope, id) });
   }
   return builds;

@@ -3,7 +3,7 @@
 import type { Params } from '../../model/config/plan.ts';
 import type { DatabaseMarks } from '../../model/ledger/migration-record.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { usesToolJob } from '../../model/run/run-line.ts';
+import { usesToolJob } from '../../model/run/line-spec.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';

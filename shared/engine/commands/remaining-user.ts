@@ -1,6 +1,6 @@
 /** `destroy` never runs against a resource that another scope or plan keeps using (P10). */
 
-import type { Teardown } from '../../model/ledger/command-entry.ts';
+import type { CommandEntry, Teardown } from '../../model/ledger/command-entry.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { possibleTeardowns, resourcesUsedBy } from '../../model/ledger/teardown.ts';
@@ -10,7 +10,6 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import type { HoldContext } from '../remove/release.ts';
-import { commandOf } from './entry.ts';
 
 /** A line that still needs what a `destroy` command may remove. */
 export interface RemainingUser extends Holder {
@@ -62,13 +61,9 @@ async function usersOf({ ports, run, scope, ledger }: HoldContext, identity: Ide
   return users;
 }
 
-/** For a plan: why the line's `destroy` command will never run. */
-export async function whyNotDestroyed(
-  context: HoldContext,
-  removes: (entry: Entry) => boolean,
-): Promise<string | undefined> {
-  const entry = commandOf(context.ledger);
-  const user = entry && removes(entry) && (await findResourceUser(context, possibleTeardowns(entry.command)));
+/** For a plan: why the entry's `destroy` command will never run. */
+export async function whyNotDestroyed(context: HoldContext, entry: CommandEntry): Promise<string | undefined> {
+  const user = await findResourceUser(context, possibleTeardowns(entry.record));
   return user && !user.mayInherit ? notRunNote(entry, user) : undefined;
 }
 

@@ -2,8 +2,8 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { hasRun, pairMigrations } from '../migrations/conflicts.ts';
 import { isDefinite, unpackMigrations } from '../migrations/record.ts';

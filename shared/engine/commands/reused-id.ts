@@ -6,8 +6,9 @@
 import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
-import type { CommandEntry, CommandInputs } from '../../model/ledger/command-entry.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandInputs, CommandRecord } from '../../model/ledger/command-entry.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -15,14 +16,14 @@ import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { recreateStep } from '../inspect/recreate-advice.ts';
 import type { CommandContext } from './context.ts';
 import { editedVariables } from './edited-seed.ts';
-import { commandOf, hasSameVariables } from './entry.ts';
+import { hasSameVariables } from './entry.ts';
 import { type CurrentInputs, definitionOf } from './inputs.ts';
 import { hasGainedDatabase, isNewDatabase } from './new-database.ts';
 
 export async function reusedIdProblem(
   job: CommandContext,
   current: CurrentInputs,
-  last: CommandEntry['last'],
+  last: CommandRecord['last'],
 ): Promise<Problem | undefined> {
   const { id } = job.line.spec;
   const [from, to] = last ? [id, await findNewId(job, current, last)] : [await findOldId(job, current), id];
@@ -37,12 +38,13 @@ export async function reusedIdProblem(
   };
 }
 
-const hasSeeded = (current: CurrentInputs, last: NonNullable<CommandEntry['last']>): boolean =>
+const hasSeeded = (current: CurrentInputs, last: NonNullable<CommandRecord['last']>): boolean =>
   last.outcome === 'succeeded' && !isNewDatabase(current, last) && !hasGainedDatabase(current, last);
 
 async function readOtherSeeds({ ports, run, line }: CommandContext): Promise<(LineSpec & { definition: string })[]> {
   return (await readLinesOfRound(ports.table, run)).flatMap(({ spec }) => {
-    if (!spec.command || spec.id === line.spec.id || spec.deferred !== undefined || !spec.params['once']) return [];
+    if (spec.kind !== 'command' || spec.id === line.spec.id || spec.deferred !== undefined || !spec.params['once'])
+      return [];
     const op = opOf(ports, spec);
     return op.command ? { ...spec, definition: definitionOf(op, spec.params, op.command.of(spec.params)) } : [];
   });
@@ -52,14 +54,14 @@ async function readOtherSeeds({ ports, run, line }: CommandContext): Promise<(Li
 async function findNewId(
   job: CommandContext,
   current: CurrentInputs,
-  last: NonNullable<CommandEntry['last']>,
+  last: NonNullable<CommandRecord['last']>,
 ): Promise<string | undefined> {
   if (last.definition === current.inputs.definition || !hasSeeded(current, last)) return undefined;
   const sourcesOf = ({ params }: LineSpec): string =>
     [...new Set(outputsIn(params).map(({ line }) => line))].sort().join();
   for (const other of await readOtherSeeds(job)) {
     if (other.definition !== last.definition || sourcesOf(other) !== sourcesOf(job.line.spec)) continue;
-    if (!commandOf(await readLedgerLine(job.ports.table, job.scope, other.id))) return other.id;
+    if (!commandEntryIn(await readLedgerLine(job.ports.table, job.scope, other.id))) return other.id;
   }
   return undefined;
 }
@@ -68,7 +70,7 @@ async function findNewId(
 async function findOldId(job: CommandContext, current: CurrentInputs): Promise<string | undefined> {
   const ran = new Map<string, CommandInputs>();
   for (const holder of await readLedger(job.ports.table, job.scope)) {
-    const last = commandOf(holder)?.command.last;
+    const last = commandEntryIn(holder)?.record.last;
     const isSame = last?.definition === current.inputs.definition && last.run !== job.run.id;
     if (isSame && hasSeeded(current, last)) ran.set(holder.line, last);
   }

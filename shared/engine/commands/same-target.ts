@@ -2,7 +2,7 @@
 
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
-import type { CommandAttempt, Teardown } from '../../model/ledger/command-entry.ts';
+import type { CommandAttempt, CommandEntry, Teardown } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import { hashOfValue } from '../../model/op/value.ts';
@@ -52,7 +52,7 @@ interface Comparison {
 export async function compareWithCommand(
   ports: WorkerPorts,
   ours: Opened,
-  { command = {}, label }: Entry,
+  { record: command, label }: CommandEntry,
   { isSameScope, read, ownLabel }: Comparison,
 ): Promise<Likeness> {
   const latest = command.begun ?? command.last;

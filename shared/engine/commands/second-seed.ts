@@ -1,12 +1,13 @@
 /** Warns before a `once` command runs on a database that may be seeded already. It still runs. */
 
 import type { Problem } from '../../errors/error.ts';
-import type { CommandEntry } from '../../model/ledger/command-entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
 import type { CommandContext } from './context.ts';
-import { commandOf, hasSameVariables, readRemovedCommands } from './entry.ts';
+import { hasSameVariables, readRemovedCommands } from './entry.ts';
 import type { CurrentInputs } from './inputs.ts';
 import { type CommandDatabase, isKnownTo, isNewDatabase, isRenewedSince } from './new-database.ts';
 import { relayDoubt } from './relayed-database.ts';
@@ -15,13 +16,13 @@ import { readAttemptsIn, readOtherHolders } from './shared-database.ts';
 export async function secondSeedWarning(
   job: CommandContext,
   current: CurrentInputs,
-  last: CommandEntry['last'],
+  last: CommandRecord['last'],
 ): Promise<Problem | undefined> {
   const isUnseeded = !last || isNewDatabase(current, last);
   return afterOwnRun(job, current, last) ?? (isUnseeded ? afterOtherLines(job, current) : undefined);
 }
 
-function afterOwnRun(job: CommandContext, current: CurrentInputs, last: CommandEntry['last']): Problem | undefined {
+function afterOwnRun(job: CommandContext, current: CurrentInputs, last: CommandRecord['last']): Problem | undefined {
   if (last?.outcome !== 'succeeded' || last.run === job.run.id) return undefined;
   const hint = 'Unless the seed is safe to repeat, check for duplicate rows.';
   if (!isNewDatabase(current, last)) return warningOf(job, 'it has run before', hint);
@@ -49,7 +50,7 @@ const warningOf = ({ line }: CommandContext, why: string, hint: string): Problem
 
 async function afterRemovedSeed(job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> {
   const removed = (await readRemovedCommands(job)).find(({ entry }) => {
-    const { last } = entry.command;
+    const { last } = entry.record;
     // Only lines with `once` or `migrations` record addresses.
     return last?.outcome === 'succeeded' && last.addresses && !last.migrations && !isNewDatabase(current, last);
   });
@@ -60,7 +61,7 @@ async function afterRemovedSeed(job: CommandContext, current: CurrentInputs): Pr
 /** A seed is not recognized under a new id while another command has its old one. */
 async function afterSameSeed(job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> {
   const other = (await readLedger(job.ports.table, job.scope)).find((line) => {
-    const last = commandOf(line)?.command.last;
+    const last = commandEntryIn(line)?.record.last;
     if (last?.outcome !== 'succeeded' || last.definition !== current.inputs.definition) return false;
     return hasSameVariables(last, current.inputs) && !isNewDatabase(current, last);
   });

@@ -1,6 +1,7 @@
 /** What other scopes have run on a database that they share with this one. */
 
-import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandAttempt, CommandRecord } from '../../model/ledger/command-entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -11,7 +12,7 @@ import { scopeAddress } from '../../table/keys.ts';
 import { pairMigrations, pathOf } from '../migrations/conflicts.ts';
 import { isDefinite, unpackMigrations } from '../migrations/record.ts';
 import type { CommandContext } from './context.ts';
-import { commandOf, hasSameVariables } from './entry.ts';
+import { hasSameVariables } from './entry.ts';
 import type { CurrentInputs } from './inputs.ts';
 import { readIntactLedger } from './neighbours.ts';
 import { isNewDatabase } from './new-database.ts';
@@ -51,18 +52,18 @@ export async function readAttemptsIn(
   { ports, run, line }: CommandContext,
   { inputs, unknown }: CurrentInputs,
   key: string,
-): Promise<NonNullable<CommandEntry['last']>[]> {
+): Promise<NonNullable<CommandRecord['last']>[]> {
   const { repository, environment, scope } = scopeAddress(key);
   if (key === runScope({ ...run, scope }))
-    return [commandOf(await readLedgerLine(ports.table, key, line.spec.id))?.command.last ?? []].flat();
+    return [commandEntryIn(await readLedgerLine(ports.table, key, line.spec.id))?.record.last ?? []].flat();
   if (repository !== run.repository.id || environment !== run.environment || unknown.length > 0) return [];
   return (await readIntactLedger(ports, key)).lines
-    .flatMap((one) => commandOf(one)?.command.last ?? [])
+    .flatMap((one) => commandEntryIn(one)?.record.last ?? [])
     .filter((last) => last.definition === inputs.definition && hasSameVariables(last, inputs));
 }
 
 /** This scope's record of a `once` command that another has run. */
-export function sharedSuccess({ inputs }: CurrentInputs, attempts: readonly SharedAttempt[]): CommandEntry['last'] {
+export function sharedSuccess({ inputs }: CurrentInputs, attempts: readonly SharedAttempt[]): CommandRecord['last'] {
   const same = attempts.find(({ definition }) => definition === inputs.definition);
   return same && { ...inputs, run: same.run, at: same.at, outputs: {}, outcome: 'succeeded' };
 }

@@ -1,9 +1,10 @@
 /** Decides whether the readers of a job's log or a check may see the end of a failed command's output. */
 
 import type { Advice } from '../../errors/advice.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
+import type { CommandJobRecord } from '../../model/run/command-job.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { outputEnd } from '../../redact/output-end.ts';
@@ -13,14 +14,14 @@ import { toolOutputStep } from '../stacks/diagnostics.ts';
 import type { StackContext } from '../stacks/job.ts';
 import { requireToolPorts } from '../stacks/job.ts';
 
-type Offer = Pick<NonNullable<LineResult['command']>, 'shownOutput'> & { readonly advice: Advice };
+type Offer = Pick<CommandJobRecord, 'shownOutput'> & { readonly advice: Advice };
 
 /** Stores the end of the output if the policy shows it. The advice says where to read it. */
 export async function offerOutput({ ports, run, line }: StackContext & LeasedLine, output: string): Promise<Offer> {
   const read = toolOutputStep(run.id, line.spec.id);
   if (isAlwaysHidden(run)) return { advice: [read] };
   const where = 'on the check or in the CI job’s log';
-  if (line.spec.command?.failureOutput !== 'shown') {
+  if (commandSettingsOf(line.spec)?.failureOutput !== 'shown') {
     const setting = `\`environments.${run.environment}.commands.failure_output: shown\``;
     return {
       advice: [{ ...read, note: `To see its end ${where}, set ${setting} in lockkeeper.yaml on the default branch.` }],

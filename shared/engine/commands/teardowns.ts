@@ -8,8 +8,8 @@ import type { StackOutput } from '../../model/iac/tool-work.ts';
 import type { Teardown } from '../../model/ledger/command-entry.ts';
 import {
   type CommandAttempt,
-  type CommandEntry,
   type CommandOutcome,
+  type CommandRecord,
   endAttempt,
   withAbandonedAttempt,
 } from '../../model/ledger/command-entry.ts';
@@ -28,10 +28,10 @@ export type Written = Readonly<Record<string, StackOutput>> | undefined;
 /** Ends the begun attempt, and records what it leaves to `destroy`. */
 export function endRun(
   ports: WorkerPorts,
-  command: CommandEntry,
+  command: CommandRecord,
   outcome: CommandOutcome | 'not-run',
   written: Written,
-): CommandEntry {
+): CommandRecord {
   const { begun } = command;
   if (!begun || outcome === 'not-run') return endAttempt(command, outcome);
   // `id=$(create)` writes an empty value if `create` fails, and that names nothing.
@@ -58,9 +58,9 @@ export function endRun(
 /** Ends an attempt or destroy whose run never collected the result. The job's mailbox keeps its outputs for two days. */
 export async function settleCommand(
   ports: WorkerPorts,
-  command: CommandEntry,
+  command: CommandRecord,
   ledger: Pick<LedgerLine, 'external' | 'left'>,
-): Promise<CommandEntry> {
+): Promise<CommandRecord> {
   const ended = withAbandonedAttempt(command, ledger);
   const { begun } = command;
   if (!begun || ended.last?.run !== begun.run || ended.last.at !== begun.at) return ended;
@@ -193,7 +193,7 @@ export const isSameValues = (a: CommandValues, b: CommandValues): boolean => isP
 const [maxTeardowns, maxBytes] = [20, 110 * 1024];
 
 /** Drops the oldest of what failed runs left, until the rest fits. */
-export function withinLimits(command: CommandEntry): CommandEntry {
+export function withinLimits(command: CommandRecord): CommandRecord {
   const { teardowns = [] } = command;
   const oldest = teardowns.slice(0, -1).find(({ origin }) => origin !== 'succeeded');
   if (!oldest || (teardowns.length <= maxTeardowns && canonicalJson(teardowns).length <= maxBytes)) return command;
@@ -201,7 +201,7 @@ export function withinLimits(command: CommandEntry): CommandEntry {
 }
 
 /** Names the values and commands that a removal would have used before an attempt, and no longer uses. */
-export function droppedTeardowns(ports: WorkerPorts, before: CommandEntry, after: CommandEntry): string | undefined {
+export function droppedTeardowns(ports: WorkerPorts, before: CommandRecord, after: CommandRecord): string | undefined {
   const [earlier, remaining] = [teardownsOf(before), teardownsOf(after)];
   const left = remaining.flatMap((one) => openValues(ports, one) ?? []);
   const values = earlier

@@ -4,7 +4,8 @@
  */
 
 import type { Problem } from '../../errors/error.ts';
-import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
+import type { CommandAttempt, CommandRecord } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { RunStatus } from '../../model/run/report.ts';
@@ -25,9 +26,9 @@ const cut = (message: string): string => (message.length > maxLength ? `${messag
 export async function readUnseen(
   { ports, run, line }: CommandContext,
   current: CurrentInputs,
-  last: CommandEntry['last'],
+  last: CommandRecord['last'],
 ): Promise<readonly string[]> {
-  const history = line.spec.command?.history;
+  const history = commandSettingsOf(line.spec)?.history;
   const ranOn = last ?? history?.ranOn;
   const { warned, hasSucceeded } = last
     ? { ...last, hasSucceeded: last.outcome === 'succeeded' }

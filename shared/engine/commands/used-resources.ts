@@ -1,5 +1,5 @@
 import type { UsedResources } from '../../model/ledger/command-entry.ts';
-import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -21,8 +21,7 @@ export async function readUsedResources({ ports, run, scope, line }: CommandCont
   const uses: UsedResources[] = [];
   for (const [id, by] of found) {
     const ledger = await readLedgerLine(ports.table, scope, id);
-    // Stacks are never shared.
-    const entries = (ledger?.entries ?? []).filter((entry) => !entry.orphan && !entry.stack && !isOneTimeEntry(entry));
+    const entries = (ledger?.entries ?? []).filter((entry) => !entry.orphan && traitsOfKind(entry).hasObjects);
     const [first] = entries;
     if (first) uses.push({ adapter: first.adapter, account: first.account, keys: entries.map(({ key }) => key), by });
   }

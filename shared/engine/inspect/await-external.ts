@@ -3,7 +3,7 @@ import type { Code } from '../../errors/codes.ts';
 import { adviceOf, isTemporary, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { CommonResult } from '../../model/run/line-result.ts';
 import { isPreview } from '../../plan/preview-address.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
@@ -24,7 +24,7 @@ export interface ExternalOutputs {
 export function externalFields(
   job: Pick<InspectContext, 'ports' | 'run'>,
   awaited: ExternalOutputs,
-): Partial<LineResult> {
+): Partial<CommonResult> {
   const resume = awaited.unasked && { resumeAt: job.ports.clock.now() + untilNextRound(job.run.round) };
   return { ...(awaited.failed && { externalFailed: awaited.failed }), ...resume };
 }
@@ -34,7 +34,7 @@ export const givesAddress = ({ run, op }: Pick<InspectContext, 'run' | 'op'>): b
   isPreview(run) && op.outputs['preview_url']?.available === 'external';
 
 /** Marks a result whose address is still to come. The default branch has no comment to add it to. */
-export function addressFields(job: Pick<InspectContext, 'run' | 'op'>, outputs: Outputs): Partial<LineResult> {
+export function addressFields(job: Pick<InspectContext, 'run' | 'op'>, outputs: Outputs): Partial<CommonResult> {
   if (!givesAddress(job) || job.run.scope === mainScope || outputs['preview_url'] !== undefined) return {};
   return { addressPending: job.op.redeploy?.announced ? 'event' : 'poll' };
 }

@@ -3,6 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
@@ -23,7 +24,7 @@ export interface EvaluatedResource {
   readonly change: ResourceChange;
   readonly identity: Identity;
   readonly live: LiveResource | undefined;
-  readonly ownership: OwnershipState;
+  readonly ownership: OwnershipState<ResourceEntry>;
   readonly verdict: Verdict;
   /** The answer to the line's rebuild requests. */
   readonly rebuild?:

@@ -1,6 +1,7 @@
 import { resolveAddresses } from '../../model/approval/effect.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { isRefusedForDrift } from './drift-acceptance.ts';

@@ -10,13 +10,14 @@ import {
   type ReleaseContext,
 } from '../../model/config/plan.ts';
 import { matchesStackKey, stackKey } from '../../model/iac/tool-work.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import { stackOpOf } from '../../model/op/line-kind.ts';
+import { stackOpOf, traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Resolved } from '../../model/op/value.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -128,11 +129,12 @@ export function mayDeclareIdentity(
  */
 export function mayDeclare(declaration: Declaration, recorded: readonly Entry[], entry: Entry): boolean {
   const applied = recorded.filter(
-    (one) => !one.orphan && (!one.stack || one.cleanAt !== undefined || one.stack.state !== undefined),
+    (held) =>
+      !held.orphan && (!traitsOfKind(held).isWhole || (held.cleanAt ?? describeEntry(held).stateVersion) !== undefined),
   );
   if (!declaration.isStack) return applied.length === 0 && matchesPattern(declaration, entry);
   const isApplied = applied.some((one) => declaresKey(declaration, one) || matchesPattern(declaration, one));
   const isAlike =
-    entry.adapter === declaration.adapter || (declaration.isInCluster && entry.stack?.root.name !== undefined);
-  return !isApplied && entry.stack !== undefined && isAlike;
+    entry.adapter === declaration.adapter || (declaration.isInCluster && describeEntry(entry).isInCluster === true);
+  return !isApplied && traitsOfKind(entry).isWhole && isAlike;
 }

@@ -1,6 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
+import { isAppliedWhole } from '../../model/run/line-spec.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
@@ -50,7 +51,7 @@ export async function recordShownDrift(job: InspectContext, inspection: Inspecti
  */
 export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'line'>): Problem | undefined {
   if (!isAcceptRun(run, line.spec.id) || run.round > 1) return undefined;
-  if (line.spec.stack)
+  if (isAppliedWhole(line.spec))
     return {
       code: 'NOTHING_TO_ACCEPT',
       message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool cannot leave single resources out of an apply.`,

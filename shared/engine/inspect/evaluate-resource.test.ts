@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
@@ -16,7 +17,8 @@ const live = (hash: string, more: Partial<LiveResource> = {}): LiveResource => (
   label: 'thing k',
   ...more,
 });
-const entry = (more: Partial<Entry> = {}): Entry => ({
+const entry = (more: Partial<ResourceEntry> = {}): ResourceEntry => ({
+  kind: 'resource',
   adapter: 'example',
   op: 'things',
   opVersion: 1,
@@ -32,7 +34,7 @@ const entry = (more: Partial<Entry> = {}): Entry => ({
   sequence: '1',
   ...more,
 });
-function intent(more: Partial<Entry> = {}): Entry {
+function intent(more: Partial<ResourceEntry> = {}): ResourceEntry {
   const {
     id: _id,
     fingerprint: _none,

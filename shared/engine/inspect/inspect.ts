@@ -5,13 +5,14 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { type Entry, entryOf, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { type Run, reconciles } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { stepScope } from '../../model/run/run-steps.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -42,6 +43,7 @@ import {
   unavailableOnceInputs,
   withoutOnceOutputs,
 } from './once-outputs.ts';
+import type { OwnershipState } from './ownership.ts';
 import { readOwnership } from './ownership.ts';
 import { withRebuild } from './rebuild.ts';
 import { reidentifiedByRecipe } from './recipe-identity.ts';
@@ -197,7 +199,7 @@ async function gatherEvidence(
     mayDeclare,
     declares: declaredBy(job, identity),
   };
-  const known = await readOwnership(ports, query, identity);
+  const known = (await readOwnership(ports, query, identity)) as OwnershipState<ResourceEntry>;
   const lastWrite = (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known));
   const compared = compareWithLastWrite(ports, wanted, live, lastWrite);
   const change = wanted.unread ? hideSecrets(job, await withUnreadInputs(job, compared, identity, known)) : compared;
@@ -299,7 +301,7 @@ export function entryFor(
   observed: LiveResource,
   createdBy: Entry['createdBy'],
   fence: number,
-): Entry {
+): ResourceEntry {
   const { ports, op, line, run, call } = job;
   const before = resource.ownership.entry;
   const updatedBy = resource.verdict.do === 'update' ? run.id : before?.updatedBy;
@@ -310,6 +312,7 @@ export function entryFor(
       : {};
   const sameCreation = before !== undefined && createdBy === before.createdBy && resource.verdict.do !== 'create';
   return {
+    kind: 'resource',
     adapter: op.adapter,
     op: op.name,
     opVersion: op.version,
@@ -372,7 +375,7 @@ function observedState(
   { keys, clock }: WorkerPorts,
   observed: LiveResource,
   before: Entry | undefined,
-): Partial<Entry> {
+): Partial<ResourceEntry> {
   const cleanAt = isoNow(clock);
   const found = fingerprint(keys.fingerprint, observed.hash);
   if (!observed.kept) return { fingerprint: found, cleanAt };

@@ -2,10 +2,10 @@ import { isScan } from '../../model/run/run-kind.ts';
 /** Captures values for a later restore. They are saved with the intent and the final entry, so they cost no extra write. */
 
 import type { Params, PlanValue } from '../../model/config/plan.ts';
-import type { PreviousValue, RecordedValue } from '../../model/ledger/entry.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { recordedValue } from '../../model/ledger/previous-value.ts';
+import type { PreviousValue, RecordedValue } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';

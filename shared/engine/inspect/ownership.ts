@@ -1,6 +1,7 @@
 import { type Entry, entryOf, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { type Coverage, isOutsideSelection } from '../../model/run/selection.ts';
 import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';
 import { type Claim, isAbandoned, readClaim } from '../../store/lease/claim.ts';
@@ -10,8 +11,8 @@ import { readRunLine } from '../../store/runs/run-store.ts';
 import type { Ownership } from './evaluate-resource.ts';
 
 /** The ledger entry and owner of one resource identity. */
-export interface OwnershipState {
-  readonly entry: Entry | undefined;
+export interface OwnershipState<E extends Entry = Entry> {
+  readonly entry: E | undefined;
   readonly owner: Ownership;
   readonly claim?: Claim;
   /** Set if the entry belongs to a line that left the plan or no longer declares the resource. The current line inherits the entry. */
@@ -45,7 +46,7 @@ export async function readOwnership(
 ): Promise<OwnershipState> {
   const entry = entryOf(query.ledger, identity);
   // Stacks are never shared.
-  if (entry?.stack && entry.takenFrom === undefined) return { entry, owner: { by: 'us' } };
+  if (entry && traitsOfKind(entry).isWhole && entry.takenFrom === undefined) return { entry, owner: { by: 'us' } };
   const claim = await readClaim(ports, identity);
   // Without its claim an entry proves nothing: another owner has since deleted or forgotten the resource. An intent takes the claim again.
   if (!claim)

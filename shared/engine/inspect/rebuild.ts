@@ -4,7 +4,7 @@ import type { Entry } from '../../model/ledger/entry.ts';
 import { resourceMarks } from '../../model/ledger/resource-marks.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { holderLabels, readUsers } from '../../store/lease/uses.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';

@@ -2,6 +2,7 @@ import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { stepScope } from '../../model/run/run-steps.ts';
@@ -133,12 +134,12 @@ export async function removeReplaced(
 async function updateEntries(
   job: ApplyContext,
   resources: readonly (EvaluatedResource & { live: LiveResource })[],
-  next: (entry: Entry, live: LiveResource) => Entry,
+  next: (entry: ResourceEntry, live: LiveResource) => ResourceEntry,
 ): Promise<ApplyContext> {
   const lives = new Map(resources.map(({ identity, live }) => [identityHash(identity), live]));
   const entries = job.ledger.entries.map((entry) => {
     const live = lives.get(identityHash(entry));
-    return live ? next(entry, live) : entry;
+    return live && entry.kind === 'resource' ? next(entry, live) : entry;
   });
   job.guard.beforeWrite(job.ports.timing.storeTimeout);
   const ledger = await saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, { entries });

@@ -1,7 +1,7 @@
 /** Adjusts the verdicts on resources that several scopes hold (P10). Writes nothing. */
 
 import { type Problem, withAdvice } from '../../errors/error.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { entryOfKind } from '../../model/ledger/entry.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { moveStep } from '../../model/run/run-steps.ts';
 import { type Claim, isUser } from '../../store/lease/claim.ts';
@@ -38,7 +38,7 @@ export async function withOtherOwner(job: InspectContext, resource: EvaluatedRes
     return withMoveHint(job, resource, claim);
   const ledger = await readLedgerLine(ports.table, claim.scope, claim.line);
   if (rankOf(claim.scope, ledger, run) >= rank) return withMoveHint(job, resource, claim);
-  const held = ownedEntry(entryOf(ledger, identity), claim);
+  const held = ownedEntry(entryOfKind('resource', ledger, identity), claim);
   return {
     ...resource,
     ownership: { ...ownership, entry: held && handedEntry(held) },

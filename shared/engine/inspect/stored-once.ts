@@ -3,8 +3,11 @@
  * resource, because a line that needs it may be added, renamed or repaired at any time.
  */
 
-import { type Entry, entryOf } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { onceOutputsContext } from '../../model/kinds/resource.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import { entryOfKind } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { hashOfValue } from '../../model/op/value.ts';
@@ -23,8 +26,6 @@ export interface CreatedOutputs {
   readonly id: string;
   readonly outputs: Outputs;
 }
-
-export const onceOutputsContext = (identity: Identity): string => `once ${identityHash(identity)}`;
 
 const onceNames = ({ op, line }: Pick<Producer, 'op' | 'line'>): string[] =>
   Object.entries(declaredOutputs(op, line.spec.params)).flatMap(([name, { once }]) => (once ? [name] : []));
@@ -84,10 +85,11 @@ export async function storedOnceOutputs(job: Producer, resources: readonly Evalu
 async function sharedEntry(
   { ports, run }: Producer,
   { ownership: { claim }, identity }: EvaluatedResource,
-): Promise<Entry | undefined> {
+): Promise<ResourceEntry | undefined> {
   const entry =
-    claim && (claim.handed ?? entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity));
-  return entry?.onceOutputs?.environment === run.environment ? entry : undefined;
+    claim &&
+    (claim.handed ?? entryOfKind('resource', await readLedgerLine(ports.table, claim.scope, claim.line), identity));
+  return entry?.kind === 'resource' && entry.onceOutputs?.environment === run.environment ? entry : undefined;
 }
 
 function outputsOf(job: Producer, { ownership: { entry }, live, identity }: EvaluatedResource): Outputs | undefined {

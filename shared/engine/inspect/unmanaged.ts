@@ -3,7 +3,7 @@ import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { type DriftItem, maxUnmanagedPerLine } from '../../model/ledger/drift.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { ApplyContext, InspectContext, Inspection } from './context.ts';
 import { readOwnership } from './ownership.ts';
 

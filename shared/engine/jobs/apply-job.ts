@@ -1,8 +1,9 @@
 import { isIntent } from '../../model/ledger/entry.ts';
-import { classify, lineTraitsOf } from '../../model/op/line-kind.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { hasCertainWrites, notApplied } from '../../model/run/approved-work.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
 import { deadline } from '../../runtime/deadline.ts';
@@ -39,7 +40,7 @@ export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
   if (skipped) return skipped;
   const readOnly = isUnselectedLine(run, line);
   // Its outputs would cost a tool job, so an unselected stack is read only if they are needed, and never fails.
-  const isOptional = readOnly && classify(opOf(ports, line.spec)).kind === 'stack';
+  const isOptional = readOnly && lineTraitsOf(opOf(ports, line.spec)).isWhole;
   if (isOptional && line.spec.dependants.length === 0) return { result: unselectedResult };
   const needs = (await awaitsRelease(ports, run, line)) ?? (await readDependencies(ports, run, line));
   if (needs.state === 'dead' && !isOptional)

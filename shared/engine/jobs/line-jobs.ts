@@ -1,7 +1,7 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
+import { usesToolJob } from '../../model/run/line-spec.ts';
 import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
-import { usesToolJob } from '../../model/run/run-line.ts';
 import { redeployLine } from '../redeploy/redeploy-job.ts';
 import { redeployRestored } from '../restore/redeploy.ts';
 import { hasBegunTool } from '../stacks/run.ts';

@@ -1,22 +1,24 @@
 import { type Effect, sortEffects } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
+import type { CommonResult, JobOutcome, LineResult } from '../../model/run/line-result.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { entryCalls } from '../apply/entry-call.ts';
-import { whyNotDestroyed } from '../commands/remaining-user.ts';
+import type { RemovalPlanJob } from '../kinds/line-kind.ts';
+import { lineKindOfEntry, lineKinds } from '../kinds/line-kinds.ts';
+import type { PlannedRemoval } from '../remove/removal.ts';
 import { previewRemoval, type Removal } from '../remove/removal.ts';
 import { planRestore } from '../restore/evaluate.ts';
 import { spareLiveResources } from '../restore/promoted.ts';
 import { danglingValues, restoreSteps } from '../restore/report.ts';
+import type { EntryFilter } from '../restore/selection.ts';
 import { restoredByUndo } from '../restore/selection.ts';
-import { planStackRemoval } from '../stacks/plan-undo.ts';
-import { isStackEntry } from '../stacks/undo.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { removalFilter } from './undo-job.ts';
@@ -36,15 +38,12 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
     kept,
     next: spareSteps = [],
   } = await spareLiveResources(ports, run, ledger, removalFilter(run));
-  const context = { ports, run, scope, ledger, callOf };
-  const stack = await planStackRemoval({ ...context, line, secrets }, shouldRemove);
-  if (stack && !('effects' in stack)) return stack;
-  const spared = line.spec.passed ?? (await whyNotDestroyed(context, shouldRemove));
-  const previewed = await previewRemoval(
-    context,
-    (entry) => shouldRemove(entry) && !isStackEntry(entry) && !(spared && entry.command),
+  const context = { ports, run, scope, ledger, callOf, line, secrets };
+  const byTool = await planByTool(context, shouldRemove);
+  if (byTool && !('effects' in byTool)) return byTool;
+  const removal = await previewRemoval(context, shouldRemove, (entry) =>
+    lineKindOfEntry(entry).previewRemoval(context, entry),
   );
-  const removal = { ...previewed, left: previewed.left.concat(spared ?? []) };
   const restore = await planRestore(context, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
   const undo = purposeIf(run, 'undo');
   const dangling =
@@ -53,13 +52,21 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
   const next = undo?.restore ? spareSteps : restoreSteps(run, dangling);
-  const result = {
-    ...resultOf(stack ? precededBy(rest, stack) : rest, stack?.notes),
+  const result: LineResult = {
+    ...resultOf(byTool ? precededBy(rest, byTool) : rest, byTool?.notes),
     ...(next.length > 0 && { next }),
-    ...(stack?.stack && { stack: stack.stack }),
+    ...byTool?.part,
   };
-  return { result: result.stack ? result : limitSize(line, result) };
+  return { result: byTool?.part ? result : limitSize(line, result) };
 };
+
+async function planByTool(job: RemovalPlanJob, removes: EntryFilter): Promise<PlannedRemoval | JobOutcome | undefined> {
+  for (const kind of Object.values(lineKinds)) {
+    const planned = await kind.planRemoval?.(job, removes);
+    if (planned) return planned;
+  }
+  return undefined;
+}
 
 /** Stacks and restores go before the line's other removals. */
 const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes' | 'left'>): Removal => ({
@@ -69,9 +76,9 @@ const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes'
   left: [...first.left, ...removal.left],
 });
 
-function resultOf({ effects, changes, left, edited, manual }: Removal, ofStack?: LineResult['notes']): LineResult {
+function resultOf({ effects, changes, left, edited, manual }: Removal, ofTool?: LineResult['notes']): CommonResult {
   const notes = {
-    ...ofStack,
+    ...ofTool,
     ...(left.length > 0 ? { leaves: left.join(', ') } : {}),
     ...(edited.length > 0 && {
       edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted`,

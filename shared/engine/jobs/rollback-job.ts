@@ -3,11 +3,13 @@
 import { hasCode, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
+import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
+import { wholeKeyOf, wholePart } from '../../model/run/line-result.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { type CarriedOutputs, type LineRollback, type Stay, stayFor, stayNote } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
@@ -113,13 +115,14 @@ const stayNotes: Readonly<Record<Stay['reason'], string>> = {
 };
 
 function staying(run: Run, { result, secret }: Ended, stays: Stay, carried?: CarriedOutputs): Ended {
-  const { outputs, structured, once, stack } = result;
-  const log = stack && { key: stack.key, ...definedFields({ toolOutput: stack.toolOutput }) };
+  const { outputs, structured, once, record } = result;
+  const whole = wholeKeyOf(result);
+  const log = whole === undefined ? undefined : wholePart(whole, record?.toolOutput);
   const isBystander = stays.reason === 'excluded' && !hasPurpose(run, 'rollback');
   const notes = { [stayNote]: isBystander ? 'only its outputs are read' : stayNotes[stays.reason] };
-  const kept = definedFields({ structured, once, carried, stack: log });
-  const changes = stack ? [] : asUnchanged(result.changes.filter(({ kind }) => kind !== 'create'));
-  return { result: { status: 'unchanged', changes, outputs, stays, notes, ...kept }, secret };
+  const kept = definedFields({ structured, once, carried });
+  const changes = log ? [] : asUnchanged(result.changes.filter(({ kind }) => kind !== 'create'));
+  return { result: { status: 'unchanged', changes, outputs, stays, notes, ...kept, ...log }, secret };
 }
 
 /** A line that stays touches neither its target nor the ledger. It still passes a wait or a failure on to the next line. */

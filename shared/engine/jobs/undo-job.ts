@@ -3,11 +3,13 @@ import { isUnreadable } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { classify } from '../../model/op/line-kind.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
+import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
+import { isAppliedWhole, usesToolJob } from '../../model/run/line-spec.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import { type JobOutcome, type LineResult, type RunLine, usesToolJob } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
@@ -22,15 +24,14 @@ import { consumeOverride, readOverride } from '../../store/overrides/override.ts
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { entryCalls } from '../apply/entry-call.ts';
 import { previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
-import { pendingStep } from '../apply/manual-step.ts';
 import type { UndoJob, Undone } from '../kinds/line-kind.ts';
 import { lineKinds } from '../kinds/line-kinds.ts';
+import { pendingStep } from '../manual/manual-step.ts';
 import { entryAddress } from '../remove/removal-effects.ts';
 import { spareLiveResources } from '../restore/promoted.ts';
 import type { RestoreContext } from '../restore/restore-line.ts';
 import { type EntryFilter, releasesToRestore, restoredByRollback, restoredByUndo } from '../restore/selection.ts';
 import { hasBegunTool } from '../stacks/run.ts';
-import { keptStacks } from '../stacks/undo.ts';
 import { readDependencies } from '../values/inputs.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
@@ -48,7 +49,7 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   // A dependant that stays blocks this line's deletions, but not its restores.
   const restoring = rollingBack
     ? run.settings.rollback === 'restore'
-    : purposeIf(run, 'undo')?.restore === true && line.spec.stack === undefined;
+    : purposeIf(run, 'undo')?.restore === true && !isAppliedWhole(line.spec);
   if (blocked && !restoring)
     return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
   if (needs.state === 'waiting')
@@ -81,7 +82,7 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
     ? rolledBack({
         ...undone,
         notRestored,
-        kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))],
+        kept: [...kept, ...(undone.stillApplied ?? [])],
       })
     : { ...destroyed({ ...undone, kept }, line.spec.id, run), ...removalWarnings(undone.warnings) };
   const removed = rollingBack ? undefined : undone.destroyed.length || undefined;
@@ -139,7 +140,7 @@ async function markStale(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run
  */
 async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, ledger: LedgerLine): Promise<void> {
   const op = ports.registry.find(ledger.adapter, ledger.op);
-  if (!op || classify(op).kind !== 'manual') return;
+  if (!op || !lineTraitsOf(op).isByHand) return;
   const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
   if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
 }
@@ -161,7 +162,7 @@ function rolledBack(reverted: Undone): LineResult {
     notes,
     kept,
     problem: { ...problem, code, ...definedFields({ next: reverted.problem?.next?.map(asUndo) }) },
-    ...definedFields({ stack: release?.stack }),
+    ...release?.part,
   };
 }
 

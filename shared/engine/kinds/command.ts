@@ -1,21 +1,30 @@
-import type { Entry } from '../../model/ledger/entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { withRenewal } from '../apply/renew-entries.ts';
 import { applyCommand } from '../commands/apply.ts';
 import { destroyCommand } from '../commands/destroy.ts';
 import { planCommand } from '../commands/plan.ts';
+import { previewDestroyCommand } from '../commands/preview-destroy.ts';
+import { whyNotDestroyed } from '../commands/remaining-user.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import type { LineKind, PlanJob } from './line-kind.ts';
 import { limitSize, planWithLedger, unscannable, waitOf } from './plan-result.ts';
+import type { OneTimeRemoval } from './remove-entries.ts';
 import { removeEntries } from './remove-entries.ts';
 
-const holds = ({ command }: Entry): boolean => command !== undefined;
+/** Drops an entry that has no `destroy` left to run. */
+const forgetting: OneTimeRemoval<'command'> = {
+  kind: 'command',
+  preview: previewDestroyCommand,
+  undo: async () => ({}),
+};
 
 /** A program from the commit, which runs in a tool job when its inputs change. */
-export const commandKind: LineKind = {
+export const commandKind: LineKind<CommandEntry> = {
   async planUnselected(job) {
     const planned = job.pending.length === 0 ? await planWithLedger(job, planCommand) : undefined;
     if (!planned || !('result' in planned)) return { result: unselectedResult };
@@ -26,17 +35,21 @@ export const commandKind: LineKind = {
   scan: async (job) => limitSize(job, unscannable(await evaluate(job), job.pending[0])),
   apply: (job) => withRenewal(job, (noting) => applyCommand(noting, job.begun)),
   // A command can be planned only because of a change to a dependency, which that line then finds already made.
-  isSatisfied: ({ run, needs }, { entries }) =>
-    entries.some(({ command }) => command?.last?.run === run.id) || needs.some(({ spec }) => hasApprovedWrites(spec)),
+  isSatisfied: ({ run, needs }, ledger) =>
+    commandEntryIn(ledger)?.record.last?.run === run.id || needs.some(({ spec }) => hasApprovedWrites(spec)),
 
+  async previewRemoval(job, entry) {
+    const left = job.line.spec.passed ?? (await whyNotDestroyed(job, entry));
+    return left === undefined ? previewDestroyCommand(job, entry) : { left };
+  },
   async undo(job, undone) {
     // A rollback does not run `destroy`.
-    if (isRollingBack(job.run) || job.blocked) return removeEntries(job, undone, holds);
+    if (isRollingBack(job.run) || job.blocked) return removeEntries(job, undone, forgetting);
     const done = await destroyCommand(job);
     if (done === 'stale') return { ...undone, planStale: true };
     if (!('ledger' in done)) return done;
     const rest = { ...job, ledger: done.ledger };
-    return removeEntries(rest, { ...undone, ...previousUndoOutcome(rest), ledger: done.ledger }, holds);
+    return removeEntries(rest, { ...undone, ...previousUndoOutcome(rest), ledger: done.ledger }, forgetting);
   },
 };
 

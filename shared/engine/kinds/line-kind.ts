@@ -2,9 +2,11 @@
 
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+import type { EntryRemoval, LedgerReadContext, PlannedRemoval } from '../remove/removal.ts';
 import type { UndoResult } from '../remove/undo-line.ts';
 import type { RestoreContext, RestoreResult } from '../restore/restore-line.ts';
 import type { EntryFilter } from '../restore/selection.ts';
@@ -43,9 +45,17 @@ export interface UndoJob extends Omit<RestoreContext, 'mayWrite'>, Omit<Started,
 }
 
 /** What the kinds have undone so far. A `problem`, `waitsFor` or `planStale` stops the rest. */
-export type Undone = UndoResult & RestoreResult & { readonly release?: RestoredRelease };
+export type Undone = UndoResult &
+  RestoreResult & {
+    readonly release?: RestoredRelease;
+    /** What a rollback leaves applied because its tool cannot go back, each with the reason. */
+    readonly stillApplied?: readonly string[];
+  };
 
-export interface LineKind {
+/** A ledger line whose removal is planned for approval, without a lease. */
+export interface RemovalPlanJob extends LedgerReadContext, Omit<Started, 'needs'> {}
+
+export interface LineKind<E extends Entry = Entry> {
   /** The result of a line that the run did not select, and needs only for its outputs. Undefined if `plan` finds them. */
   planUnselected(job: PlanJob): Promise<JobOutcome | undefined>;
   /** The same while the run applies. Undefined if `apply` finds them, which must then write nothing. */
@@ -58,6 +68,10 @@ export interface LineKind {
   apply(job: ApplyJob): Promise<JobOutcome>;
   /** Whether an `apply` that wrote nothing knows that the approved effects hold: this run read the target, or made them itself (I14). */
   isSatisfied(job: ApplyJob, ledger: LedgerLine): boolean;
+  /** What removing one entry of this kind would do. Writes nothing. */
+  previewRemoval(job: RemovalPlanJob, entry: E): EntryRemoval | Promise<EntryRemoval>;
+  /** For a kind whose removal only its tool can plan. Undefined if `removes` selects no entry of the kind. */
+  planRemoval?(job: RemovalPlanJob, removes: EntryFilter): Promise<PlannedRemoval | JobOutcome | undefined>;
   /** Removes or restores the selected entries of this kind. Every kind is called, because a line's op may have changed. A job outcome ends the job. */
   undo(job: UndoJob, undone: Undone): Promise<Undone | JobOutcome>;
 }

@@ -1,27 +1,33 @@
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { ActionEntry } from '../../model/ledger/action-entry.ts';
+import type { EntryOf } from '../../model/ledger/entry.ts';
+import { entriesOfKind } from '../../model/ledger/entry.ts';
+import type { ManualEntry } from '../../model/ledger/manual-entry.ts';
+import type { LineKindName } from '../../model/op/line-kind.ts';
 import { asKind } from '../../model/op/line-kind.ts';
-import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
 import { isVerification } from '../../model/run/selection.ts';
-import { applyAction } from '../apply/action.ts';
-import { applyStep } from '../apply/apply-step.ts';
+import { applyAction } from '../actions/action.ts';
+import { previewActionRemoval, undoAction } from '../actions/undo-action.ts';
 import { markStale } from '../apply/mark-stale.ts';
 import { withRenewal } from '../apply/renew-entries.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
+import { applyStep } from '../manual/apply-step.ts';
+import { previewStepRemoval, undoManualStep } from '../manual/undo-step.ts';
 import type { ApplyJob, LineKind, PlanJob } from './line-kind.ts';
 import { planAction, planStep } from './plan-one-time.ts';
 import { limitSize, planWithLedger, planWithPendingNames, unscannable } from './plan-result.ts';
+import type { OneTimeRemoval } from './remove-entries.ts';
 import { removeEntries } from './remove-entries.ts';
 
-interface OneTimeSteps extends Pick<LineKind, 'applyUnselected' | 'isSatisfied'> {
-  /** Whether a ledger entry is of this kind. */
-  holds(entry: Entry): boolean;
+interface OneTimeSteps<Kind extends LineKindName> extends Pick<LineKind, 'applyUnselected' | 'isSatisfied'> {
+  readonly removal: OneTimeRemoval<Kind>;
   plan(job: PlanJob): Promise<LineResult>;
   /** @returns `moved` if the approval does not cover it. */
   apply(job: ApplyJob): Promise<LineResult | 'moved'>;
 }
 
 /** A kind that happens once for its inputs, so that it needs all of them to be planned. It has no outputs to wait for. */
-function oneTimeKind(steps: OneTimeSteps): LineKind {
+function oneTimeKind<Kind extends LineKindName>(steps: OneTimeSteps<Kind>): LineKind<EntryOf<Kind>> {
   const evaluate = async (job: PlanJob): Promise<JobOutcome> =>
     job.pending[0] === undefined
       ? planWithLedger(job, async (read) => ({ result: await steps.plan(read) }))
@@ -38,26 +44,29 @@ function oneTimeKind(steps: OneTimeSteps): LineKind {
     scan: async (job) => limitSize(job, unscannable(await evaluate(job), job.pending[0])),
     apply: (job) => withRenewal(job, apply),
     isSatisfied: steps.isSatisfied,
-    undo: (job, undone) => removeEntries(job, undone, steps.holds),
+    previewRemoval: steps.removal.preview,
+    undo: (job, undone) => removeEntries(job, undone, steps.removal),
   };
 }
 
 /** One request that is sent once for each trigger. */
-export const actionKind: LineKind = oneTimeKind({
+export const actionKind: LineKind<ActionEntry> = oneTimeKind({
   plan: (job) => planAction(job, asKind('action', job.op).action),
   apply: (job) => applyAction(job, asKind('action', job.op).action),
   // A verification needs the outputs that an action recorded.
   applyUnselected: async ({ run }) => (isVerification(run) ? undefined : { result: unselectedResult }),
-  isSatisfied: ({ run }, { entries }) =>
-    entries.some(({ action, fingerprint }) => action?.run === run.id && fingerprint !== undefined),
-  holds: ({ action }: Entry) => action !== undefined,
+  isSatisfied: ({ run }, ledger) =>
+    entriesOfKind('action', ledger).some(
+      ({ record, fingerprint }) => record.run === run.id && fingerprint !== undefined,
+    ),
+  removal: { kind: 'action', preview: previewActionRemoval, undo: undoAction },
 });
 
 /** A step that a user performs by hand. */
-export const manualKind: LineKind = oneTimeKind({
+export const manualKind: LineKind<ManualEntry> = oneTimeKind({
   plan: (job) => planStep(job, asKind('manual', job.op).manual),
   apply: (job) => applyStep(job, asKind('manual', job.op).manual),
   applyUnselected: async () => ({ result: unselectedResult }),
-  isSatisfied: (_job, { entries }) => entries.some(({ manual }) => manual !== undefined),
-  holds: ({ manual }: Entry) => manual !== undefined,
+  isSatisfied: (_job, ledger) => entriesOfKind('manual', ledger).length > 0,
+  removal: { kind: 'manual', preview: previewStepRemoval, undo: undoManualStep },
 });

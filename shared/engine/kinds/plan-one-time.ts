@@ -1,12 +1,12 @@
 import type { ActionOp, ManualOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
-import { actionOutputs, evaluateAction } from '../apply/action.ts';
-import { evaluateStep, todoOf } from '../apply/manual-step.ts';
+import { actionOutputs, evaluateAction } from '../actions/action.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { secretInKey, shownChanges } from '../inspect/inspect.ts';
+import { evaluateStep, todoOf } from '../manual/manual-step.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 
 /** Plans a manual step: `todo` with its instructions, or unchanged if it is done. The instructions are part of the approval. */

@@ -1,8 +1,8 @@
+import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
-import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { acceptedNote, driftOf, isWrite } from '../apply/apply-line.ts';
 import { isAdoption, recordShownAdoptions } from '../inspect/adoption.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';

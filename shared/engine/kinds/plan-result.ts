@@ -1,5 +1,5 @@
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
 import { splitReference } from '../../plan/references.ts';
 import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';

@@ -12,7 +12,7 @@ import {
   sideOf,
   type Value,
 } from '../../model/op/value.ts';
-import type { NamedResource } from '../../model/run/run-line.ts';
+import type { NamedResource } from '../../model/run/line-result.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
 import { emptyReading } from '../inspect/context.ts';

@@ -1,24 +1,23 @@
-import { type Entry, isOneTimeEntry } from '../../model/ledger/entry.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { applyResources } from '../apply/apply-resources.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { withRenewal } from '../apply/renew-entries.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
+import { previewResourceRemoval } from '../remove/removal.ts';
 import { undoLine } from '../remove/undo-line.ts';
 import { planRestore } from '../restore/evaluate.ts';
 import { restoreLine } from '../restore/restore-line.ts';
-import { isStackEntry } from '../stacks/undo.ts';
 import type { LineKind, PlanJob } from './line-kind.ts';
 import { planResources } from './plan-resources.ts';
 import { limitSize, planWithLedger, planWithPendingNames, unscannable } from './plan-result.ts';
 import { isRemovalApproved } from './remove-entries.ts';
 import { quietSince, readScopeActivity } from './scope-activity.ts';
 
-const holds = (entry: Entry): boolean => !isStackEntry(entry) && !isOneTimeEntry(entry);
-
 /** Objects at a provider, which the op reads, writes and deletes one by one. */
-export const resourceKind: LineKind = {
+export const resourceKind: LineKind<ResourceEntry> = {
   planUnselected: async ({ pending }) => (pending.length > 0 ? { result: unselectedResult } : undefined),
   applyUnselected: async () => undefined,
 
@@ -38,10 +37,11 @@ export const resourceKind: LineKind = {
   // Every apply reads the resources.
   isSatisfied: () => true,
 
+  previewRemoval: previewResourceRemoval,
   async undo(job, undone) {
-    const only = (entry: Entry): boolean => holds(entry) && job.removes(entry);
+    const only = (entry: Entry): boolean => entry.kind === 'resource' && job.removes(entry);
     const isApproved =
-      (await isRemovalApproved(job, only)) &&
+      (await isRemovalApproved(job, only, (entry) => previewResourceRemoval(job, entry))) &&
       job.mayWrite?.(...(await planRestore(job, job.restores)).effects) !== false;
     if (!isApproved) return { ...undone, planStale: true };
     const restored = await restoreLine(job);

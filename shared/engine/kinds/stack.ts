@@ -1,13 +1,15 @@
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { applyStack } from '../stacks/apply.ts';
 import { planStack, waitingStack } from '../stacks/plan.ts';
+import { planStackRemoval } from '../stacks/plan-undo.ts';
 import { readUnselectedStack } from '../stacks/read-only.ts';
 import { restoreRelease } from '../stacks/restore.ts';
-import { undoStacks } from '../stacks/undo.ts';
+import { keptStacks, undoStacks } from '../stacks/undo.ts';
 import type { LineKind, PlanJob } from './line-kind.ts';
 import { planWithLedger, unscannable, waitOf } from './plan-result.ts';
 import { initialScopeActivity, quietSince } from './scope-activity.ts';
@@ -15,7 +17,7 @@ import { initialScopeActivity, quietSince } from './scope-activity.ts';
 const stackOf = ({ op }: Pick<PlanJob, 'op'>): StackOp => asKind('stack', op).stack;
 
 /** A root, stack or release, which a tool plans and applies as a whole. */
-export const stackKind: LineKind = {
+export const stackKind: LineKind<StackEntry> = {
   planUnselected: (job) => readUnselectedStack(job, stackOf(job)),
   applyUnselected: (job) => readUnselectedStack(job, stackOf(job)),
 
@@ -34,13 +36,16 @@ export const stackKind: LineKind = {
   // The ledger records each job that may write before it starts.
   isSatisfied: ({ run }, { external }) => external?.run === run.id,
 
+  previewRemoval: () => ({}),
+  planRemoval: planStackRemoval,
   async undo(job, undone) {
     const isRollback = isRollingBack(job.run);
     if (job.blocked && !isRollback) return undone;
     const done = await (isRollback ? restoreRelease(job, job.releases) : undoStacks(job, job.removes));
     if (!('ledger' in done)) return done;
     const { ledger } = done;
-    return { ...undone, ...previousUndoOutcome({ ...job, ledger }), ledger, release: done };
+    const stillApplied = keptStacks(job.ledger, (entry) => job.removes(entry) && !job.releases(entry));
+    return { ...undone, ...previousUndoOutcome({ ...job, ledger }), ledger, release: done, stillApplied };
   },
 };
 

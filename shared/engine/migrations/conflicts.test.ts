@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { hintOf } from '../../advice/problem.ts';
 import type { Problem } from '../../errors/error.ts';
 import { sourceTree } from '../../iac/checkout/tree.ts';
-import type { CommandEntry } from '../../model/ledger/command-entry.ts';
+import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
 import { doubtAlternatives } from './alternatives.ts';
@@ -174,8 +174,8 @@ test('a script and its compiled form conflict only if both change', () => {
 
 test('a skipped migration orders no other, and its warning outlasts the run', () => {
   const before = filled(['2_a.sql', '4_b.sql'], '');
-  const entry = { begun: { migrations: packMigrations(list(before)) } } as CommandEntry;
-  const last = withUnrecorded(entry, ['4_b.sql']).begun as CommandEntry['last'];
+  const entry = { begun: { migrations: packMigrations(list(before)) } } as CommandRecord;
+  const last = withUnrecorded(entry, ['4_b.sql']).begun as CommandRecord['last'];
   const ran = last?.migrations ? unpackMigrations(last.migrations) : [];
   const adding = (name: string): string => describeConflicts(findConflicts(list({ ...before, [name]: '' }), ran));
   expect([adding('3_c.sql'), adding('1_c.sql')]).toEqual(['', '1_c.sql is older than 2_a.sql']);

@@ -1,6 +1,6 @@
 /** What follows when a command fails, and its job shows which migrations were rolled back or never started. */
 import type { FailedMigrations } from '../../model/iac/tool-work.ts';
-import type { CommandEntry } from '../../model/ledger/command-entry.ts';
+import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import type { MigrationRecord } from '../../model/ledger/migration-record.ts';
 import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
@@ -19,10 +19,10 @@ interface Start {
 
 /** Corrects the running attempt's record, so that changing those files deletes no database. */
 export function withRolledBack(
-  entry: CommandEntry,
+  entry: CommandRecord,
   failed: FailedMigrations | undefined,
   { earlier, acceptsEdits }: Start,
-): CommandEntry {
+): CommandRecord {
   const marked = withMarked(entry, failed?.recorded ?? [], { isUncertain: false });
   const { begun } = marked;
   if (!begun?.migrations || !earlier || !failed) return marked;
@@ -44,7 +44,7 @@ export function withRolledBack(
 }
 
 /** Tells whoever corrects the failure which files have joined the history, or may be half applied. */
-export function failureNote({ begun }: CommandEntry, earlier: MigrationRecord | undefined): Record<string, string> {
+export function failureNote({ begun }: CommandRecord, earlier: MigrationRecord | undefined): Record<string, string> {
   const own = unpackMigrations(begun?.migrations ?? emptyRecord).filter((one) => isDefinite(one) && !one.isInherited);
   const known = pairMigrations(own, unpackMigrations(earlier ?? emptyRecord));
   const paths = own.filter((one) => one.isUncertain || !hasRun(known.get(one))).map(pathOf);

@@ -1,7 +1,7 @@
 /** What follows when the database had already run a new migration, perhaps with other text. */
 import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
-import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
+import type { CommandAttempt, CommandRecord } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -39,7 +39,7 @@ export function ranElsewhereWarnings(
 }
 
 /** What a new copy had before the command started, its parent has run, whatever the parent's git branch says. */
-export const withCopiedFromParent = (entry: CommandEntry, recordedEarlier: readonly string[]): CommandEntry =>
+export const withCopiedFromParent = (entry: CommandRecord, recordedEarlier: readonly string[]): CommandRecord =>
   withMarked(entry, recordedEarlier, { isInherited: true });
 
 const versionOf = (path: string): string => versionsIn(posix.basename(path)).at(-1) ?? path;
@@ -50,11 +50,11 @@ const versionOf = (path: string): string => versionsIn(posix.basename(path)).at(
  * @param shared what other scopes have run on the same database.
  */
 export function withRepeatedVersions(
-  entry: CommandEntry,
+  entry: CommandRecord,
   recordedEarlier: readonly string[],
   earlier: Attempts['earlier'],
   shared: readonly NonNullable<Attempts['earlier']>[] = [],
-): CommandEntry {
+): CommandRecord {
   if (!entry.begun?.migrations) return entry;
   const current = unpackMigrations(entry.begun.migrations);
   const pairs = pairMigrations(current, earlier?.migrations ? unpackMigrations(earlier.migrations) : []);

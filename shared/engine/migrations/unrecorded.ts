@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { CommandEntry } from '../../model/ledger/command-entry.ts';
+import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import { type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
 import { recreateStep } from '../inspect/recreate-advice.ts';
@@ -42,7 +42,7 @@ export function laggingWarnings(run: Run, line: string, record: MigrationRecord 
 }
 
 /** Those files still count as run, because the other schemas would skip an edit. */
-export function withLagging(entry: CommandEntry, paths: readonly string[] = []): CommandEntry {
+export function withLagging(entry: CommandRecord, paths: readonly string[] = []): CommandRecord {
   const { begun } = entry;
   if (!begun?.migrations || paths.length === 0) return entry;
   return { ...entry, begun: { ...begun, migrations: { ...begun.migrations, lagging: newestPaths(paths, maxShown) } } };
@@ -57,21 +57,21 @@ export function hasGainedMigrations(now: MigrationRecord, before: MigrationRecor
 }
 
 /** Repeats the warning of the last run, so that an unchanged line does not look complete. */
-export function standingWarning(run: Run, line: string, last: CommandEntry['last']): Problem | undefined {
+export function standingWarning(run: Run, line: string, last: CommandRecord['last']): Problem | undefined {
   const skipped = skippedIn(last?.migrations);
   if (skipped.length > 0) return unrecordedWarning(run, line, skipped.map(pathOf));
   return laggingWarnings(run, line, last?.migrations)[0];
 }
 
 /** Marks those files in the running attempt, so that changing them deletes no database. */
-export const withUnrecorded = (entry: CommandEntry, paths: readonly string[] = []): CommandEntry =>
+export const withUnrecorded = (entry: CommandRecord, paths: readonly string[] = []): CommandRecord =>
   withMarked(entry, paths, { doubt: 'skipped' });
 
 export function withMarked(
-  entry: CommandEntry,
+  entry: CommandRecord,
   paths: readonly string[],
   mark: Pick<RecordedMigration, 'doubt' | 'isInherited' | 'isUncertain'>,
-): CommandEntry {
+): CommandRecord {
   const { begun } = entry;
   if (!begun?.migrations || paths.length === 0) return entry;
   const keys = new Set(paths.flatMap(slotsOf));

@@ -1,9 +1,9 @@
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { reachable } from '../../model/config/reachable.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { failedLineBehind } from '../values/failed-dependency.ts';

@@ -2,9 +2,9 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { isStaying } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -114,5 +114,5 @@ function redeployOf(
   const keepsCode = codeStays && ({ keepsCode: true } as const);
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines, ...keepsCode };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };
-  return { spec: { ...spec, ...definedFields({ account, commit, rollsBack }) }, after: batch.after };
+  return { spec: { kind: 'inline', ...spec, ...definedFields({ account, commit, rollsBack }) }, after: batch.after };
 }

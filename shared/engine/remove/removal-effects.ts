@@ -1,17 +1,12 @@
 /** The effects of removing ledger entries, used both to request approval and to check the removal against it. */
 
-import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import { undoRequestsOf } from '../../model/ledger/action-entry.ts';
-import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { hashOfValue } from '../../model/op/value.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
-import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { userPaths } from '../../store/lease/uses.ts';
 import { compareKnown } from '../values/compare-known.ts';
@@ -44,22 +39,6 @@ export const restoreOriginalEffect = (entry: Entry, found: Fingerprint): Effect 
   ...entryEffect(entry, 'update'),
   before: found,
   ...(entry.original ? { after: entry.original.of } : {}),
-});
-
-/** An approval covers only these exact undo requests. A single one has the fingerprint that 0.2.0 gave it. */
-export function undoRequestEffect({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): Effect {
-  const requests = entry.action?.earlier ? undoRequestsOf(entry.action) : (entry.action?.undo ?? null);
-  return { ...entryEffect(entry, 'run'), after: fingerprint(keys.fingerprint, hashOfValue(JSON.stringify(requests))) };
-}
-
-/** Covers the `destroy` command, the commit that it runs from, and the attempt whose values it gets. */
-export const destroyCommandEffect = (
-  { keys }: Pick<WorkerPorts, 'keys'>,
-  entry: Entry,
-  { destroy, commit, run, at }: CommandAttempt,
-): Effect => ({
-  ...entryEffect(entry, 'run'),
-  after: fingerprint(keys.fingerprint, hashOfValue(canonicalJson([destroy, commit, run, at]))),
 });
 
 export const entryAddress = ({ adapter, account, key }: Entry): string =>

@@ -1,6 +1,7 @@
 import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { Entry, Original } from '../../model/ledger/entry.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Original } from '../../model/ledger/resource-entry.ts';
 import type { FieldStates, OriginalComparison } from '../../model/op/resource.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { listed } from '../../text/quoted.ts';

@@ -9,10 +9,11 @@ import {
   withAdvice,
 } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { type Claim, dropClaim, saveClaim } from '../../store/lease/claim.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
@@ -29,12 +30,31 @@ import { assertHoldsNoState } from '../values/state-database.ts';
 import { asAdopted, type Hold, leaveClaim, readHold, whyKept } from './release.ts';
 import { deleteEffect, differsFromEntry, naming, newestFirst, whyLeft } from './removal-effects.ts';
 import { restoreOriginal } from './restore-original.ts';
-import { undoOneTime } from './undo-one-time.ts';
 
-interface UndoContext extends LedgerContext {
+export interface UndoContext extends LedgerContext {
   readonly mayWrite: (effect: Effect) => boolean;
   readonly mayLeave: (entry: Entry) => boolean;
 }
+
+/** Empty if there was nothing to undo. */
+export interface OneTimeUndoResult {
+  /** Display text for what was undone. */
+  readonly undone?: string;
+  readonly waitsFor?: NonNullable<LineResult['manual']>;
+  /** The undo request was not approved and was not sent. */
+  readonly planStale?: true;
+  /** Display text for what may remain. */
+  readonly kept?: string;
+  /** An undo request found nothing to undo. */
+  readonly isNotFound?: boolean;
+  /** The provider refused an undo request. */
+  readonly error?: LockkeeperError;
+  /** The line after its progress was saved. */
+  readonly ledger?: LedgerLine;
+}
+
+/** Undoes one entry, and removes it from the ledger unless the result says why not. */
+export type UndoEntry = (context: UndoContext, entry: Entry, undone: UndoResult) => Promise<UndoResult>;
 
 /** The combined outcome of this run's attempts to undo or destroy a line. */
 export interface UndoResult extends UndoOutcome {
@@ -61,12 +81,16 @@ export async function undoLine(
   only: (entry: Entry) => boolean,
   mayWrite: (effect: Effect) => boolean = () => true,
   mayLeave: (entry: Entry) => boolean,
+  undo: UndoEntry = undoResource,
 ): Promise<UndoResult> {
   const context = { ...base, mayWrite, mayLeave };
   const undone: UndoResult = { ...previousUndoOutcome(context), ledger: context.ledger };
   try {
     const ledger = await resolveIntents(context, only);
-    return await undoEntries({ ...context, ledger }, only, { ...previousUndoOutcome({ ...context, ledger }), ledger });
+    return await undoEntries({ ...context, ledger }, only, undo, {
+      ...previousUndoOutcome({ ...context, ledger }),
+      ledger,
+    });
   } catch (error) {
     if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
     const code = context.ledger.entries.some(isIntent) ? 'INTENT_UNRESOLVED' : error.code;
@@ -85,13 +109,14 @@ export async function undoLine(
 async function undoEntries(
   context: UndoContext,
   only: (entry: Entry) => boolean,
+  undo: UndoEntry,
   start: UndoResult,
 ): Promise<UndoResult> {
   let undone = start;
   for (const entry of newestFirst(context.ledger, only)) {
     try {
       undone = await withEntryParentLock(context, entry, () =>
-        undoEntry({ ...context, ledger: undone.ledger }, entry, undone),
+        undo({ ...context, ledger: undone.ledger }, entry, undone),
       );
       if (undone.waitsFor || undone.planStale || undone.problem !== start.problem) return undone;
     } catch (error) {
@@ -127,8 +152,7 @@ export function withEntryParentLock<T>(
   return underParentLock(ports, { adapter, account, key: parent }, attempt, work);
 }
 
-async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
-  if (isOneTimeEntry(entry)) return undoOneTimeEntry(context, entry, undone);
+async function undoResource(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
   for (;;) {
     const hold = await readHold(context, entry);
     const result = await (hold.owns && !hold.heir ? removeResource : leaveResource)(context, hold, undone);
@@ -232,12 +256,16 @@ const withNotFound = (undone: UndoResult, { label }: Entry): UndoResult => ({
 /** Records the drift before the delete, because a retry could no longer detect it. */
 function markChanged(context: LedgerContext, entry: Entry): Promise<LedgerLine> {
   context.guard.beforeWrite(context.ports.timing.storeTimeout);
-  return replaceEntry(context, entry, { ...entry, deletedThough: context.run.id });
+  return replaceEntry(context, entry, { ...(entry as ResourceEntry), deletedThough: context.run.id });
 }
 
-/** Manual steps and one-time actions have no claim and no resource to look up. */
-async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
-  const result = await undoOneTime(context, entry, context.mayWrite);
+/** Ends an entry that has no claim and no resource to look up, after its kind has tried to undo it. */
+export async function finishOneTimeUndo(
+  context: UndoContext,
+  entry: Entry,
+  undone: UndoResult,
+  result: OneTimeUndoResult,
+): Promise<UndoResult> {
   if (result.planStale) return { ...undone, planStale: true };
   const { ledger = context.ledger } = result;
   if (result.waitsFor) return { ...undone, ledger, waitsFor: result.waitsFor };

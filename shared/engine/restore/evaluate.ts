@@ -1,7 +1,11 @@
 /** Decides from the live state whether an update can be restored. Writes nothing. */
 
 import type { Effect } from '../../model/approval/effect.ts';
-import type { Entry, PreviousValue } from '../../model/ledger/entry.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { previousContext } from '../../model/kinds/resource.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { PreviousValue } from '../../model/ledger/resource-entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { canDecrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
@@ -12,7 +16,6 @@ import { toLookupTarget } from '../apply/intents.ts';
 import { isWrittenAround, matchesPendingWrite } from '../inspect/evaluate-resource.ts';
 import type { LedgerReadContext, Removal } from '../remove/removal.ts';
 import { entryEffect, newestFirst } from '../remove/removal-effects.ts';
-import { previousContext } from '../values/encrypted-value.ts';
 import { staysPromoted } from './promoted.ts';
 import type { EntryFilter } from './selection.ts';
 
@@ -88,7 +91,10 @@ async function outdatedSource(
 ): Promise<string | undefined> {
   const stays: EntryFilter = (entry) =>
     entry.replaces?.run === run ||
-    (entry.stack !== undefined && entry.stack.previous?.run !== run && entry.updatedBy === run && entry.run !== run);
+    (traitsOfKind(entry).isWhole &&
+      describeEntry(entry).restorableBy?.run !== run &&
+      entry.updatedBy === run &&
+      entry.run !== run);
   const line = await lineHolding(context, sources, stays);
   return line === undefined ? undefined : `it uses an output of line ${line}, whose change is not undone`;
 }

@@ -1,15 +1,16 @@
 import type { Step } from '../../errors/advice.ts';
-import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
-import { possibleTeardowns } from '../../model/ledger/teardown.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { stepScope } from '../../model/run/run-steps.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { receiptCodec } from '../../store/receipts/codec.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
 
@@ -27,7 +28,7 @@ export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: re
 /** A report that is not a receipt, or is damaged, must not keep the undo from ending. */
 function ledgerIn(body: string): readonly LedgerLine[] {
   try {
-    return receiptCodec.decode(JSON.parse(body)).ledger.filter(isValidLedgerLine);
+    return JSON.parse(body).ledger.filter(isValidLedgerLine).map(ledgerLineCodec.decode);
   } catch {
     return [];
   }
@@ -65,7 +66,7 @@ export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): str
   return ledger.flatMap(({ entries }) =>
     entries.flatMap((entry) => {
       // `--restore` lists every update that stays.
-      if (entry.stack && !restore && entry.updatedBy === undo && !pruneFilter({ request })(entry))
+      if (traitsOfKind(entry).isWhole && !restore && entry.updatedBy === undo && !pruneFilter({ request })(entry))
         return `${entry.label} (it was updated; revert the commit and apply)`;
       if (!restore && entry.replaces?.run === undo)
         return `${entry.label} (it was recreated, and the earlier one cannot be brought back)`;
@@ -86,8 +87,7 @@ function pruneSteps(run: Run, ledger: readonly LedgerLine[]): Step[] {
   const undo = purposeIf(run, 'undo')?.run;
   if (undo === undefined) return [];
   const canBeUndone = (entry: Entry): boolean =>
-    doneBy(undo, entry) !== undefined &&
-    (hasDestroyCommand(entry) || (entry.action ?? entry.manual)?.undo !== undefined);
+    doneBy(undo, entry) !== undefined && !['nothing', 'notice'].includes(describeEntry(entry).removal);
   return ledger.flatMap(({ line, entries }) =>
     entries.filter(canBeUndone).map(
       ({ label, orphan }): Step => ({
@@ -115,11 +115,9 @@ export const restoreSteps = (run: Run, dangling: readonly string[]): Step[] =>
         },
       ];
 
-function doneBy(run: string, { command, action, manual, run: recordedBy }: Entry): string | undefined {
-  if (action) return action.run === run ? 'it was sent' : undefined;
-  if (manual) return recordedBy === run ? 'it was done by hand' : undefined;
-  const attempts = command ? [{ run: recordedBy }, command.last, command.begun, ...possibleTeardowns(command)] : [];
-  return attempts.some((one) => one?.run === run) ? 'it was run' : undefined;
+function doneBy(run: string, entry: Entry): string | undefined {
+  const { happened } = describeEntry(entry);
+  return happened?.runs.includes(run) ? happened.text : undefined;
 }
 
 /** For an undo without `--restore`: updated values that stay and contain an output of one of the `removed` lines. */

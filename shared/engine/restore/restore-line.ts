@@ -1,8 +1,9 @@
 import { advised, type Step } from '../../errors/advice.ts';
 import { badResponse, isRetryableError, LockkeeperError, type Problem, withAdvice } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { Entry, LedgerLine, PreviousValue } from '../../model/ledger/entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { withRecordedValue } from '../../model/ledger/previous-value.ts';
+import type { PreviousValue, ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
@@ -35,7 +36,7 @@ export interface RestoreResult {
 /** Restores the updated values of one line. One that fails does not stop the others. */
 export async function restoreLine(job: RestoreContext): Promise<RestoreResult> {
   let result: RestoreResult = { ledger: job.ledger, notRestored: [] };
-  for (const entry of newestFirst(job.ledger, job.restores)) {
+  for (const entry of newestFirst(job.ledger, job.restores).filter((held) => held.kind === 'resource')) {
     const current = { ...job, ledger: result.ledger };
     const next = await withEntryParentLock(job, entry, () => restoreEntry(current, entry)).catch((error: unknown) =>
       failed(current, entry, error),
@@ -46,7 +47,7 @@ export async function restoreLine(job: RestoreContext): Promise<RestoreResult> {
   return result;
 }
 
-async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreResult> {
+async function restoreEntry(job: RestoreContext, entry: ResourceEntry): Promise<RestoreResult> {
   const { ledger, mayWrite } = job;
   const verdict = await evaluateRestore(job, entry);
   if (verdict.do === 'record')
@@ -75,7 +76,7 @@ async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreR
  */
 async function write(
   job: RestoreContext,
-  entry: Entry,
+  entry: ResourceEntry,
   { previous: kept, sealed, live, found, effect }: Restorable,
 ): Promise<LedgerLine> {
   const { ports, run, guard } = job;
@@ -92,7 +93,14 @@ async function write(
     ...(kept.recall && { recall: kept.recall }),
     ...(kept.redeploy !== undefined && { redeployDue: kept.redeploy }),
   };
-  const intent: Entry = { ...rest, ...marks, fingerprint: found, expectedFingerprint: kept.before, begunAt, previous };
+  const intent: ResourceEntry = {
+    ...rest,
+    ...marks,
+    fingerprint: found,
+    expectedFingerprint: kept.before,
+    begunAt,
+    previous,
+  };
   guard.beforeWrite(2 * ports.timing.storeTimeout);
   const claim = await takeClaim(ports, entry, job.scope, job.ledger.line, undefined, {
     run: run.id,
@@ -114,7 +122,7 @@ async function write(
 /** The label is saved by the same write, so that a crash cannot drop it from the report. */
 function record(
   job: RestoreContext,
-  entry: Entry,
+  entry: ResourceEntry,
   { before, recorded, sealed, restoring, earlier }: PreviousValue,
   live: LiveResource,
 ): Promise<LedgerLine> {
@@ -142,7 +150,11 @@ function record(
   );
 }
 
-async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
+async function failed(
+  { ports, scope, ledger }: RestoreContext,
+  entry: ResourceEntry,
+  error: unknown,
+): Promise<RestoreResult> {
   if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
   const message = `${entry.label} could not be restored: ${error.message}`;
   const undo: Step = {

@@ -1,4 +1,6 @@
-import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { type Entry, isIntent } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { WithPurpose } from '../../model/run/purpose.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -8,7 +10,7 @@ import type { Head } from '../../store/ledger/head.ts';
 export type EntryFilter = (entry: Entry) => boolean;
 
 const isUpdateOf = (run: string, entry: Entry): boolean =>
-  entry.updatedBy === run && !isOneTimeEntry(entry) && !isIntent(entry) && entry.stack === undefined;
+  entry.updatedBy === run && traitsOfKind(entry).hasObjects && !isIntent(entry);
 
 /** The updates that `undo --restore` reverts. */
 export function restoredByUndo(run: WithPurpose): EntryFilter {
@@ -19,7 +21,10 @@ export function restoredByUndo(run: WithPurpose): EntryFilter {
 /** The releases in a cluster that a failed run returns to their previous revision. */
 export function releasesToRestore({ id }: Pick<Run, 'id'>, head: Head | undefined): EntryFilter {
   const settled = finalizedFence(id, head);
-  return ({ stack }) => stack?.previous?.run === id && stack.previous.fence > settled;
+  return (entry) => {
+    const { restorableBy } = describeEntry(entry);
+    return restorableBy?.run === id && restorableBy.fence > settled;
+  };
 }
 
 /** The updates that a failed run reverts. One that another run has since reported as applied stays, as a creation does. */

@@ -1,17 +1,21 @@
 /** What a line would lose by going back. Old code does not know newer databases, so its plan deletes them. */
 
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { stackJobOf } from '../../model/kinds/stack.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { knownState } from '../../model/ledger/stack-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import { declaredKeysOf, wholeKeyOf } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { inStack } from '../stacks/effects.ts';
 
-const outputOf = ({ stack }: LineResult, { key }: ShownChange): string | undefined => {
-  const prefix = stack && inStack(stack.key, 'output.');
+const outputOf = (result: LineResult, { key }: ShownChange): string | undefined => {
+  const whole = wholeKeyOf(result);
+  const prefix = whole && inStack(whole, 'output.');
   return prefix && key.startsWith(prefix) ? key.slice(prefix.length) : undefined;
 };
 
@@ -35,7 +39,7 @@ export const lossesOf = ({ spec }: RunLine, result: LineResult): string[] =>
     const [loss, heirs] = [lossOf(change), spec.rollback?.heirs];
     if (loss) return [`${loss} ${change.label}`];
     // Two states would then have it, and the next release would delete it through this one.
-    return heirs && result.stack && change.kind === 'create'
+    return heirs && wholeKeyOf(result) !== undefined && change.kind === 'create'
       ? [`create ${change.label} (it may have moved to ${heirs.join(' or ')})`]
       : [];
   });
@@ -46,17 +50,17 @@ export const lossesOf = ({ spec }: RunLine, result: LineResult): string[] =>
  */
 export function abandonedBy(op: Op, { spec }: RunLine, result: LineResult, ledger: LedgerLine | undefined): string[] {
   const holdsData =
-    result.stack !== undefined ||
+    wholeKeyOf(result) !== undefined ||
     op.databases !== undefined ||
     Object.values(declaredOutputs(op, spec.params)).some(({ sensitive }) => sensitive);
   if (!holdsData || !lineTraitsOf(op).hasTarget) return [];
   const account = result.account ?? spec.account ?? {};
-  const keys = result.stack ? [result.stack.key] : result.changes.map(({ key }) => key);
+  const keys = declaredKeysOf(result);
   const wanted = keys.map((key) => identityHash({ adapter: spec.adapter, account, key }));
   const live = (ledger?.entries ?? []).filter((entry) => !isOrphan(entry));
   // A root that has only moved to another folder keeps its state.
-  const { lineage } = result.stack?.observed ?? {};
-  if (lineage !== undefined && live.some(({ stack }) => stack && knownState(stack).lineage === lineage)) return [];
+  const { lineage } = stackJobOf(result)?.observed ?? {};
+  if (lineage !== undefined && live.some((entry) => describeEntry(entry).lineage === lineage)) return [];
   if (wanted.every((identity) => live.some((entry) => identityHash(entry) === identity))) return [];
   const left = live.filter((entry) => !wanted.includes(identityHash(entry))).map(({ label }) => `replace ${label}`);
   if (left.length > 0 || !op.databases) return left;

@@ -1,11 +1,12 @@
 /** A rollback takes a release's steps in reverse, so that old code is live before a setting of the new code is taken away. Pure. */
 
 import { reachable } from '../../model/config/reachable.ts';
-import { classify, lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
+import { lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
+import { isAppliedWhole, isDownstreamOf, isOpaqueLine, mayBuildFor } from '../../model/run/line-spec.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import { type LineSpec, mayBuildFor } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
@@ -50,8 +51,7 @@ function mustComeFirst(graph: Graph, needed: LineSpec, line: LineSpec): boolean 
   if (purposeIf(graph.run, 'rollback')?.isForward) return true;
   if (line.rollback?.planned?.reusesBuild && promotedBy(graph.ports, graph.run, line, [{ spec: needed }]).length > 0)
     return false;
-  if (usesNewOutput(needed, line) || (line.links?.upstream.includes(needed.id) && hasApprovedWrites(needed)))
-    return true;
+  if (usesNewOutput(needed, line) || (isDownstreamOf(needed, line) && hasApprovedWrites(needed))) return true;
   const dependantsOf = ({ id }: LineSpec): string[] =>
     [...graph.specs.values()].flatMap((one) => (one.needs.includes(id) ? one.id : []));
   const earlier = nearestWriters(graph, needed, ({ needs }) => needs);
@@ -70,7 +70,7 @@ function usesNewOutput(needed: LineSpec, line: LineSpec): boolean {
   const { outputs = {}, carried } = needed.rollback?.planned ?? {};
   const isKnown = (name: string): boolean =>
     Object.hasOwn(outputs, name) &&
-    (!hasApprovedWrites(needed) || (needed.stack !== undefined && !carried?.changed.includes(name)));
+    (!hasApprovedWrites(needed) || (isAppliedWhole(needed) && !carried?.changed.includes(name)));
   return (
     !line.rollback?.planned?.stays &&
     outputsIn(line.params).some((one) => one.line === needed.id && !isKnown(one.output))
@@ -82,11 +82,11 @@ function prepares({ ports, run }: Graph, earlier: LineSpec, later: LineSpec): bo
   const [first, second] = [opOf(ports, earlier), opOf(ports, later)];
   // It brings back something that only the old code needs, or is a step such as a build.
   if (earlier.approved?.some(({ action }) => action === 'create') || !lineTraitsOf(first).hasTarget) return true;
-  if (later.command && mayBuildFor(earlier, later)) return true;
-  if (later.links?.upstream.includes(earlier.id)) return true;
+  if (isOpaqueLine(later) && mayBuildFor(earlier, later)) return true;
+  if (isDownstreamOf(earlier, later)) return true;
   if (groupOf(ports, run, earlier) !== undefined && sameProvider(earlier, later))
     return !later.rollback?.planned?.reusesBuild;
   if (lineTraitsOf(second).hasTarget) return false;
   // A command after a setting is taken for a deploy script. After a deployment it checks or announces that.
-  return classify(second).kind !== 'command' || first.promotes !== undefined || stackOpOf(first)?.inCluster === true;
+  return !lineTraitsOf(second).isOpaque || first.promotes !== undefined || stackOpOf(first)?.inCluster === true;
 }

@@ -1,14 +1,16 @@
 /** The outputs of a line that a rollback leaves as it is. */
 
 import type { Scalar } from '../../model/config/plan.ts';
+import { commandEntryIn, commandSettingsOf } from '../../model/kinds/command.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { CommandOutcome } from '../../model/ledger/command-entry.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-import { commandOf } from '../commands/entry.ts';
 import { openValues, resultWithOutputs } from '../commands/values.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 
@@ -26,15 +28,15 @@ export interface Recorded {
 export function recordedBy(ports: WorkerPorts, run: Run, line: RunLine, ledger: LedgerLine | undefined): Recorded {
   const { released } = line.spec.rollback ?? {};
   const entries = (ledger?.entries ?? []).filter((entry) => !isOrphan(entry));
-  const last = ledger && commandOf(ledger)?.command.last;
+  const last = commandEntryIn(ledger)?.record.last;
   if (!last) {
-    const outputs = entries.find(({ action }) => action)?.action?.outputs ?? {};
+    const outputs = entries.map((entry) => describeEntry(entry).released).find(Boolean)?.outputs ?? {};
     const changed = Object.keys(outputs).filter((name) => outputs[name] !== released?.outputs?.[name]);
     return { result: { ...unselectedResult, outputs }, changed, files: [] };
   }
   const [now, then] = [openValues(ports, last)?.outputs ?? {}, released && openValues(ports, released)?.outputs];
   const outcome = resultWithOutputs({ ports, run, line, op: opOf(ports, line.spec) }, last, unselectedResult);
-  const earlier = line.spec.command?.files;
+  const earlier = commandSettingsOf(line.spec)?.files;
   return {
     ...('result' in outcome ? outcome : { result: unselectedResult }),
     changed: Object.keys(now).filter((name) => now[name]?.value !== then?.[name]?.value),

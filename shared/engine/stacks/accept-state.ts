@@ -1,8 +1,10 @@
 /** Records the state that a line may apply, in its entry and in the index. */
+
 import type { Problem } from '../../errors/error.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
-import { type Entry, entryOf } from '../../model/ledger/entry.ts';
-import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
+import { knownState, type StackRecord } from '../../model/ledger/stack-entry.ts';
 import { listStack, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { destroyableAddresses, observedState } from './entry.ts';
 import { findSharing, isOwnLine, isRecordedState, judgeState, latestStack, type StateOrigin } from './judge-state.ts';
@@ -17,11 +19,11 @@ export async function acceptState(
   found: StateFacts,
 ): Promise<{ readonly job: StackApplyContext; readonly problem?: Problem }> {
   const { ports, scope, resolved, guard } = job;
-  const entry = entryOf(job.ledger, resolved.identity) as Entry;
+  const entry = stackEntryOf(job.ledger, resolved.identity) as StackEntry;
   const origin = await judgeState(job, resolved, entry, found);
   if ('code' in origin) return { job, problem: origin };
   guard.beforeWrite(ports.timing.storeTimeout);
-  const isSaved = origin.is === 'own' && !entry.stack?.unverified && isRecordedState(entry, found);
+  const isSaved = origin.is === 'own' && !entry.record.unverified && isRecordedState(entry, found);
   const next = isSaved ? job : { ...job, ledger: await saveEntry(job, acceptedEntry(job, entry, found, origin)) };
   const problem = await listStack(ports, stateKeys(found, scope), resolved.identity, (others) =>
     findSharing(job, resolved, entry, found, others),
@@ -29,7 +31,7 @@ export async function acceptState(
   if (problem) return { job: next, problem };
   // The removal of the earlier entry looks for successors under its own state.
   if (origin.is === 'moved')
-    await listStack(ports, stateKeys(knownState(origin.from.entry.stack as StackEntry), scope), resolved.identity);
+    await listStack(ports, stateKeys(knownState(origin.from.entry.record), scope), resolved.identity);
   return { job: next };
 }
 
@@ -38,21 +40,21 @@ export async function acceptState(
  * one. If it would be refused, the job reports the real one first, because the commit may have corrected the backend.
  */
 export async function assumeRecordedState(base: StackApplyContext): Promise<StackApplyContext> {
-  const own = entryOf(base.ledger, base.resolved.identity);
-  if (!own?.stack?.observed || latestStack(base.ledger, own) !== own) return base;
-  const { job, problem } = await acceptState(base, own.stack.observed);
+  const own = stackEntryOf(base.ledger, base.resolved.identity);
+  if (!own?.record.observed || latestStack(base.ledger, own) !== own) return base;
+  const { job, problem } = await acceptState(base, own.record.observed);
   return problem
-    ? { ...job, ledger: await saveEntry(job, { ...own, stack: { ...own.stack, unverified: true } }) }
+    ? { ...job, ledger: await saveEntry(job, { ...own, record: { ...own.record, unverified: true } }) }
     : job;
 }
 
-function acceptedEntry(job: StackApplyContext, entry: Entry, found: StateFacts, origin: StateOrigin): Entry {
-  const { unverified: _unverified, ...stack } = entry.stack as StackEntry;
+function acceptedEntry(job: StackApplyContext, entry: StackEntry, found: StateFacts, origin: StateOrigin): StackEntry {
+  const { unverified: _unverified, ...stack } = entry.record;
   const observed = observedState(job, found);
   if (origin.is === 'own')
     return {
       ...entry,
-      stack: { ...stack, observed, ...(stack.before ? { before: { observed, ...stack.before } } : {}) },
+      record: { ...stack, observed, ...(stack.before ? { before: { observed, ...stack.before } } : {}) },
     };
   const { cleanAt: _cleanAt, ...unapplied } = entry;
   const { fresh: _fresh, made: _made, takesOver: _takesOver, ...rest } = stack;
@@ -60,13 +62,13 @@ function acceptedEntry(job: StackApplyContext, entry: Entry, found: StateFacts, 
     return {
       ...unapplied,
       createdBy: origin.from.entry.createdBy,
-      stack: { ...rest, observed, ...inherited(job, origin.from) },
+      record: { ...rest, observed, ...inherited(job, origin.from) },
     };
   if (origin.is === 'foreign' && found.fixed)
-    return { ...unapplied, createdBy: 'adopted', run: job.run.id, stack: { ...rest, observed, takesOver: true } };
+    return { ...unapplied, createdBy: 'adopted', run: job.run.id, record: { ...rest, observed, takesOver: true } };
   return origin.is === 'empty'
-    ? { ...entry, stack: { ...rest, observed, fresh: true } }
-    : { ...unapplied, stack: { ...rest, observed } };
+    ? { ...entry, record: { ...rest, observed, fresh: true } }
+    : { ...unapplied, record: { ...rest, observed } };
 }
 
 const maxPredecessors = 20;
@@ -74,13 +76,13 @@ const maxPredecessors = 20;
 function inherited(
   job: StackApplyContext,
   holder: StateHolder,
-): Pick<StackEntry, 'fresh' | 'made' | 'succeeds' | 'unsaved'> {
+): Pick<StackRecord, 'fresh' | 'made' | 'succeeds' | 'unsaved'> {
   const from = holder.entry;
   const made = destroyableAddresses(from);
-  const entries = [from.sequence, ...(from.stack?.succeeds?.entries ?? [])].slice(0, maxPredecessors);
+  const entries = [from.sequence, ...(from.record.succeeds?.entries ?? [])].slice(0, maxPredecessors);
   return {
     ...(made === undefined ? { fresh: true } : { made }),
-    ...(from.stack?.unsaved && { unsaved: from.stack.unsaved }),
+    ...(from.record.unsaved && { unsaved: from.record.unsaved }),
     succeeds: { entries, run: from.run, ...(isOwnLine(job, holder) ? {} : { isOtherLine: true }) },
   };
 }
@@ -92,7 +94,7 @@ export async function relistState(
 ): Promise<void> {
   if (!found) return;
   const keys = stateKeys(found, scope);
-  const { observed, succeeds } = entryOf(ledger, resolved.identity)?.stack ?? {};
+  const { observed, succeeds } = stackEntryOf(ledger, resolved.identity)?.record ?? {};
   await listStack(ports, keys, resolved.identity);
   const outdated =
     observed && !succeeds ? stateKeys(observed, scope).filter(({ pk }) => !keys.some((key) => key.pk === pk)) : [];

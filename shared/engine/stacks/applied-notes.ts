@@ -1,7 +1,8 @@
 import type { StackResult } from '../../model/iac/tool-work.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { unsavedStateStep } from '../../store/tool-jobs/unsaved-state.ts';
 import { planNotes } from './cluster-notes.ts';
 import { listAddresses, partialApplyNotes } from './problem.ts';
@@ -14,7 +15,7 @@ export function appliedNotes(
   outcome: Extract<StackResult, { did: 'applied' }>,
   drift: readonly DriftItem[],
 ): Record<string, string> {
-  const entry = entryOf(ledger, resolved.identity);
+  const entry = stackEntryOf(ledger, resolved.identity);
   // The server has checked every change by now.
   const changes = outcome.changes.map(({ unvalidated: _unvalidated, ...change }) => change);
   const edited = new Set(drift.map(({ resource }) => resource.label ?? resource.key));
@@ -24,7 +25,7 @@ export function appliedNotes(
       ? revertedDriftNotes(records, changes)
       : edited.size > 0 && { reconciled: listAddresses([...edited]) }),
     ...planNotes({ ...outcome.plan, ...outcome, changes }),
-    ...(entry?.stack?.takesOver && { adopted: entry.label }),
+    ...(entry?.record.takesOver && { adopted: entry.label }),
     ...(outcome.differs.length > 0 && { differs: listAddresses(outcome.differs) }),
     ...(ledger.left && earlierJobNotes(ledger.left)),
   };

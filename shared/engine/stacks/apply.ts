@@ -1,11 +1,11 @@
 import { stackTools } from '../../iac/stack-tools.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { isStackEntry, stackEntryOf } from '../../model/kinds/stack.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { notSavedNote } from '../../model/run/report.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
 import { recordWaitEnded } from '../../store/approvals/stale-plans.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -58,7 +58,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   if (approved && approved.length > 0 && !isApproved(resolved, approved)) return waitEnded(job);
   if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job)))
     return markStale(job, 'drift', staleMessage(line.spec.id));
-  if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
+  if (approved?.length === 0 && isAppliedUpstream(job, stackEntryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
   const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, resolved);
   if (skipped) return recordRelease(job).then(() => skipped);
@@ -97,7 +97,8 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const users = run.settings.gated ? undefined : await relyingScopes(ports.table, run, claim);
   if (users)
     return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(resolved.stack), users) } };
-  const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger);
+  const before =
+    known.entry && isStackEntry(known.entry) ? withEarlierJob(ports, known.entry, owned.ledger) : undefined;
   const entry = begunEntry(owned, resolved, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);
   const begun = { ...owned, ledger: await saveEntry(owned, entry) };
@@ -138,7 +139,7 @@ async function applyIfAccepted(
  * That job plans again and only reads: a plan without changes is not applied, and one with changes was not approved.
  */
 function isRecorded({ ledger, resolved, run }: StackApplyContext): boolean {
-  const entry = entryOf(ledger, resolved.identity);
+  const entry = stackEntryOf(ledger, resolved.identity);
   const found = resolved.given.observed;
   // The plan of an excluded stack reads no state. Its job runs again, so that the release reports the exclusion too.
   if (!found && stackTools[resolved.stack.tool].canExclude) return false;
@@ -189,7 +190,7 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
     const found = stateToJudge(ran);
     if (!found) return await finishApply(job, ran, line);
     // An attempt that refused the state and then crashed has already reverted the entry.
-    return await (entryOf(job.ledger, resolved.identity)?.stack?.begun
+    return await (stackEntryOf(job.ledger, resolved.identity)?.record.begun
       ? applyIfAccepted(job, found, ran.record)
       : startApply(job));
   } catch (error) {

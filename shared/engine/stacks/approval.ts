@@ -1,4 +1,4 @@
-import { entryOf } from '../../model/ledger/entry.ts';
+import { asStackSpec, stackEntryOf } from '../../model/kinds/stack.ts';
 import { planAppliedBy } from './entry.ts';
 /** Derives a stack's tool command from what was approved for its line. */
 
@@ -17,12 +17,12 @@ export const isApproved = (resolved: ResolvedStack, approved: readonly Effect[])
 /** Whether an earlier round or attempt of this run applied this exact saved plan. If so, the stack is replanned to check that no changes remain (P7). */
 export function isApplied({ run, ledger, resolved }: StackApplyContext, approved: readonly Effect[]): boolean {
   const saved = savedPlanOf(approved)?.sha256;
-  return saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, resolved.identity)) === saved;
+  return saved !== undefined && planAppliedBy(run.id, ledger, stackEntryOf(ledger, resolved.identity)) === saved;
 }
 
 /** Checks that the saved plan exists and was encrypted with the installation's current key. The tool job verifies its hash. */
 export async function isSavedPlanAvailable({ ports, line }: StackApplyContext): Promise<boolean> {
-  const saved = line.spec.stack?.saved;
+  const saved = asStackSpec(line.spec)?.settings.saved;
   if (saved === undefined || encryptionKeyIdOf(saved.sealed) !== ports.keys.sealing.id) return false;
   return (await ports.objects?.get(saved.object)) !== undefined;
 }
@@ -30,12 +30,13 @@ export async function isSavedPlanAvailable({ ports, line }: StackApplyContext): 
 /** Applies the approved saved plan if there is one. Otherwise plans and applies in one job, limited to the approved changes if the line has an approval. */
 export function buildApplyCommand(job: StackApplyContext): StackCommand {
   const { ports, line, resolved } = job;
-  const { approved, stack } = line.spec;
+  const { approved } = line.spec;
+  const stack = resolved.given;
   const saved = approved && savedPlanOf(approved);
   const driftCheck = driftOptions(job);
   if (!approved) return { do: 'plan-and-apply', lock: true, ...driftCheck };
   const changes = approvedChanges(resolved.identity.key, approved);
-  if (!saved || !stack?.saved || isApplied(job, approved))
+  if (!saved || !stack.saved || isApplied(job, approved))
     return { do: 'plan-and-apply', lock: true, ...driftCheck, approved: { changes } };
   const { sha256, lineage, serial } = saved;
   const state = lineage === undefined || serial === undefined ? {} : { state: { lineage, serial } };

@@ -3,8 +3,10 @@ import { unownedDeletions } from '../../iac/values/compare-changes.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
-import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -22,7 +24,7 @@ export async function findOwnStack(
   ports: InspectContext['ports'],
   run: Run,
   identity: Identity,
-): Promise<Entry | undefined> {
+): Promise<StackEntry | undefined> {
   const holder = await readHolder(ports, identity);
   const isOwn =
     holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.settings.predecessor);
@@ -30,9 +32,9 @@ export async function findOwnStack(
 }
 
 /** While the line's apply is running, new resources are not taken for somebody else's, nor a half-done replacement for a loss. */
-const withRunningJob = (entry: Entry, ledger: LedgerLine | undefined): Entry =>
-  entry.stack?.begun && !entry.stack.unverified && isJobOpen(ledger?.external)
-    ? { ...entry, stack: { ...entry.stack, ...unsure(entry.stack, 'deleting') } }
+const withRunningJob = (entry: StackEntry, ledger: LedgerLine | undefined): StackEntry =>
+  entry.record.begun && !entry.record.unverified && isJobOpen(ledger?.external)
+    ? { ...entry, record: { ...entry.record, ...unsure(entry.record, 'deleting') } }
     : entry;
 
 /**
@@ -48,7 +50,7 @@ export async function checkPlan(
 ): Promise<{ readonly problem?: Problem | undefined; readonly takesOver?: boolean }> {
   if (!found) return {};
   const { ports, run, ledger } = job;
-  const recorded = entryOf(ledger, resolved.identity) ?? (await findOwnStack(ports, run, resolved.identity));
+  const recorded = stackEntryOf(ledger, resolved.identity) ?? (await findOwnStack(ports, run, resolved.identity));
   if (!recorded && (await readHolder(ports, resolved.identity))) return {};
   const own = recorded && withRunningJob(withEarlierJob(ports, recorded, ledger), ledger);
   const origin = await judgeState(job, resolved, own, found);

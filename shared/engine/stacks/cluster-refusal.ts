@@ -6,7 +6,7 @@ import type { Problem } from '../../errors/error.ts';
 import { blockingCause, importedAddresses, outsideEdits, type Permissions } from '../../iac/kubernetes/blocking.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
 import { isDashboardRun, reconciles } from '../../model/run/run.ts';
 import { stepScope } from '../../model/run/run-steps.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
@@ -26,7 +26,7 @@ export const mayAdopt = ({ run, line }: Context, { stack }: ResolvedStack): bool
  */
 export function permissionsOf(job: Context, resolved: ResolvedStack): Permissions {
   const { run, line, ledger } = job;
-  const entry = entryOf(ledger, resolved.identity);
+  const entry = stackEntryOf(ledger, resolved.identity);
   const hasAdopted = entry?.updatedBy === run.id || (entry?.createdBy === 'adopted' && entry.run === run.id);
   return {
     adopts: mayAdopt(job, resolved),

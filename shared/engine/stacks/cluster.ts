@@ -1,18 +1,19 @@
 /** What the engine adds for stacks that live in a Kubernetes cluster. */
+
 import type { Permissions } from '../../iac/kubernetes/blocking.ts';
 import { endpointId } from '../../iac/kubernetes/endpoint-id.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ClusterLine, ClusterWork } from '../../model/iac/cluster-work.ts';
 import { shortDigest } from '../../model/iac/state-facts.ts';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
-import type { StackSpec } from '../../model/run/run-line.ts';
+import type { StackSettings } from '../../model/run/stack-job.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 
 export function clusterWork(
   line: ClusterLine | undefined,
-  given: StackSpec,
+  given: StackSettings,
   may?: Partial<Permissions> & Pick<ClusterWork, 'recorded' | 'undoes'>,
 ): Pick<ToolWork, 'cluster'> {
   if (!line?.access) return {};
@@ -31,11 +32,11 @@ export const keepingVolumes = (line: ClusterLine | undefined): ClusterLine | und
   line?.chart ? { deletesVolumes: false, ...line } : line;
 
 /** Lets a job notice that the line's inventory or history is gone. */
-export const recordedRevision = (entry: Entry | undefined): Pick<ClusterWork, 'recorded'> =>
-  entry?.stack?.state || entry?.updatedBy ? { recorded: entry.stack?.state ?? {} } : {};
+export const recordedRevision = (entry: StackEntry | undefined): Pick<ClusterWork, 'recorded'> =>
+  entry?.record.state || entry?.updatedBy ? { recorded: entry.record.state ?? {} } : {};
 
 /** EKS clusters in different accounts may have one name. The policy's role selects the account. */
-export function withRoleAccount(stack: StackLine, { applyRole }: StackSpec): StackLine {
+export function withRoleAccount(stack: StackLine, { applyRole }: StackSettings): StackLine {
   const access = stack.cluster?.access;
   if (!access || !('eks' in access) || applyRole === undefined) return stack;
   return { ...stack, root: { ...stack.root, backend: shortDigest([stack.root.backend, applyRole.split(':')[4]]) } };

@@ -5,14 +5,15 @@ import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import { TarError } from '../../iac/checkout/tar-file.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { planSpellings } from '../../plan/plan-path.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import type { StackSource } from './stack-files.ts';
 import { filesOfStack, watchStack } from './stack-files.ts';
 
-type CodeLine = Pick<LineSpec, 'adapter' | 'op' | 'params' | 'stack'>;
+type CodeLine = Pick<LineSpec, 'adapter' | 'op'> & StackSource;
 
 export interface CodeFiles {
   /**

@@ -1,6 +1,6 @@
 /** Decides from recorded facts whether two states are the same one. Pure. */
 import { isDistinctive, isEmptyState, type StateFacts, sharedPart } from '../../model/iac/state-facts.ts';
-import { type KnownState, knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import { type KnownState, knownState, type StackRecord } from '../../model/ledger/stack-entry.ts';
 
 /**
  * `same`: the recorded state, in its place or evidently moved. `unrelated`: another one, but the recorded state had no resources to lose.
@@ -43,7 +43,7 @@ function compareEmpty(was: KnownState, found: StateFacts): StateChange {
 }
 
 /** Compares with an entry's state. A destroy with an unknown outcome may have deleted a named workspace, but not the default one. */
-export function changeSince(stack: StackEntry, found: StateFacts): StateChange {
+export function changeSince(stack: StackRecord, found: StateFacts): StateChange {
   const was = knownState(stack);
   const change = compareStates(was, found);
   const mayBeDeleted = was.unsure === 'deleting' && stack.root.stack !== undefined && !hasMoved(was, found);

@@ -2,8 +2,14 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { AppliedValues, StateFacts } from '../../model/iac/state-facts.ts';
 import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { ObservedState, StackBaseline, StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type {
+  ObservedState,
+  StackBaseline,
+  StackEntry,
+  StackInputs,
+  StackRecord,
+} from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -29,20 +35,21 @@ export const observedState = (
 export const planAppliedBy = (
   run: string,
   ledger: LedgerLine | undefined,
-  entry: Entry | undefined,
-): string | undefined => (ledger?.external?.run === run ? entry?.stack?.applied : undefined);
+  entry: StackEntry | undefined,
+): string | undefined => (ledger?.external?.run === run ? entry?.record.applied : undefined);
 
 /** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
 export function begunEntry(
   job: ApplyContext & StackContext,
   resolved: ResolvedStack,
-  before: Entry | undefined,
+  before: StackEntry | undefined,
   isSettled: boolean,
-): Entry {
+): StackEntry {
   const { ports, op, line, run, lease } = job;
   const { identity, stack } = resolved;
-  const known = before?.stack?.state;
+  const known = before?.record.state;
   return {
+    kind: 'stack',
     adapter: op.adapter,
     op: op.name,
     opVersion: op.version,
@@ -57,25 +64,25 @@ export function begunEntry(
     sequence: before?.sequence ?? ports.ids.fresh(),
     ...(before?.updatedBy === undefined ? {} : { updatedBy: before.updatedBy }),
     ...(before?.cleanAt === undefined ? {} : { cleanAt: before.cleanAt }),
-    stack: {
+    record: {
       ...encryptInputs(ports, resolved),
       ...encryptFormerSecrets(job, resolved),
-      ...(before?.stack?.observed ? { observed: before.stack.observed } : {}),
-      ...(before?.stack?.succeeds ? { succeeds: before.stack.succeeds } : {}),
+      ...(before?.record.observed ? { observed: before.record.observed } : {}),
+      ...(before?.record.succeeds ? { succeeds: before.record.succeeds } : {}),
       ...(isSettled ? {} : { unverified: true as const }),
       ...(known ? { state: known } : {}),
       ...definedFields({ applied: planAppliedBy(run.id, job.ledger, before) }),
-      ...(before?.stack?.made ? { made: before.stack.made } : {}),
-      ...definedFields({ unsaved: before?.stack?.unsaved, values: before?.stack?.values }),
-      ...(before?.stack?.fresh ? { fresh: true as const } : {}),
-      ...(before?.stack?.previous?.run === run.id ? { previous: before.stack.previous } : {}),
+      ...(before?.record.made ? { made: before.record.made } : {}),
+      ...definedFields({ unsaved: before?.record.unsaved, values: before?.record.values }),
+      ...(before?.record.fresh ? { fresh: true as const } : {}),
+      ...(before?.record.previous?.run === run.id ? { previous: before.record.previous } : {}),
       begun: true,
-      ...(before?.stack ? { before: before.stack.before ?? destroyInputsOf(before.stack) } : {}),
+      ...(before ? { before: before.record.before ?? destroyInputsOf(before.record) } : {}),
     },
   };
 }
 
-const destroyInputsOf = ({ tool, version, root, commit, sealed, observed }: StackEntry): StackInputs => ({
+const destroyInputsOf = ({ tool, version, root, commit, sealed, observed }: StackRecord): StackInputs => ({
   tool,
   ...(version === undefined ? {} : { version }),
   root,
@@ -85,8 +92,8 @@ const destroyInputsOf = ({ tool, version, root, commit, sealed, observed }: Stac
 });
 
 /** The entry after a job that wrote nothing. Reverts to the previous commit and variables, so that a destroy uses a configuration that was actually applied. */
-export function untouchedEntry(entry: Entry, released?: StackInputs): Entry {
-  const stack = entry.stack as StackEntry;
+export function untouchedEntry(entry: StackEntry, released?: StackInputs): StackEntry {
+  const stack = entry.record;
   const {
     begun: _begun,
     takesOver: _takesOver,
@@ -100,15 +107,15 @@ export function untouchedEntry(entry: Entry, released?: StackInputs): Entry {
     ...known
   } = stack;
   const { observed, ...inputs } = before ?? destroyInputsOf(stack);
-  return { ...entry, stack: { ...(released ?? inputs), ...(observed && { observed }), ...known } };
+  return { ...entry, record: { ...(released ?? inputs), ...(observed && { observed }), ...known } };
 }
 
 /**
  * Reverts to the released commit and variables after a failed apply, unless they can no longer destroy the state: it has moved, or has
  * resources of a provider configuration that they lack.
  */
-export function withReleasedInputs(entry: Entry, found: StateFacts | undefined): Entry {
-  const released = entry.cleanAt === undefined ? undefined : entry.stack?.before?.observed;
+export function withReleasedInputs(entry: StackEntry, found: StateFacts | undefined): StackEntry {
+  const released = entry.cleanAt === undefined ? undefined : entry.record.before?.observed;
   const suffices =
     released &&
     found &&
@@ -149,9 +156,9 @@ const mergeCreatedAddresses = (
  */
 export function finalizedEntry(
   ports: Pick<WorkerPorts, 'clock' | 'redactor'>,
-  entry: Entry,
+  entry: StackEntry,
   { state, observed, values, imported, applied, made: more = [], fresh, by }: StackJobFacts,
-): Entry {
+): StackEntry {
   const {
     begun: _begun,
     before: _before,
@@ -160,7 +167,7 @@ export function finalizedEntry(
     values: _values,
     made: before = [],
     ...stack
-  } = entry.stack as StackEntry;
+  } = entry.record;
   const made = mergeCreatedAddresses(ports, before, more);
   return {
     ...entry,
@@ -168,7 +175,7 @@ export function finalizedEntry(
     ...(applied?.found || imported ? { createdBy: 'adopted' as const } : {}),
     ...(by === undefined ? {} : { updatedBy: by }),
     ...(applied ? { cleanAt: isoNow(ports.clock) } : {}),
-    stack: {
+    record: {
       ...stack,
       ...(state ? { state } : {}),
       ...(observed ? { observed } : unsure(stack)),
@@ -182,53 +189,55 @@ export function finalizedEntry(
 }
 
 /** The entry after an apply with an unknown outcome, which may have created unrecorded resources. */
-export function unknownEntry(entry: Entry, by: string): Entry {
-  const { before: _before, values: _values, ...stack } = entry.stack as StackEntry;
-  const next = { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsureAfterJob(stack) } };
+export function unknownEntry(entry: StackEntry, by: string): StackEntry {
+  const { before: _before, values: _values, ...stack } = entry.record;
+  const next = { ...entry, ...createdIn(entry), updatedBy: by, record: { ...stack, ...unsureAfterJob(stack) } };
   if (stack.unsaved?.some(({ run }) => run === by)) return next;
   return stack.begun ? withUnsaved(afterLaterJob(next, {}), by, stack.commit) : afterLaterJob(next, {});
 }
 
 /** Marks the recorded state as possibly outdated. `deleting` stays until a job reports the state. */
 export const unsure = (
-  { observed }: Pick<StackEntry, 'observed'>,
+  { observed }: Pick<StackRecord, 'observed'>,
   how: NonNullable<ObservedState['unsure']> = observed?.unsure ?? true,
-): Pick<StackEntry, 'observed'> => (observed ? { observed: { ...observed, unsure: how } } : {});
+): Pick<StackRecord, 'observed'> => (observed ? { observed: { ...observed, unsure: how } } : {});
 
 /** Only an apply sets `begun`. A job without it was a destroy, which may have emptied the state. */
-const unsureAfterJob = (stack: StackEntry): Pick<StackEntry, 'observed'> =>
+const unsureAfterJob = (stack: StackRecord): Pick<StackRecord, 'observed'> =>
   stack.begun ? unsure(stack) : unsure(stack, 'deleting');
 
 /** A root that moved was not created by the run that moved it, so an undo of that run keeps it. */
-const createdIn = ({ stack, run }: Entry): Pick<Entry, 'run'> => ({ run: stack?.succeeds?.run ?? run });
+const createdIn = ({ record: stack, run }: StackEntry): Pick<StackEntry, 'run'> => ({
+  run: stack.succeeds?.run ?? run,
+});
 
 /**
  * For a stack that may hold resources from before its line, the only addresses that an apply may delete. A new line on a removed line's state
  * may just have a copied backend block, so it has moved only once it has applied without deleting anything.
  */
-export function deletableAddresses(entry: Entry | undefined): readonly string[] | undefined {
+export function deletableAddresses(entry: StackEntry | undefined): readonly string[] | undefined {
   if (entry === undefined) return [];
-  if (entry.stack?.observed?.fixed) return undefined;
-  if (entry.stack?.succeeds?.isOtherLine && entry.cleanAt === undefined) return entry.stack.made ?? [];
+  if (entry.record.observed?.fixed) return undefined;
+  if (entry.record.succeeds?.isOtherLine && entry.cleanAt === undefined) return entry.record.made ?? [];
   return entry.createdBy === 'adopted' ? undefined : destroyableAddresses(entry);
 }
 
 /** For a stack that was never applied successfully, the addresses known to be ours. Undefined means that the whole stack may be destroyed. */
-export const destroyableAddresses = ({ cleanAt, stack }: Entry): readonly string[] | undefined =>
-  cleanAt === undefined && !stack?.fresh ? (stack?.made ?? []) : undefined;
+export const destroyableAddresses = ({ cleanAt, record: stack }: StackEntry): readonly string[] | undefined =>
+  cleanAt === undefined && !stack.fresh ? (stack.made ?? []) : undefined;
 
 /** Adds the resources created by a tool job that outlived its run, so that they do not count as pre-existing. */
 export function withEarlierJob(
   ports: Pick<WorkerPorts, 'redactor'>,
-  entry: Entry,
+  entry: StackEntry,
   ledger: LedgerLine | undefined,
-): Entry {
+): StackEntry {
   const left = ledger?.left;
-  if (!left || !entry.stack) return entry;
+  if (!left) return entry;
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
-  const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
-  const { sequence, scope } = entry.stack.observed ?? {};
-  const { values: earlier, ...kept } = entry.stack;
+  const made = mergeCreatedAddresses(ports, entry.record.made ?? [], left.made ?? []);
+  const { sequence, scope } = entry.record.observed ?? {};
+  const { values: earlier, ...kept } = entry.record;
   const { values, ...found } = left.observed ?? ({} as StateFacts);
   const state = left.observed && sequence && scope ? { observed: { ...found, sequence, scope } } : unsureAfterJob(kept);
   const stack = {
@@ -238,7 +247,7 @@ export function withEarlierJob(
     ...(left.state ? { state: left.state } : {}),
     ...(made.length > 0 ? { made } : {}),
   };
-  const next = { ...entry, ...(left.imported ? { createdBy: 'adopted' as const } : {}), stack };
+  const next = { ...entry, ...(left.imported ? { createdBy: 'adopted' as const } : {}), record: stack };
   const known = stack.unsaved?.some(({ run }) => run === left.run) ? next : afterLaterJob(next, {});
   return stack.begun && (left.unsavedState || left.mayBeUnsaved)
     ? withUnsaved(known, left.run, stack.commit, left.unsavedState && ledger.line)
@@ -248,21 +257,21 @@ export function withEarlierJob(
 /** Whether the stack had resources before Lockkeeper first applied it. */
 export function hadExistingResources(
   { redactor }: Pick<WorkerPorts, 'redactor'>,
-  { createdBy, cleanAt, stack }: Entry,
+  { createdBy, cleanAt, record: stack }: StackEntry,
   resources: readonly string[],
   made: readonly string[],
 ): boolean {
-  if (createdBy !== 'lockkeeper' || cleanAt !== undefined || stack?.fresh) return false;
-  const ours = new Set([...made.map(redactor.mask), ...(stack?.made ?? [])]);
+  if (createdBy !== 'lockkeeper' || cleanAt !== undefined || stack.fresh) return false;
+  const ours = new Set([...made.map(redactor.mask), ...(stack.made ?? [])]);
   return resources.some((address) => !ours.has(redactor.mask(address)));
 }
 
 /** Rebuilds a stack's configuration from its entry. @throws LockkeeperError SEAL_UNREADABLE if its variables were encrypted with another key. */
 export function stackOfEntry(
   { keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>,
-  entry: Entry,
-): StackLine & Pick<StackEntry, 'commit'> {
-  const { tool, version, root, commit } = entry.stack as StackEntry;
+  entry: StackEntry,
+): StackLine & Pick<StackRecord, 'commit'> {
+  const { tool, version, root, commit } = entry.record;
   const data = readInputs({ keys }, entry);
   for (const name of data.secretVariables)
     redactor.register(String(data.variables[name]), `variable ${name} of ${entry.label}`);

@@ -1,10 +1,11 @@
 /** A stack that its own configuration switches off, as Terragrunt's `exclude` does. Lines that depend on it still run. */
+
 import type { Problem } from '../../errors/error.ts';
 import type { ToolFailure } from '../../model/iac/tool-work.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
+import type { JobOutcome, StackPart } from '../../model/run/line-result.ts';
 import { excludedStackNote } from '../../model/run/report.ts';
 import { isScan } from '../../model/run/run-kind.ts';
-import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import type { ScannedLine } from '../../model/scan/scanned-line.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import type { InspectContext } from '../inspect/context.ts';
@@ -19,7 +20,7 @@ export function excludedResult(
   { ports, run, line, op, ledger }: InspectContext,
   resolved: ResolvedStack,
   failure: ToolFailure,
-  toolResult: Pick<LineResult, 'stack'>,
+  toolResult: StackPart,
 ): JobOutcome {
   const { id } = line.spec;
   const why = exclusionText(failure);
@@ -39,8 +40,8 @@ export function excludedResult(
       ...stored.result,
       notes: { [excludedStackNote]: `${foreignText(failure.message)}, so it was neither planned nor applied` },
       ...(unavailable.length > 0 && { unavailable: Object.fromEntries(unavailable) }),
-      names: stackNames(resolved, false, entryOf(ledger, resolved.identity) !== undefined),
-      stack: { ...toolResult.stack, key: resolved.identity.key },
+      names: stackNames(resolved, false, stackEntryOf(ledger, resolved.identity) !== undefined),
+      ...toolResult,
       ...(isScan(run.kind) && { scanned: notScanned(id, why) }),
     },
     secret: stored.secret,

@@ -10,8 +10,9 @@ import {
   type ToolFailure,
   type ToolOutcome,
 } from '../../model/iac/tool-work.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
+import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { isTargeted } from '../../model/run/selection.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
@@ -76,19 +77,18 @@ export async function finishApply(
 }
 
 type Applied = Extract<ToolOutcome, { did: 'applied' }>;
-type ToolResult = Pick<LineResult, 'stack'>;
 
 async function recordSuccess(
   job: StackApplyContext,
   record: ToolRecord | undefined,
   outcome: Applied,
-  toolResult: ToolResult,
+  toolResult: StackPart,
 ): Promise<JobOutcome> {
   const { ports, line, op, resolved, ledger } = job;
   const { key } = resolved.identity;
   const stored = storeStackOutputs(ports, op, line.spec, outcome.outputs);
   const made = createdAddresses(outcome.changes);
-  const entry = entryOf(ledger, resolved.identity);
+  const entry = stackEntryOf(ledger, resolved.identity);
   const found = entry !== undefined && hadExistingResources(ports, entry, outcome.resources, made);
   const plan = planOf(job);
   const missing = missingOutputs(stored);
@@ -143,7 +143,7 @@ async function recordSuccess(
     ...(Object.keys(notes).length > 0 ? { notes } : {}),
     ...earlierJobSteps(job),
     names: stackNames(resolved, writes, true),
-    stack: { key, ...toolResult.stack, ...(outcome.plan ? { version: outcome.plan.version } : {}) },
+    ...stackPart({ ...toolResult.record, ...(outcome.plan ? { version: outcome.plan.version } : {}) }),
   };
   return { result, secret: stored.secret };
 }
@@ -159,7 +159,7 @@ async function recordFailure(
   job: StackApplyContext,
   record: ToolRecord | undefined,
   failure: ToolFailure & Pick<ToolOutcome, 'observed'>,
-  toolResult: ToolResult,
+  toolResult: StackPart,
   runner: RunnerReport,
 ): Promise<JobOutcome> {
   const { line, run, ports } = job;
@@ -282,14 +282,14 @@ export async function markStale(
 export const identityFields = (
   { resolved }: StackApplyContext,
   writes: boolean,
-): Pick<LineResult, 'names' | 'stack'> => ({
+): Pick<CommonResult, 'names'> & StackPart => ({
   names: stackNames(resolved, writes, true),
-  stack: { key: resolved.identity.key },
+  ...stackPart({ key: resolved.identity.key }),
 });
 
 export function stateLimits({ ledger, resolved }: StackApplyContext): StateLimits {
-  const entry = entryOf(ledger, resolved.identity);
-  const { observed, unverified, takesOver } = entry?.stack ?? {};
+  const entry = stackEntryOf(ledger, resolved.identity);
+  const { observed, unverified, takesOver } = entry?.record ?? {};
   const deletable = deletableAddresses(entry);
   return {
     ...(observed && !unverified && { expects: stateId(observed) }),

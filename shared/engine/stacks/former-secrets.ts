@@ -6,11 +6,12 @@
 import { z } from 'zod';
 import { hasCode } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
+import { formerSecretsContext } from '../../model/kinds/stack.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { EncryptedArtifact, SavedPlanArtifact } from '../../model/run/run-line.ts';
+import type { SavedPlanArtifact } from '../../model/run/stack-job.ts';
 import { minSecretLength } from '../../redact/forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
@@ -19,8 +20,6 @@ import { nestedSecrets, type ResolvedStack, type StackContext, secretVariables }
 
 type Keys = Pick<WorkerPorts, 'keys'>;
 type PlannedKind = 'secrets' | 'credentials';
-
-export const formerSecretsContext = (identity: Identity): string => `secrets of stack ${identityHash(identity)}`;
 
 /** They share the ledger item with the stack's variables. */
 const maxCharacters = 32 * 1024;
@@ -35,9 +34,9 @@ const plannedContext = (kind: PlannedKind, { object }: EncryptedArtifact): strin
 const decryptSecrets = ({ keys }: Keys, sealed: string, context: string): string[] =>
   z.array(z.string()).parse(JSON.parse(decrypt(keys.sealing, sealed, context)));
 
-function recordedSecrets(ports: Keys, entry: Entry): string[] {
-  const sealed = entry.stack?.secrets;
-  if (sealed === undefined) return entry.stack ? ifReadable(() => secretsOf(readInputs(ports, entry))) : [];
+function recordedSecrets(ports: Keys, entry: StackEntry): string[] {
+  const sealed = entry.record.secrets;
+  if (sealed === undefined) return ifReadable(() => secretsOf(readInputs(ports, entry)));
   return ifReadable(() => decryptSecrets(ports, sealed, formerSecretsContext(entry)));
 }
 
@@ -60,7 +59,7 @@ function ifReadable(read: () => string[]): string[] {
 export function withFormerSecrets(
   { ports, run }: Pick<StackContext, 'ports' | 'run'>,
   resolved: ResolvedStack,
-  entries: readonly Entry[],
+  entries: readonly StackEntry[],
 ): ResolvedStack {
   const { variables, secretVariables: names } = resolved.stack;
   const plain = new Set(

@@ -6,8 +6,8 @@ import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { ClusterLine } from '../../model/iac/cluster-work.ts';
+import { isStackEntry, stackInputsContext } from '../../model/kinds/stack.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -31,8 +31,6 @@ const variables = z.object({
   cluster: z.custom<ClusterLine>((line) => typeof line === 'object').exactOptional(),
 });
 
-export const stackInputsContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
-
 export function encryptInputs(
   { keys }: Pick<WorkerPorts, 'keys'>,
   { stack, identity, commit }: ResolvedStack,
@@ -48,8 +46,8 @@ export function encryptInputs(
 }
 
 /** @throws LockkeeperError SEAL_UNREADABLE if the variables are damaged, or were encrypted with another key. */
-export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z.infer<typeof variables> {
-  const { sealed } = entry.stack as StackEntry;
+export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: StackEntry): z.infer<typeof variables> {
+  const { sealed } = entry.record;
   // For a lost key, `decrypt` throws an error that names it.
   const open = canDecrypt(keys.sealing, sealed) ? tryDecrypt : decrypt;
   const text = open(keys.sealing, sealed, stackInputsContext(entry));
@@ -69,8 +67,8 @@ export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z
 }
 
 /** Whether the entry has this commit and these inputs. @throws as `readInputs` does. */
-export function hasInputs(ports: Pick<WorkerPorts, 'keys'>, entry: Entry, resolved: ResolvedStack): boolean {
-  const { tool, version, root, commit } = entry.stack as StackEntry;
+export function hasInputs(ports: Pick<WorkerPorts, 'keys'>, entry: StackEntry, resolved: ResolvedStack): boolean {
+  const { tool, version, root, commit } = entry.record;
   if (commit !== resolved.commit) return false;
   return isDeepStrictEqual(
     { tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) },
@@ -79,14 +77,15 @@ export function hasInputs(ports: Pick<WorkerPorts, 'keys'>, entry: Entry, resolv
 }
 
 /** The address of the secret that a release's kubeconfig came from. The line's job reports inputs that cannot be read. */
-export function kubeconfigSecret(ports: Pick<WorkerPorts, 'keys'>, entry: Entry): string | undefined {
-  return entry.stack?.root.name === undefined
+export function kubeconfigSecret(ports: Pick<WorkerPorts, 'keys'>, entry: StackEntry): string | undefined {
+  return entry.record.root.name === undefined
     ? undefined
     : orUndefined(() => readInputs(ports, entry))?.cluster?.secret;
 }
 
 /** A stack's variables that are not secret. Empty for any other entry, and if they cannot be read. */
 export function plainVariables(ports: Pick<WorkerPorts, 'keys'>, entry: Entry): Readonly<Record<string, Scalar>> {
-  const { variables = {}, secretVariables = [] } = (entry.stack && orUndefined(() => readInputs(ports, entry))) ?? {};
+  const { variables = {}, secretVariables = [] } =
+    (isStackEntry(entry) ? orUndefined(() => readInputs(ports, entry)) : undefined) ?? {};
   return Object.fromEntries(Object.entries(variables).filter(([name]) => !secretVariables.includes(name)));
 }

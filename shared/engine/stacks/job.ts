@@ -8,16 +8,18 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { ClusterWork } from '../../model/iac/cluster-work.ts';
 import { limitUnderRole } from '../../model/iac/role-time-limit.ts';
 import { stackKey, type ToolWork } from '../../model/iac/tool-work.ts';
-import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isCancelled, isDashboardRun, isRechecking, reconciles } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
-import type { LineSpec, StackSpec } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import type { StackSettings } from '../../model/run/stack-job.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readKnownEdits } from '../../store/scans/known-edits.ts';
@@ -36,7 +38,7 @@ import { setupWork } from './setup.ts';
 export interface ResolvedStack {
   readonly stack: StackLine;
   readonly identity: Identity;
-  readonly given: NonNullable<LineSpec['stack']>;
+  readonly given: StackSettings;
   /** The commit that provides the stack's source files. */
   readonly commit: string;
   /** Strings to mask in addition to the secret variables. */
@@ -92,7 +94,7 @@ export function driftOptions({
 
 /** Tells a job which state it will probably find. */
 export const lastSeenOf = (ledger: LedgerLine | undefined, identity: Identity): Pick<StackCommand, 'lastSeen'> =>
-  definedFields({ lastSeen: entryOf(ledger, identity)?.stack?.observed?.content });
+  definedFields({ lastSeen: stackEntryOf(ledger, identity)?.record.observed?.content });
 
 /** A request for one tool job. `approved`: the job may make only approved changes. */
 export interface StackRequest extends Omit<ToolRequest, 'result'> {
@@ -142,9 +144,9 @@ export function requireToolPorts({
 }
 
 /** @throws LockkeeperError if the line was prepared by a version without stack support. */
-export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
-  if (stack) return stack;
-  throw new LockkeeperError({ code: 'INTERNAL', message: `Line ${id} was prepared without stack settings.` });
+export function stackSpecOf(spec: LineSpec): StackSettings {
+  if (spec.kind === 'stack') return spec.settings;
+  throw new LockkeeperError({ code: 'INTERNAL', message: `Line ${spec.id} was prepared without stack settings.` });
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
@@ -178,7 +180,7 @@ const notSimulated = {
 /** Reports the first secret in the tool's environment that could not be resolved. */
 function missingSecret(
   { secrets: { references, failures } }: StackContext,
-  { secrets }: StackSpec,
+  { secrets }: StackSettings,
 ): Problem | undefined {
   const missing = Object.entries(secrets).find(([, address]) => references[address] === undefined);
   if (!missing) return undefined;
@@ -206,7 +208,7 @@ export function stackRequest(job: StackContext, resolved: ResolvedStack, command
 }
 
 function timeLimitOf(
-  { planRole, applyRole, timeLimitMs }: StackSpec,
+  { planRole, applyRole, timeLimitMs }: StackSettings,
   purpose: ToolPurpose,
 ): Pick<StackRequest, 'timeLimitMs' | 'roleLimited'> {
   return limitUnderRole(purpose === 'plan' ? planRole : applyRole, timeLimitMs);
@@ -294,7 +296,7 @@ export const nestedSecrets = ({
   ...(cluster?.access && 'kubeconfig' in cluster.access ? [cluster.access.kubeconfig] : []),
 ];
 
-export function secretVariables({ secrets }: StackContext, given: StackSpec): Record<string, string> {
+export function secretVariables({ secrets }: StackContext, given: StackSettings): Record<string, string> {
   return Object.fromEntries(
     Object.entries(given.secrets).flatMap(([name, address]) => {
       const value = secrets.references[address];

@@ -3,9 +3,11 @@
 import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
 import { isEmptyState, type StateFacts, stateId } from '../../model/iac/state-facts.ts';
-import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import { stackEntriesIn, stackEntryOf } from '../../model/kinds/stack.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import type { KnownState, StackEntry } from '../../model/ledger/stack-entry.ts';
+import { knownState } from '../../model/ledger/stack-entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
 import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/lease/state-index.ts';
@@ -23,18 +25,18 @@ export type StateOrigin =
   | { readonly is: 'own' | 'empty' | 'foreign' }
   | { readonly is: 'moved'; readonly from: StateHolder };
 
-const stateOf = ({ stack }: Entry): ReturnType<typeof knownState> => knownState(stack as StackEntry);
+const stateOf = ({ record }: StackEntry): KnownState => knownState(record);
 
 /** Orders entries by when their state was last accepted. */
-export const stateSequence = ({ stack, sequence }: Entry): string => stack?.observed?.sequence ?? sequence;
+export const stateSequence = ({ record: stack, sequence }: StackEntry): string => stack.observed?.sequence ?? sequence;
 
-const hasRun = ({ stack, cleanAt, updatedBy }: Entry): boolean =>
-  (stack?.observed ?? cleanAt ?? updatedBy) !== undefined;
+const hasRun = ({ record: stack, cleanAt, updatedBy }: StackEntry): boolean =>
+  (stack.observed ?? cleanAt ?? updatedBy) !== undefined;
 
 /** The stack that the line applied last. It is not `own` after a change of path, workspace or `backend_config`. */
-export function latestStack(ledger: LedgerLine | undefined, own: Entry | undefined): Entry | undefined {
-  const others = (ledger?.entries ?? []).filter(
-    (one) => one.stack && !one.orphan && (!own || identityHash(one) !== identityHash(own)),
+export function latestStack(ledger: LedgerLine | undefined, own: StackEntry | undefined): StackEntry | undefined {
+  const others = stackEntriesIn(ledger).filter(
+    (other) => !other.orphan && (!own || identityHash(other) !== identityHash(own)),
   );
   return [...others, ...(own ? [own] : [])]
     .filter(hasRun)
@@ -43,25 +45,25 @@ export function latestStack(ledger: LedgerLine | undefined, own: Entry | undefin
 }
 
 /** Whether the entry's recorded state needs no new judgment. An orphan's state may have passed to another line. */
-export const isSettled = (ledger: LedgerLine | undefined, own: Entry | undefined): boolean =>
-  own?.stack?.observed !== undefined && !own.orphan && !own.stack.unverified && latestStack(ledger, own) === own;
+export const isSettled = (ledger: LedgerLine | undefined, own: StackEntry | undefined): boolean =>
+  own?.record.observed !== undefined && !own.orphan && !own.record.unverified && latestStack(ledger, own) === own;
 
-export const isRecordedState = (own: Entry | undefined, found: StateFacts): boolean =>
-  own?.stack?.observed !== undefined && stateId(own.stack.observed) === stateId(found);
+export const isRecordedState = (own: StackEntry | undefined, found: StateFacts): boolean =>
+  own?.record.observed !== undefined && stateId(own.record.observed) === stateId(found);
 
 /** Whether `own` has a state of its own beside the line's other stack, as after the line took it over. A root that moved has one state. */
-const isSeparate = (own: Entry, other: Entry): boolean =>
+const isSeparate = (own: StackEntry, other: StackEntry): boolean =>
   (own.cleanAt ?? own.updatedBy) !== undefined &&
   !mayOverlap(stateOf(own), stateOf(other)) &&
   identityHash(own) !== identityHash(other) &&
-  !other.stack?.succeeds?.entries.includes(own.sequence) &&
-  !own.stack?.succeeds?.entries.includes(other.sequence);
+  !other.record.succeeds?.entries.includes(own.sequence) &&
+  !own.record.succeeds?.entries.includes(other.sequence);
 
 /** @param own the stack's entry, if the line has one or is about to inherit one. */
 export async function judgeState(
   job: Context,
   resolved: ResolvedStack,
-  own: Entry | undefined,
+  own: StackEntry | undefined,
   found: StateFacts,
 ): Promise<StateOrigin | Problem> {
   const { ports, run, scope, line, ledger } = job;
@@ -72,11 +74,10 @@ export async function judgeState(
   if (shared) return shared;
   if (found.fixed) return judgeRelease(job, resolved, own, found, others);
   const latest = latestStack(ledger, own);
-  const change = latest && changeSince(latest.stack as StackEntry, found);
+  const change = latest && changeSince(latest.record, found);
   if (latest && change === 'same')
     return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
-  if (own && latest && isSeparate(own, latest) && changeSince(own.stack as StackEntry, found) === 'same')
-    return { is: 'own' };
+  if (own && latest && isSeparate(own, latest) && changeSince(own.record, found) === 'same') return { is: 'own' };
   if (
     latest &&
     change &&
@@ -86,7 +87,7 @@ export async function judgeState(
   )
     return stateChanged(
       run,
-      (entryOf(ledger, latest) ? undefined : latest.takenFrom) ?? line.spec.id,
+      (stackEntryOf(ledger, latest) ? undefined : latest.takenFrom) ?? line.spec.id,
       stackLabel(resolved.stack),
       change,
     );
@@ -104,17 +105,17 @@ export async function judgeState(
 async function judgeRelease(
   job: Context,
   resolved: ResolvedStack,
-  own: Entry | undefined,
+  own: StackEntry | undefined,
   found: StateFacts,
   others: readonly StateHolder[],
 ): Promise<StateOrigin | Problem> {
-  const change = own?.stack?.observed && compareStates(stateOf(own), found);
+  const change = own?.record.observed && compareStates(stateOf(own), found);
   if (change === 'same') return { is: 'own' };
   const label = stackLabel(resolved.stack);
   if (own && change === 'elsewhere')
     return stateChanged(
       job.run,
-      (entryOf(job.ledger, own) ? undefined : own.takenFrom) ?? job.line.spec.id,
+      (stackEntryOf(job.ledger, own) ? undefined : own.takenFrom) ?? job.line.spec.id,
       label,
       change,
     );
@@ -131,14 +132,14 @@ async function judgeRelease(
 export async function findSharing(
   job: Context,
   { stack }: ResolvedStack,
-  own: Entry | undefined,
+  own: StackEntry | undefined,
   found: StateFacts,
   others: readonly StateHolder[],
 ): Promise<Problem | undefined> {
   const isContinued =
     own !== undefined && own.cleanAt !== undefined && !own.orphan && compareStates(stateOf(own), found) === 'same';
-  const yields = ({ createdBy, stack: other }: Entry): boolean =>
-    isContinued && ((own.createdBy === 'lockkeeper' && createdBy === 'adopted') || other?.observed === undefined);
+  const yields = ({ createdBy, record: other }: StackEntry): boolean =>
+    isContinued && ((own.createdBy === 'lockkeeper' && createdBy === 'adopted') || other.observed === undefined);
   const sharing = others.filter(({ entry }) => isStateOf(stateOf(entry), found) && !yields(entry));
   const retired = await together(sharing.map((holder) => isRetired(job, holder)));
   const rival = sharing.find((_, at) => !retired[at]);
@@ -155,12 +156,12 @@ async function isRetired({ ports, run, scope, line }: Context, holder: StateHold
   if (holder.line === line.spec.id) return true;
   if (holder.entry.orphan) return true;
   const other = await readRunLine(ports.table, run.id, holder.line);
-  return other ? !other.spec.stack : !isOutsideSelection(run.settings.coverage, holder.line);
+  return other ? other.spec.kind !== 'stack' : !isOutsideSelection(run.settings.coverage, holder.line);
 }
 
 /** A pull request takes over its branch's entries. A workspace or key that contains the scope's name then rightly selects a new state. */
-async function isFromOtherScope({ ports, run }: Context, entry: Entry): Promise<boolean> {
+async function isFromOtherScope({ ports, run }: Context, entry: StackEntry): Promise<boolean> {
   const recordedIn =
-    entry.stack?.observed?.scope ?? (await readIntactRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
+    entry.record.observed?.scope ?? (await readIntactRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
   return recordedIn !== undefined && recordedIn !== run.scope;
 }

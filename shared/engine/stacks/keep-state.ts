@@ -1,10 +1,13 @@
 /** Decides from a stack's state whether a removal may destroy it. */
+
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isEmptyState, type StateFacts } from '../../model/iac/state-facts.ts';
+import { isStackEntry, stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
+import { knownState, type ObservedState, type StackRecord } from '../../model/ledger/stack-entry.ts';
 import {
   readStateHolders,
   type StateHolder,
@@ -32,23 +35,23 @@ export const wasThereBefore = 'had resources before Lockkeeper first applied it'
  */
 export async function findHeir(
   job: Context,
-  entry: Entry,
+  entry: StackEntry,
   isRemoved: (entry: Entry) => boolean,
 ): Promise<StateHolder | undefined> {
   const { ports, run, scope } = job;
-  const state = knownState(entry.stack as StackEntry);
+  const state = knownState(entry.record);
   const inScope = (await readLedger(ports.table, scope)).flatMap(({ line, entries }) =>
-    entries.map((one) => ({ scope, line, entry: one })),
+    stackEntriesIn({ entries }).map((held) => ({ scope, line, entry: held })),
   );
   const holders = [
     ...inScope,
     ...(await readStateHolders(ports, stateKeys(state, scope), entry)).filter((holder) => holder.scope !== scope),
   ];
   const sharing = holders.filter(
-    ({ entry: { stack, ...other } }) =>
-      stack &&
+    ({ entry: other }) =>
+      isStackEntry(other) &&
       identityHash(other) !== identityHash(entry) &&
-      (stack.succeeds?.entries.includes(entry.sequence) || mayOverlap(state, knownState(stack))),
+      (other.record.succeeds?.entries.includes(entry.sequence) || mayOverlap(state, knownState(other.record))),
   );
   for (const holder of sharing) {
     const other = holder.entry;
@@ -65,28 +68,28 @@ export const heirText = ({ scope }: Context, heir: StateHolder): string =>
   `${heir.scope === scope ? heir.entry.label : ownerText(heir)} has the same state`;
 
 /** Whether a state that had resources is now empty. Not for Helm or manifests, whose jobs search the cluster for their objects. */
-export function lossOf({ stack }: Entry, found: StateFacts): Pick<ObservedState, 'lost'> {
-  const { unsure: _unsure, lost, ...recorded } = knownState(stack as StackEntry);
+export function lossOf({ record: stack }: StackEntry, found: StateFacts): Pick<ObservedState, 'lost'> {
+  const { unsure: _unsure, lost, ...recorded } = knownState(stack);
   if (found.fixed || !isEmptyState(found)) return {};
   const change = compareStates(recorded, found);
   return lost || change === 'emptied' || change === 'missing' ? { lost: found.deleted ? 'missing' : 'emptied' } : {};
 }
 
 /** Says what a destroy of such a state leaves open. It cannot tell a destroy by hand from `state rm`. */
-export function lossText({ label, stack }: Entry): string {
-  const { tool, root } = stack as StackEntry;
+export function lossText({ label, record: stack }: StackEntry): string {
+  const { tool, root } = stack;
   const advice = `restore the state and run \`${tool} destroy\` in ${root.path}, or delete them by hand`;
   return `${label} (its state was already empty; unless its resources were destroyed before, they remain: ${advice})`;
 }
 
 /** The tool deletes a workspace that still has resources only by force, but nothing tells afterwards whether it was forced. */
-export const deletedWorkspaceText = ({ label }: Entry): string =>
+export const deletedWorkspaceText = ({ label }: StackEntry): string =>
   `The workspace of ${label} was already deleted, so nothing was destroyed. If it was deleted without a destroy, its resources remain: delete them by hand.`;
 
 /** Whether something that left this empty state in place of the recorded one may have been a destroy. */
 async function mayBeDestroyed(
   { ports, scope }: Context,
-  stack: StackEntry,
+  stack: StackRecord,
   found: StateFacts,
   change: 'emptied' | 'missing',
 ): Promise<boolean> {
@@ -101,11 +104,11 @@ async function mayBeDestroyed(
 /** Judges the state that a destroy found. `kept`: the entry is dropped with this reason. Undefined: the destroy may go on. */
 export async function judgeDestroy(
   job: Context,
-  entry: Entry,
+  entry: StackEntry,
   found: StateFacts,
 ): Promise<{ readonly kept: string } | Problem | undefined> {
   const { run, ledger } = job;
-  const stack = entry.stack as StackEntry;
+  const stack = entry.record;
   const change = changeSince(stack, found);
   const isEmpty = change === 'emptied' || change === 'missing';
   if (change === 'same' || (isEmpty && (await mayBeDestroyed(job, stack, found, change))))

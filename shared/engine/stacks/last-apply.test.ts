@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { encryptionKey, fingerprintKey } from '../../secrets/keys.ts';
 import { unknownEntry } from './entry.ts';
 import { encryptInputs } from './inputs.ts';
@@ -25,7 +26,13 @@ const stack = {
   observed: { ...factsAt(1), sequence: '1', scope: 'main' },
   values: valuesAt(1),
 };
-const entry = { ...identity, sequence: '1', cleanAt: '2026-01-01T00:00:00Z', stack } as unknown as Entry;
+const entry = {
+  ...identity,
+  sequence: '1',
+  cleanAt: '2026-01-01T00:00:00Z',
+  kind: 'stack',
+  record: stack,
+} as unknown as StackEntry;
 
 const lastApply = (line: object, of = resolved) =>
   lastApplyOf({ ports, run: { id: 'now' }, ledger: { entries: [entry], ...line } as unknown as LedgerLine }, of)
@@ -51,7 +58,7 @@ it.each([
 });
 
 it('a ledger item gives up the digests before it overflows', () => {
-  const wide = { ...entry, stack: { ...stack, values: valuesAt(1, 'x'.repeat(80_000)) } };
+  const wide = { ...entry, record: { ...stack, values: valuesAt(1, 'x'.repeat(80_000)) } };
   expect(withRoomForValues([wide])).toEqual([wide]);
   expect(JSON.stringify(withRoomForValues(Array(4).fill(wide)))).not.toContain('digests');
 });

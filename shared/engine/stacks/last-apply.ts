@@ -1,11 +1,13 @@
 /** Tells a job what Lockkeeper last applied, so that it can recognize an apply made outside. */
+
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { maxDigestsLength } from '../../model/iac/state-facts.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
+import { isStackEntry, stackEntryOf } from '../../model/kinds/stack.ts';
 import { storedSize } from '../../model/ledger/codec.ts';
-import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { knownState } from '../../model/ledger/stack-entry.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -25,13 +27,12 @@ interface Context {
 
 /** Empty if Lockkeeper itself may have written to the state without recording the result. */
 export function lastApplyOf({ ports, run, ledger }: Context, resolved: ResolvedStack): Pick<ToolWork, 'lastApply'> {
-  const own = entryOf(ledger, resolved.identity);
+  const own = stackEntryOf(ledger, resolved.identity);
   const isBusy = isJobOpen(ledger?.external) && ledger.external.run !== run.id;
-  if (!own?.stack || own.orphan || isBusy || latestStack(ledger, own) !== own) return {};
+  if (!own || own.orphan || isBusy || latestStack(ledger, own) !== own) return {};
   const entry = withEarlierJob(ports, own, ledger);
-  if (!entry.stack) return {};
-  const { lineage, serial, unsure } = knownState(entry.stack);
-  const { values, unsaved } = entry.stack;
+  const { lineage, serial, unsure } = knownState(entry.record);
+  const { values, unsaved } = entry.record;
   if (lineage === undefined || serial === undefined || unsure || (!values && (unsaved || !entry.cleanAt))) return {};
   const released = untouchedEntry(entry);
   const isReleased = orUndefined(() => hasInputs(ports, released, resolved));
@@ -42,4 +43,6 @@ export function lastApplyOf({ ports, run, ledger }: Context, resolved: ResolvedS
 
 /** Gives up the digests if the item has no room for them, and for those of an abandoned job. */
 export const withRoomForValues = (entries: Entry[]): Entry[] =>
-  storedSize(entries) + maxDigestsLength > maxLineBytes ? entries.map(withoutValues) : entries;
+  storedSize(entries) + maxDigestsLength > maxLineBytes
+    ? entries.map((entry) => (isStackEntry(entry) ? withoutValues(entry) : entry))
+    : entries;

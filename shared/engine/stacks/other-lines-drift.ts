@@ -1,9 +1,9 @@
 /** `drift reconcile` and `drift accept` name one line and apply the whole plan. They must not repair another stack on the way. */
 
 import type { ToolFailure, ToolWork } from '../../model/iac/tool-work.ts';
+import type { JobOutcome, StackPart } from '../../model/run/line-result.ts';
 import { notRevertedNote } from '../../model/run/report.ts';
 import { reconciles } from '../../model/run/run.ts';
-import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { missingOutputs, storeStackOutputs } from './outputs.ts';
 import { listAddresses } from './problem.ts';
@@ -22,7 +22,7 @@ export function keepsDriftOf({ run, line, resolved }: StackApplyContext): Pick<T
 export function keptDriftResult(
   { ports, line, op, resolved }: StackApplyContext,
   { planned }: ToolFailure,
-  toolResult: Pick<LineResult, 'stack'>,
+  toolResult: StackPart,
 ): JobOutcome {
   const stored = storeStackOutputs(ports, op, line.spec, planned?.outputs ?? {});
   const problem = missingOutputs(stored);
@@ -36,7 +36,7 @@ export function keptDriftResult(
       ...(problem ? { status: 'failed', problem } : { status: 'unchanged' }),
       notes: { [notRevertedNote]: `${addresses}, because the command does not repair this line` },
       names: stackNames(resolved, false, true),
-      stack: { ...toolResult.stack, key: resolved.identity.key },
+      ...toolResult,
     },
     secret: stored.secret,
   };

@@ -2,9 +2,11 @@ import type { Problem } from '../../errors/error.ts';
 import { nullOutputsMessage } from '../../iac/values/output-check.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { StackOutput, ToolWork } from '../../model/iac/tool-work.ts';
+import { asStackSpec } from '../../model/kinds/stack.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
@@ -53,15 +55,15 @@ export function storeStackOutputs(
   return {
     result: { outputs, ...(structured.length > 0 ? { structured } : {}) },
     secret: Object.keys(secret).length > 0 && hasConsumers(line) ? secret : undefined,
-    missing: (line.links?.usedOutputs ?? names).filter((name) => !hasValue(name)),
+    missing: (asStackSpec(line)?.links?.usedOutputs ?? names).filter((name) => !hasValue(name)),
     tooLarge: names.filter((name) => hasValue(name) && !given.some(([is]) => is === name)),
   };
 }
 
 /** The outputs that the job must find in its plan before it applies. */
-export function wantedOutputs(op: Op, { params, links }: LineSpec): Pick<ToolWork, 'outputs'> {
-  const named = Object.keys(declaredOutputs(op, params));
-  return named.length === 0 ? {} : { outputs: { named, used: links?.usedOutputs ?? named } };
+export function wantedOutputs(op: Op, spec: LineSpec): Pick<ToolWork, 'outputs'> {
+  const named = Object.keys(declaredOutputs(op, spec.params));
+  return named.length === 0 ? {} : { outputs: { named, used: asStackSpec(spec)?.links?.usedOutputs ?? named } };
 }
 
 /** Fails a line whose outputs cannot be passed on: other lines would wait for them for ever. */

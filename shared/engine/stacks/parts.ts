@@ -1,6 +1,8 @@
 /** A tool job knows one root, so it reports a part that another root manages as drift. The engine knows the other roots. */
+
 import { setPartsApart } from '../../drift/format/set-apart.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Table } from '../../ports/table.ts';
 import { unlessDamaged } from '../../table/damaged.ts';
@@ -16,7 +18,7 @@ export async function withPartsOfLedger({ ports, scope }: LineInScope, plan: Sta
   if (!plan.drift.some(({ attributes }) => attributes?.some(({ part }) => part !== undefined))) return plan;
   // Another line's damaged item must not keep a finished apply from being recorded.
   const items = await ports.table.query(scopePartition(scope), ledgerPrefix);
-  const entries = items.flatMap((item) => unlessDamaged(() => ledgerLineOf(item))?.entries ?? []);
-  const managed = new Set(entries.flatMap(({ orphan, stack }) => (orphan ? [] : (stack?.observed?.parts ?? []))));
+  const entries = items.flatMap((item) => stackEntriesIn(unlessDamaged(() => ledgerLineOf(item))));
+  const managed = new Set(entries.flatMap(({ orphan, record }) => (orphan ? [] : (record.observed?.parts ?? []))));
   return { ...plan, drift: plan.drift.map((record) => setPartsApart(record, 'sibling', (part) => managed.has(part))) };
 }

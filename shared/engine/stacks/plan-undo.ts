@@ -1,10 +1,11 @@
 /** Plans the removal of a stack for approval. */
 
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
+import { isStackEntry, stackPart } from '../../model/kinds/stack.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { readClaim } from '../../store/lease/claim.ts';
-import type { Removal } from '../remove/removal.ts';
+import type { PlannedRemoval } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
@@ -19,21 +20,8 @@ import { relyingScopes } from './relying-scopes.ts';
 import { stackResult } from './result.ts';
 import { runForPlan } from './run.ts';
 import { storeSavedPlan } from './saved-plan.ts';
-import {
-  destroyProblem,
-  isStackEntry,
-  resolveFromEntry,
-  type StackUndoContext,
-  unknownOrigin,
-  whyNotRemovable,
-} from './undo.ts';
+import { destroyProblem, resolveFromEntry, type StackUndoContext, unknownOrigin, whyNotRemovable } from './undo.ts';
 import { awaitsPush, unsavedText } from './unsaved.ts';
-
-/** The stack's part of a line's removal plan. */
-export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & {
-  readonly stack?: NonNullable<LineResult['stack']>;
-  readonly notes?: NonNullable<LineResult['notes']>;
-};
 
 /**
  * Plans the destruction of a line's newest stack, and saves the plan if the run requires approval. Several stacks in one line are approved one
@@ -45,7 +33,7 @@ export async function planStackRemoval(
   only: (entry: Entry) => boolean,
 ): Promise<PlannedRemoval | JobOutcome | undefined> {
   const { ports, run, line } = job;
-  const [entry] = newestFirst(job.ledger, (one) => isStackEntry(one) && only(one));
+  const [entry] = newestFirst(job.ledger, only).filter(isStackEntry);
   if (!entry) return undefined;
   const none = { effects: [], changes: [], left: [] };
   const claim = await readClaim(ports, entry);
@@ -90,9 +78,13 @@ export async function planStackRemoval(
   );
   if (inName) return { result: { ...emptyResult, status: 'error', problem: inName } };
   const saved = effects.length > 0 && run.settings.gated ? await storeSavedPlan(job, resolved, plan) : undefined;
-  const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
+  const stack = {
+    ...toolResult.record,
+    version: plan.version,
+    ...(saved ? { saved } : {}),
+  };
   const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
   const left = keptTexts(plan.kept).concat(unsaved ?? []);
   const notes = plan.hooks && { notes: planNotes({ changes: plan.changes, hooks: plan.hooks }) };
-  return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack, ...notes };
+  return { effects, changes: stackChanges(resolved.identity.key, plan), left, part: stackPart(stack), ...notes };
 }

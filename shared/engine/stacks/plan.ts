@@ -3,13 +3,15 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
-import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import { asStackSpec, stackEntriesIn, stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
+import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/line-result.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
-import type { JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/context.ts';
@@ -75,15 +77,17 @@ export async function resolveStack(
     commit: run.commit,
     masks: [],
   });
-  const renamed = entryOf(ledger, resolved.identity) ? undefined : await findOwnStack(ports, run, resolved.identity);
+  const renamed = stackEntryOf(ledger, resolved.identity)
+    ? undefined
+    : await findOwnStack(ports, run, resolved.identity);
   const { saved } = resolved.given;
   const isSavedApplied =
-    saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, resolved.identity)) === saved.sha256;
+    saved !== undefined && planAppliedBy(run.id, ledger, stackEntryOf(ledger, resolved.identity)) === saved.sha256;
   const may = stack.cluster && { may: permissionsOf({ ...job, ledger }, resolved) };
-  const entry = entryOf(ledger, resolved.identity) ?? renamed;
+  const entry = stackEntryOf(ledger, resolved.identity) ?? renamed;
   const recorded = { ...recordedRevision(entry), isAdopted: entry?.createdBy === 'adopted' };
   return withFormerSecrets(job, { ...resolved, isSavedApplied, ...may, ...recorded }, [
-    ...(ledger?.entries ?? []),
+    ...stackEntriesIn(ledger),
     ...(renamed ? [renamed] : []),
   ]);
 }
@@ -155,12 +159,11 @@ export async function planStack(
   }
   const found = {
     ...(takesOver && { notes: { [clusterNotes.adopts]: `${stackLabel(resolved.stack)}, which exists already` } }),
-    stack: {
-      key: resolved.identity.key,
-      ...toolResult.stack,
+    ...stackPart({
+      ...toolResult.record,
       ...(outcome.observed &&
         !isScan(run.kind) && { observed: { ...outcome.observed, ...definedFields({ values: outcome.plan.values }) } }),
-    },
+    }),
   };
   const plan = await withPartsOfLedger(job, outcome.plan);
   if (appliesPlan(run.kind)) await rememberEdits(job, resolved, plan);
@@ -168,27 +171,27 @@ export async function planStack(
   const response = await plannedResult(job, resolved, plan, found);
   if (!isScan(run.kind) || !('result' in response) || response.result.problem) return response;
   const isValid = await (isReadValid?.() ?? true);
-  if (isValid && entryOf(job.ledger, resolved.identity)) await rememberEdits(job, resolved, plan);
+  if (isValid && stackEntryOf(job.ledger, resolved.identity)) await rememberEdits(job, resolved, plan);
   const scanned = isValid ? scannedStack(resolved.identity, plan, line.spec.ignores ?? []) : discardedScan;
   return { ...response, result: { ...response.result, scanned } };
 }
 
 /** Whether the run has applied this upstream stack, and no line uses an output that its further changes would alter. */
 function canDeferChanges(job: StackPlanContext, { identity }: ResolvedStack, plan: StackPlan): boolean {
-  const entry = entryOf(job.ledger, identity);
+  const entry = stackEntryOf(job.ledger, identity);
   if (!isAppliedUpstream(job, entry) || statusOf(plan, entry) === 'unchanged') return false;
   const isStable = (name: string): boolean =>
     Object.hasOwn(plan.outputs, name) && !plan.changes.some(({ address }) => address === `output.${name}`);
-  return (job.line.spec.links?.usedOutputs ?? []).every(isStable);
+  return (asStackSpec(job.line.spec)?.links?.usedOutputs ?? []).every(isStable);
 }
 
 function deferredResult(
   job: StackPlanContext,
   resolved: ResolvedStack,
   plan: StackPlan,
-  toolResult: Pick<LineResult, 'stack'>,
+  toolResult: StackPart,
 ): Promise<JobOutcome> {
-  const { diff: _diff, warnings = [], ...stack }: StackResult = toolResult.stack ?? { key: resolved.identity.key };
+  const { diff: _diff, warnings = [], ...stack } = toolResult.record;
   const left = {
     code: 'TOOL_WARNING',
     message: 'This run applied the stack, and its plan shows changes again. They are left for the next run.',
@@ -200,7 +203,7 @@ function deferredResult(
     job,
     resolved,
     { ...plan, changes: [], outputs },
-    { stack: { ...stack, warnings: [...warnings, left] } },
+    stackPart({ ...stack, warnings: [...warnings, left] }),
   );
 }
 
@@ -215,7 +218,7 @@ async function plannedResult(
   job: StackPlanContext,
   resolved: ResolvedStack,
   plan: StackPlan,
-  toolResult: Pick<LineResult, 'stack' | 'notes'>,
+  toolResult: StackPart & Pick<CommonResult, 'notes'>,
 ): Promise<JobOutcome> {
   const { ports, run, line, op } = job;
   const { identity } = resolved;
@@ -231,9 +234,9 @@ async function plannedResult(
     secretInIdentity(ports, 'The name of a resource', addresses) ??
     owned ??
     (writes ? undefined : missingOutputs(stored));
-  const stack = { ...toolResult.stack, key: identity.key, version: plan.version };
-  if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
-  const entry = entryOf(job.ledger, identity);
+  const stack = { ...toolResult.record, version: plan.version };
+  if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, ...stackPart(stack) } };
+  const entry = stackEntryOf(job.ledger, identity);
   const saved = writes && run.settings.gated ? await storeSavedPlan(job, resolved, plan) : undefined;
   if (writes && plan.attributes && needsEffects(run) && !isScan(run.kind))
     await storeAttributeDigests(requireToolPorts(ports), effects, plan.attributes);
@@ -251,10 +254,10 @@ async function plannedResult(
     ...stored.result,
     ...(needsEffects(run) ? { effects, ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}) } : {}),
     ...(Object.keys(notes).length > 0 && { notes }),
-    names: stackNames(resolved, writes, entry !== undefined, toolResult.stack?.observed),
+    names: stackNames(resolved, writes, entry !== undefined, toolResult.record.observed),
     // A scan overwrites nothing.
     drift: stackDrift(line.spec, identity.key, isScan(run.kind) ? { ...plan, changes: [] } : plan),
-    stack: { ...stack, ...(saved ? { saved } : {}) },
+    ...stackPart({ ...stack, ...(saved ? { saved } : {}) }),
   };
   return { result, secret: stored.secret };
 }
@@ -282,13 +285,13 @@ async function checkOwnership(
 }
 
 /** The status describes the stack as a whole: `create` for a first apply, otherwise `update`, even if resources are deleted. */
-function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: Entry | undefined): PlannedStatus {
+function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: StackEntry | undefined): PlannedStatus {
   const done = new Set(
     changes.flatMap(({ actions, previousAddress }) => [...actions, ...(previousAddress === undefined ? [] : ['move'])]),
   );
   for (const idle of ['none', 'read']) done.delete(idle);
   if (done.size === 0) return 'unchanged';
-  return done.size === 1 && done.has('create') && entry?.stack?.state === undefined ? 'create' : 'update';
+  return done.size === 1 && done.has('create') && entry?.record.state === undefined ? 'create' : 'update';
 }
 
 /** Result for a stack that cannot be planned until other lines are applied. It needs a new approval then. */

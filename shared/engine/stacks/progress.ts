@@ -1,6 +1,7 @@
 /** Reports what an interrupted apply of a wide stack did and did not do. Notes have room for only a few addresses. */
 import type { StackChange, ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { toolOutputStep } from './diagnostics.ts';
 import { mostAddresses, partialApplyNotes } from './problem.ts';
 

@@ -1,5 +1,5 @@
 import type { StackOp } from '../../model/op/kinds.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';

@@ -1,9 +1,10 @@
 /** Records the outcome of a stack's tool job in the ledger. */
 
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
-import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { StackInputs } from '../../model/ledger/stack-entry.ts';
+import type { StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -21,7 +22,7 @@ export interface StackApplyContext extends ApplyContext {
 
 export function saveEntry(
   { ports, scope, lease, run, ledger, line, resolved }: StackApplyContext,
-  entry: Entry,
+  entry: StackEntry,
 ): Promise<LedgerLine> {
   const { adapter, op } = line.spec;
   return saveLedgerLine(ports, scope, lease, run.id, ledger, {
@@ -31,7 +32,7 @@ export function saveEntry(
   });
 }
 
-function replaced(ledger: LedgerLine, resolved: ResolvedStack, entry: Entry | undefined): Entry[] {
+function replaced(ledger: LedgerLine, resolved: ResolvedStack, entry: StackEntry | undefined): Entry[] {
   const wanted = identityHash(resolved.identity);
   return withRoomForValues([
     ...ledger.entries.filter((one) => identityHash(one) !== wanted),
@@ -49,8 +50,9 @@ export async function recordNoWrites(
   released?: StackInputs,
 ): Promise<void> {
   const { ports, scope, run, line, resolved } = job;
-  const isNew = (entry: Entry) => entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
-  const entry = entryOf(job.ledger, resolved.identity);
+  const isNew = (entry: StackEntry) =>
+    entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
+  const entry = stackEntryOf(job.ledger, resolved.identity);
   const claim = entry && isNew(entry) ? await readClaim(ports, resolved.identity) : undefined;
   await recordJobEnd(job, record, (one) => (isNew(one) ? undefined : untouchedEntry(one, released)));
   if (claim?.scope === scope && claim.line === line.spec.id) await dropClaim(ports, resolved.identity, claim);
@@ -63,9 +65,9 @@ export async function recordNoWrites(
 export async function recordJobEnd(
   { ports, scope, lease, run, ledger, resolved }: StackApplyContext,
   record: ToolRecord | undefined,
-  next: (entry: Entry) => Entry | undefined,
+  next: (entry: StackEntry) => StackEntry | undefined,
 ): Promise<void> {
-  const entry = entryOf(ledger, resolved.identity);
+  const entry = stackEntryOf(ledger, resolved.identity);
   const entries = entry ? { entries: replaced(ledger, resolved, next(entry)) } : {};
   const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
   if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;

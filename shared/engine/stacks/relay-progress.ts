@@ -70,7 +70,8 @@ async function storeLatest(job: StackContext, line: RunLine, record: ToolRecord)
   const { run, round, phase, spec } = line;
   const report = await readProgress(requireToolPorts(ports), record, line.progress?.report);
   if (!report) return undefined;
-  const resources = spec.stack && report.resources && (await maskedResources(job, report.resources));
+  const resources =
+    spec.kind === 'stack' && report.resources ? await maskedResources(job, report.resources) : undefined;
   const text = maskedOutput(job, report);
   const output = text === '' ? undefined : await storeToolOutput(ports, { run, line: spec.id }, text);
   return { round, phase, report: report.id, ...definedFields({ resources, output }) };

@@ -1,5 +1,5 @@
-import { type Entry, entryOf } from '../../model/ledger/entry.ts';
-import type { StackEntry } from '../../model/ledger/stack-entry.ts';
+import { stackEntryOf } from '../../model/kinds/stack.ts';
+import type { StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
 import { isTargeted } from '../../model/run/selection.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import { relistState } from './accept-state.ts';
@@ -14,11 +14,11 @@ import { type StackApplyContext, saveEntry } from './record.ts';
  */
 export async function recordRelease(job: StackApplyContext): Promise<void> {
   const { ports, resolved, guard } = job;
-  const entry = entryOf(job.ledger, resolved.identity) as Entry;
+  const entry = stackEntryOf(job.ledger, resolved.identity) as StackEntry;
   if (isTargeted(job.run, job.line.spec.id) || isReleased(job, entry)) return;
-  const { version: _version, before: _before, secrets: _secrets, baseline, ...stack } = entry.stack as StackEntry;
+  const { version: _version, before: _before, secrets: _secrets, baseline, ...stack } = entry.record;
   const found = resolved.given.observed;
-  const next: StackEntry = {
+  const next: StackRecord = {
     ...stack,
     ...encryptInputs(ports, resolved),
     ...encryptFormerSecrets(job, resolved),
@@ -28,8 +28,8 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
   };
   await relistState(job, found);
   guard.beforeWrite(ports.timing.storeTimeout);
-  await saveEntry(job, { ...entry, stack: next });
+  await saveEntry(job, { ...entry, record: next });
 }
 
-const isReleased = ({ ports, resolved }: StackApplyContext, entry: Entry): boolean =>
-  encryptionKeyIdOf((entry.stack as StackEntry).sealed) === ports.keys.sealing.id && hasInputs(ports, entry, resolved);
+const isReleased = ({ ports, resolved }: StackApplyContext, entry: StackEntry): boolean =>
+  encryptionKeyIdOf(entry.record.sealed) === ports.keys.sealing.id && hasInputs(ports, entry, resolved);

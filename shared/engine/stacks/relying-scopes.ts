@@ -2,6 +2,7 @@
 
 import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Table } from '../../ports/table.ts';
 import type { Claim, Holder } from '../../store/lease/claim.ts';
@@ -18,7 +19,7 @@ export async function relyingScopes(
 ): Promise<string | undefined> {
   const live = await inBatches(users, async (user): Promise<Holder[]> => {
     const [head, ledger] = await together([readHead(table, user.scope), readLedgerLine(table, user.scope, user.line)]);
-    return head && !head.tombstone && !ledger?.entries.some(({ stack }) => stack) ? [user] : [];
+    return head && !head.tombstone && stackEntriesIn(ledger).length === 0 ? [user] : [];
   });
   return holderLabels(live.flat(), run) || undefined;
 }

@@ -1,10 +1,12 @@
 /** `rollback: restore` for a release in a cluster: a job returns it to the revision that it had before the run. */
+
 import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan, StateVersion } from '../../model/iac/tool-work.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { StackEntry } from '../../model/ledger/stack-entry.ts';
-import type { LineResult, Requeue } from '../../model/run/run-line.ts';
+import type { StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
+import type { Requeue, StackPart } from '../../model/run/line-result.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { keptTexts } from './cluster-notes.ts';
 import { savedPlanOf } from './effects.ts';
@@ -19,24 +21,25 @@ import { resolveFromEntry, type StackUndoContext } from './undo.ts';
 /** Remembers the revision that the run's first write replaced. @param plan absent if the job applied a saved one. */
 export function withPreviousRevision(
   { run, lease, line }: StackApplyContext,
-  entry: Entry,
+  entry: StackEntry,
   plan?: Pick<StackPlan, 'state'>,
-): Entry {
-  const stack = entry.stack as StackEntry;
+): StackEntry {
+  const stack = entry.record;
   const { lineage, serial } = plan?.state ?? savedPlanOf(line.spec.approved ?? []) ?? {};
   if (run.settings.rollback !== 'restore' || stack.root.name === undefined || stack.previous) return entry;
   const isFirst = entry.run === run.id && entry.createdBy !== 'adopted' && !stack.succeeds;
   if (isFirst || lineage === undefined || serial === undefined || knownRevision(stack)?.serial === serial) return entry;
-  return { ...entry, stack: { ...stack, previous: { run: run.id, fence: lease.fence, state: { lineage, serial } } } };
+  return { ...entry, record: { ...stack, previous: { run: run.id, fence: lease.fence, state: { lineage, serial } } } };
 }
 
 /** The entry after a job that ended without a result. Unless a plan was approved, it replaced the recorded revision. */
-export function interruptedEntry(job: StackApplyContext, entry: Entry): Entry {
-  const state = savedPlanOf(job.line.spec.approved ?? []) ? undefined : knownRevision(entry.stack as StackEntry);
+export function interruptedEntry(job: StackApplyContext, entry: StackEntry): StackEntry {
+  const state = savedPlanOf(job.line.spec.approved ?? []) ? undefined : knownRevision(entry.record);
   return withPreviousRevision(job, unknownEntry(entry, job.run.id), state && { state });
 }
 
-export interface RestoredRelease extends Pick<LineResult, 'stack'> {
+export interface RestoredRelease {
+  readonly part?: StackPart;
   readonly ledger: LedgerLine;
   readonly restored?: string;
   /** The release with the reason why it stays as it is. */
@@ -50,12 +53,12 @@ export async function restoreRelease(
   restores: (entry: Entry) => boolean,
 ): Promise<RestoredRelease | Requeue> {
   const { ports, run, line, ledger } = job;
-  const entry = ledger.entries.find((one) => one.stack?.previous && restores(one));
-  const previous = entry?.stack?.previous;
-  if (!entry?.stack || !previous || !line.spec.stack) return { ledger };
+  const entry = stackEntriesIn(ledger).find((held) => held.record.previous && restores(held));
+  const previous = entry?.record.previous;
+  if (!entry || !previous || line.spec.kind !== 'stack') return { ledger };
   const restored = `${entry.label} (revision ${previous.state.serial})`;
   if (previous.isBack) return { ledger, restored };
-  const recorded = knownRevision(entry.stack);
+  const recorded = knownRevision(entry.record);
   // A job that ended without a result can only have made the next revision.
   const from = recorded ?? { ...previous.state, serial: previous.state.serial + 1 };
   const resolved = { ...resolveFromEntry(job, entry), commit: run.commit };
@@ -67,8 +70,8 @@ export async function restoreRelease(
   if ('later' in ran) return ran;
   const outcome = 'outcome' in ran ? ran.outcome : undefined;
   const isMoved = outcome?.did === 'failed' && outcome.cause === 'state-moved';
-  const { applied: _applied, baseline: _baseline, ...known } = entry.stack;
-  const stack: StackEntry = {
+  const { applied: _applied, baseline: _baseline, ...known } = entry.record;
+  const stack: StackRecord = {
     ...known,
     ...(outcome?.observed ? { observed: observedState(job, outcome.observed) } : isMoved ? {} : unsure(known)),
     ...(outcome?.did === 'applied' && {
@@ -78,10 +81,10 @@ export async function restoreRelease(
   };
   const { updatedBy: _updatedBy, ...unwritten } = entry;
   const output = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
-  await keepJobOutput(ports, line, output.stack?.toolOutput);
+  await keepJobOutput(ports, line, output.record.toolOutput);
   const saved = await saveLedgerLine(ports, job.scope, job.lease, run.id, ledger, {
     entries: ledger.entries.map((one) =>
-      one === entry ? { ...(outcome?.did === 'applied' ? unwritten : entry), stack } : one,
+      one === entry ? { ...(outcome?.did === 'applied' ? unwritten : entry), record: stack } : one,
     ),
     ...(isJobOpen(ran.record) && { external: { ...ran.record, ended: ports.clock.now() } }),
   });
@@ -89,7 +92,7 @@ export async function restoreRelease(
   if (isMoved) return { ledger: saved, left: `${entry.label} (${why})` };
   if ('lost' in ran) return { ledger: saved, problem: withWayBack(lostProblem(ran)) };
   if (ran.outcome.did === 'failed')
-    return { ledger: saved, problem: withWayBack(failureProblem(ran.outcome, ran, line)), ...output };
+    return { ledger: saved, problem: withWayBack(failureProblem(ran.outcome, ran, line)), part: output };
   const kept = keptTexts(ran.outcome.did === 'applied' ? ran.outcome.kept : []);
   return { ledger: saved, restored: kept.length === 0 ? restored : `${restored}, except ${kept.join(', ')}` };
 }
@@ -100,7 +103,7 @@ function withWayBack(problem: Problem): Problem {
   return withAdvice(problem, ...ownAdviceOf(problem), wayBack);
 }
 
-function knownRevision({ observed }: StackEntry): StateVersion | undefined {
+function knownRevision({ observed }: StackRecord): StateVersion | undefined {
   const { lineage, serial, unsure: isUnsure } = observed ?? {};
   return lineage === undefined || serial === undefined || isUnsure ? undefined : { lineage, serial };
 }

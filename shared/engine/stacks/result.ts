@@ -12,10 +12,13 @@ import {
 import { editedPathOf, writtenPaths } from '../../model/iac/edited-paths.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
+import { stackPart } from '../../model/kinds/stack.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';
-import type { LineResult, NamedResource, RunLine, StackResult, StackSpec } from '../../model/run/run-line.ts';
+import type { LineResult, NamedResource, StackPart } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import type { StackJobRecord, StackSettings } from '../../model/run/stack-job.ts';
 import { withoutIgnored } from '../../model/scan/ignored.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { saveLine } from '../../store/runs/run-store.ts';
@@ -31,8 +34,7 @@ export async function stackResult(
   at: { readonly run: string; readonly line: string },
   { identity, given }: Pick<ResolvedStack, 'identity' | 'given'>,
   outcome: ToolOutcome | undefined,
-  more: Pick<StackResult, 'saved' | 'version'> = {},
-): Promise<Pick<LineResult, 'stack'>> {
+): Promise<StackPart> {
   const printed = outcome && outputWithProgress(outcome);
   const toolOutput = printed ? await storeToolOutput(ports, at, printed) : undefined;
   const plan = outcome?.did === 'failed' ? outcome.planned : outcome?.plan;
@@ -44,32 +46,29 @@ export async function stackResult(
       message: ports.redactor.mask(message),
     }),
   );
-  return {
-    stack: {
-      key: identity.key,
-      ...more,
-      ...(outcome?.observed?.parts && { parts: outcome.observed.parts }),
-      ...(warnings.length > 0 ? { warnings } : {}),
-      ...(toolOutput ? { toolOutput } : {}),
-      ...(diff ? { diff } : {}),
-      ...(json ? { json } : {}),
-    },
-  };
+  return stackPart({
+    key: identity.key,
+    ...(outcome?.observed?.parts && { parts: outcome.observed.parts }),
+    ...(warnings.length > 0 ? { warnings } : {}),
+    ...(toolOutput ? { toolOutput } : {}),
+    ...(diff ? { diff } : {}),
+    ...(json ? { json } : {}),
+  });
 }
 
-async function storePlanJson(ports: WorkerPorts, run: string, { json }: StackPlan): Promise<StackResult['json']> {
+async function storePlanJson(ports: WorkerPorts, run: string, { json }: StackPlan): Promise<StackJobRecord['json']> {
   if (json === undefined) return undefined;
   const prefix = `${savedPlansPrefix}json/${run}/`;
   return storeEncryptedObject(requireToolPorts(ports), prefix, ports.ids.fresh(), Buffer.from(json, 'base64'));
 }
 
-const watchWarnings = ({ watched }: StackSpec): ToolWarning[] =>
+const watchWarnings = ({ watched }: StackSettings): ToolWarning[] =>
   watched && 'reason' in watched
     ? [{ code: 'TOOL_WARNING', message: `\`when_changed\` cannot skip this stack: ${watched.reason}.` }]
     : [];
 
 /** A plan without changes is right whatever the values were. */
-function standInWarnings({ inexact }: StackSpec, plan: Pick<StackPlan, 'changes'> | undefined): Problem[] {
+function standInWarnings({ inexact }: StackSettings, plan: Pick<StackPlan, 'changes'> | undefined): Problem[] {
   if (!inexact || plan?.changes.length === 0) return [];
   const message = `Planned without the real value of ${listed(inexact)}, so changes to this stack and its dependants may differ after the merge.`;
   return [{ code: 'SECRET_STAND_IN', message }];

@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { audiencesOf, type CloudIdentities, identitiesFor } from '../../model/config/cloud-access.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { StackSpec } from '../../model/run/run-line.ts';
+import type { StackSettings } from '../../model/run/stack-job.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { roleSession } from '../../runtime/role-grant.ts';
@@ -19,7 +19,7 @@ interface RoleAccess {
 }
 
 /** What a stack's job gets from the role for its purpose: AWS credentials, and tokens for the policy's other clouds. */
-export async function accessOfRole(job: RoleContext, given: StackSpec, purpose: ToolPurpose): Promise<RoleAccess> {
+export async function accessOfRole(job: RoleContext, given: StackSettings, purpose: ToolPurpose): Promise<RoleAccess> {
   // mutation-point: stack.role-of-purpose
   const role = purpose === 'plan' ? given.planRole : given.applyRole;
   if (role === undefined || !given.clouds) return { credentials: await assumeRole(job, role), tokens: [] };

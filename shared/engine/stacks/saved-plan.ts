@@ -1,6 +1,6 @@
 import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
-import type { SavedPlanArtifact } from '../../model/run/run-line.ts';
+import type { SavedPlanArtifact } from '../../model/run/stack-job.ts';
 import { encryptPlannedSecrets } from './former-secrets.ts';
 import { type ResolvedStack, requireToolPorts, type StackContext } from './job.ts';
 

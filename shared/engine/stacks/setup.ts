@@ -4,13 +4,13 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { EncryptedObjectRef, ToolWork } from '../../model/iac/tool-work.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isRechecking } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import type { StackSettings } from '../../model/run/stack-job.ts';
 import { canDecrypt } from '../../secrets/encryption.ts';
 import type { InspectContext } from '../inspect/context.ts';
 
 interface StackWithSetup {
   readonly stack: Pick<StackLine, 'setup' | 'cluster'>;
-  readonly given: NonNullable<LineSpec['stack']>;
+  readonly given: StackSettings;
   readonly isSavedApplied?: boolean;
 }
 

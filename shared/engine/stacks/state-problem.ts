@@ -1,7 +1,8 @@
 /** Refusals that concern a stack's state, each with a way forward. */
+
 import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { repeatStep, stepScope } from '../../model/run/run-steps.ts';
@@ -10,7 +11,7 @@ import { ownerText } from '../inspect/ownership-conflict.ts';
 import type { StateChange } from './compare-states.ts';
 
 /** @param entry the one to forget. For an orphan, the step spares the stack that its line has now. */
-export const forgetStep = (line: string, run: Run, entry?: Pick<Entry, 'orphan'>): Step => ({
+export const forgetStep = (line: string, run: Run, entry?: Pick<StackEntry, 'orphan'>): Step => ({
   verb: 'forget',
   line,
   scope: stepScope(run),
@@ -41,7 +42,13 @@ const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy
 };
 
 /** @param line the line that holds the entry. */
-export function stateChanged(run: Run, line: string, label: string, change: RefusedChange, entry?: Entry): Problem {
+export function stateChanged(
+  run: Run,
+  line: string,
+  label: string,
+  change: RefusedChange,
+  entry?: StackEntry,
+): Problem {
   const [finding, first, when] = findings[change];
   return {
     code: 'STATE_CHANGED',
@@ -55,7 +62,7 @@ export function stateChanged(run: Run, line: string, label: string, change: Refu
 }
 
 /** Refuses to destroy an empty state that no destroy can have left. */
-export const stateLost = (run: Run, line: string, entry: Entry, change: 'emptied' | 'missing'): Problem => ({
+export const stateLost = (run: Run, line: string, entry: StackEntry, change: 'emptied' | 'missing'): Problem => ({
   code: 'STATE_CHANGED',
   message: `The state of ${entry.label} ${change === 'missing' ? 'is gone' : 'was replaced by an empty copy'}, so its resources may remain. Nothing was destroyed.`,
   ...advised(
@@ -79,7 +86,7 @@ export function stateShared(run: Run, label: string, { scope, line, entry }: Sta
   return {
     code: 'OWNED_BY_OTHER_SCOPE',
     message: `${label} uses the same state as ${other}. Nothing was changed.`,
-    hint: `Give this line its own ${entry.stack?.root.name ? 'namespace or name' : 'backend key or workspace'}.${mayHaveMoved ? moved : ''}`,
+    hint: `Give this line its own ${entry.record.root.name ? 'namespace or name' : 'backend key or workspace'}.${mayHaveMoved ? moved : ''}`,
     details: { key: entry.key, owner: { scope, line } },
   };
 }

@@ -3,7 +3,7 @@
 import { jobCauseOf } from '../../errors/details.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Targeting } from '../../model/iac/tool-work.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import { asStackSpec } from '../../model/kinds/stack.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { WithPurpose } from '../../model/run/purpose.ts';
 import { selectionOf } from '../../model/run/purpose.ts';
@@ -26,7 +26,7 @@ export function targetingOf(run: WithPurpose, line: string, earlier?: RunLine): 
 
 /** Whether the line's tool has written in this run, or may have. */
 export function mayHaveApplied({ spec, phase, applied, result }: RunLine): boolean {
-  if (spec.stack?.targeting?.isApplied) return true;
+  if (asStackSpec(spec)?.settings.targeting?.isApplied) return true;
   if (phase === 'planning') return false;
   const { status, problem } = applied ?? result ?? {};
   if (status === 'failed') return !causesBeforeWrite.has(jobCauseOf(problem));
@@ -39,9 +39,9 @@ export function mayHaveApplied({ spec, phase, applied, result }: RunLine): boole
  */
 export function targetedEntry(
   ports: Pick<WorkerPorts, 'clock' | 'redactor'>,
-  entry: Entry,
+  entry: StackEntry,
   { applied, ...facts }: StackJobFacts,
-): Entry {
+): StackEntry {
   const next = finalizedEntry(ports, withReleasedInputs(entry, facts.observed), facts);
-  return { ...next, stack: { ...(next.stack as StackEntry), ...definedFields({ applied: applied?.plan }) } };
+  return { ...next, record: { ...next.record, ...definedFields({ applied: applied?.plan }) } };
 }

@@ -8,11 +8,14 @@ import type { Effect } from '../../model/approval/effect.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
+import { isStackEntry, stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
+import { knownState, type ObservedState } from '../../model/ledger/stack-entry.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { noteDeleted, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
@@ -52,14 +55,12 @@ export interface StackUndoContext extends LedgerContext {
   readonly secrets: RunSecrets;
 }
 
-export const isStackEntry = ({ stack }: Entry): boolean => stack !== undefined;
-
 /** Notes for stacks that a rollback leaves applied. The tools cannot roll back, and a destroy would also delete resources from earlier runs. */
-export const keptStacks = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): string[] =>
-  entries
-    .filter((entry) => isStackEntry(entry) && only(entry))
-    .map(({ label, stack }) =>
-      stack?.root.name === undefined
+export const keptStacks = (ledger: LedgerLine, only: (entry: Entry) => boolean): string[] =>
+  stackEntriesIn(ledger)
+    .filter(only)
+    .map(({ label, record }) =>
+      record.root.name === undefined
         ? `${label} (stacks are not rolled back; applied changes remain)`
         : `${label} (a first revision is not uninstalled; it remains for the next run)`,
     );
@@ -75,7 +76,7 @@ export async function undoStacks(
   only: (entry: Entry) => boolean,
 ): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
   let { ledger } = base;
-  for (const entry of newestFirst(ledger, (one) => isStackEntry(one) && only(one))) {
+  for (const entry of newestFirst(ledger, only).filter(isStackEntry)) {
     const done = await undoStack({ ...base, ledger }, entry, only);
     if (!('ledger' in done)) return done;
     ledger = done.ledger;
@@ -85,7 +86,11 @@ export async function undoStacks(
 
 type Undone = { readonly ledger: LedgerLine } | JobOutcome;
 
-async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry: Entry) => boolean): Promise<Undone> {
+async function undoStack(
+  job: StackUndoContext,
+  entry: StackEntry,
+  isRemoved: (entry: Entry) => boolean,
+): Promise<Undone> {
   const claim = await readClaim(job.ports, entry);
   if (claim?.scope !== job.scope || claim.line !== job.ledger.line)
     return { ledger: await removeEntry(job, entry, previousUndoOutcome(job)) };
@@ -106,7 +111,7 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   // No state has this id, so the job reports the one that it finds.
   const expected = awaitsPush(known)
     ? { expects: 'unsaved' }
-    : entry.stack?.observed && { expects: stateId(entry.stack.observed) };
+    : entry.record.observed && { expects: stateId(entry.record.observed) };
   const ran = await runUnderLease(
     job,
     job,
@@ -133,13 +138,12 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
     .filter(({ code }) => code === 'WORKSPACE_KEPT')
     .map(({ message }) => job.ports.redactor.mask(message));
   const kept = [...leftovers, ...keptTexts(ran.outcome.kept)];
-  const lost = ran.outcome.changes.length === 0 ? entry.stack?.observed?.lost : undefined;
+  const lost = ran.outcome.changes.length === 0 ? entry.record.observed?.lost : undefined;
   const unsaved = unsavedText(known);
   const text = lost ? lossText(entry) : (unsaved ?? entry.label);
   const isLeft = !lost && unsaved !== undefined && ran.outcome.changes.length === 0;
   const outcome = isLeft ? { kept: [...kept, text] } : { kept, destroyed: [text] };
-  if (resolved.stack.root.stack !== undefined)
-    await noteDeleted(job.ports, knownState(entry.stack as StackEntry), job.scope, entry);
+  if (resolved.stack.root.stack !== undefined) await noteDeleted(job.ports, knownState(entry.record), job.scope, entry);
   const noticed = (ran.outcome.warnings ?? []).flatMap(({ code, message }) => (code === 'TOOL_WARNING' ? message : []));
   const gone = lost === 'missing' ? [deletedWorkspaceText(entry)] : [];
   const warnings = [...noticed, ...gone].map((message) => `Line ${line.spec.id}: ${ports.redactor.mask(message)}`);
@@ -149,14 +153,14 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
 /** Records the state and closes the job that found it in one write, then starts over: another line may declare the state that it led to. */
 async function destroyAccepted(
   job: StackUndoContext,
-  entry: Entry,
+  entry: StackEntry,
   found: StateFacts,
   record: ToolRecord,
   isRemoved: (entry: Entry) => boolean,
 ): Promise<Undone> {
   const { ports, scope, lease, run, ledger, guard } = job;
   const observed = { ...unreleasedState(job, entry, found), ...lossOf(entry, found) };
-  const accepted = { ...entry, stack: { ...(entry.stack as StackEntry), observed } };
+  const accepted = { ...entry, record: { ...entry.record, observed } };
   const next = afterLaterJob(accepted, { from: found.serial, createdNothing: true });
   const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
   guard.beforeWrite(ports.timing.storeTimeout);
@@ -171,17 +175,17 @@ async function destroyAccepted(
 /** A destroy is no release, so the entry keeps its rank among those with this state. */
 const unreleasedState = (
   { run }: StackUndoContext,
-  entry: Entry,
+  entry: StackEntry,
   { deleted: _deleted, ...found }: StateFacts,
 ): ObservedState => ({
   ...found,
   sequence: stateSequence(entry),
-  scope: entry.stack?.observed?.scope ?? run.scope,
+  scope: entry.record.observed?.scope ?? run.scope,
 });
 
 async function release(
   job: StackUndoContext,
-  entry: Entry,
+  entry: StackEntry,
   claim: Claim,
   more: Partial<UndoOutcome>,
   record?: ToolRecord,
@@ -195,7 +199,7 @@ async function release(
   };
   await updateKnownEdits(job.ports, { scope: job.scope, stack: entry.key }, () => []);
   const ledger = await removeEntry(job, entry, outcome, record);
-  await unlistStack(job.ports, stateKeys(knownState(entry.stack as StackEntry), job.scope), entry);
+  await unlistStack(job.ports, stateKeys(knownState(entry.record), job.scope), entry);
   await dropClaim(job.ports, entry, claim);
   return { ledger };
 }
@@ -204,10 +208,14 @@ async function release(
  * Earlier versions recorded a moved root as adopted. Marks it as created by Lockkeeper before the old entry is dropped, so that its resources
  * can still be destroyed.
  */
-async function transferOwnership(job: StackUndoContext, entry: Entry, heir: StateHolder): Promise<StackUndoContext> {
+async function transferOwnership(
+  job: StackUndoContext,
+  entry: StackEntry,
+  heir: StateHolder,
+): Promise<StackUndoContext> {
   const { ports, scope, lease, run, ledger, guard } = job;
   const isOurs = entry.createdBy === 'lockkeeper' && destroyableAddresses(entry) === undefined;
-  const isMove = heir.entry.stack?.state?.lineage === entry.stack?.state?.lineage && !heir.entry.stack?.succeeds;
+  const isMove = heir.entry.record.state?.lineage === entry.record.state?.lineage && !heir.entry.record.succeeds;
   if (!isOurs || !isMove || heir.scope !== scope || heir.entry.createdBy === 'lockkeeper') return job;
   const line = await readLedgerLine(ports.table, scope, heir.line);
   if (!line) return job;
@@ -230,7 +238,7 @@ const hasForeignResources = ({ ports }: StackUndoContext, only: readonly string[
 /** Uses only the entry and the policy, because the plan file may be gone. */
 export function resolveFromEntry(
   { ports, run, line, secrets }: Pick<StackUndoContext, 'ports' | 'run' | 'line' | 'secrets'>,
-  entry: Entry,
+  entry: StackEntry,
 ): ResolvedStack {
   const { commit, ...stack } = withCurrentCredential(stackOfEntry(ports, entry), secrets);
   const { adapter, account, key } = entry;
@@ -251,17 +259,17 @@ export function resolveFromEntry(
 /** Applies the approved destroy plan, if there is one. If the approval has no changes for this stack, nothing is deleted. */
 function buildDestroyCommand(
   { ports, line }: StackUndoContext,
-  { identity }: ResolvedStack,
+  { identity, given: stack }: ResolvedStack,
   only: readonly string[] | undefined,
 ): StackCommand {
-  const { approved, stack } = line.spec;
+  const { approved } = line.spec;
   const destroy = { lock: true, drift: false, destroys: true } as const;
   const owned = only ? { only } : {};
   if (!approved) return { do: 'plan-and-apply', ...destroy, ...owned };
   const own = approved.filter((effect) => belongsToStack(identity, effect));
   const changes = approvedChanges(identity.key, own);
   const saved = savedPlanOf(own);
-  if (!saved || !stack?.saved) return { do: 'plan-and-apply', ...destroy, ...owned, approved: { changes } };
+  if (!saved || !stack.saved) return { do: 'plan-and-apply', ...destroy, ...owned, approved: { changes } };
   const { sha256, lineage, serial } = saved;
   const state = lineage === undefined || serial === undefined ? {} : { state: { lineage, serial } };
   return {
@@ -282,17 +290,17 @@ function belongsToStack({ adapter, account, key }: Identity, { address }: Effect
 
 async function recordFailedDestroy(
   job: StackUndoContext,
-  entry: Entry,
+  entry: StackEntry,
   resolved: ResolvedStack,
   ran: Exclude<ToolRunStatus, { later: number }>,
 ): Promise<JobOutcome> {
   const { ports, run, line } = job;
   if ('lost' in ran) {
-    const stack = entry.stack as StackEntry;
+    const stack = entry.record;
     await endRecord(
       job,
       ran.record,
-      ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack, 'deleting') } },
+      ran.lost === 'not-begun' ? undefined : { ...entry, record: { ...stack, ...unsure(stack, 'deleting') } },
     );
     const skipped = ran.lost === 'not-begun' && run.progress.stopping !== undefined;
     return {
@@ -336,7 +344,7 @@ async function recordFailedDestroy(
 export function whyNotRemovable(
   job: Parameters<typeof checkStackRunnable>[0] & Pick<StackUndoContext, 'line'>,
   resolved: ResolvedStack,
-  entry: Entry,
+  entry: StackEntry,
 ): Problem | undefined {
   const problem = checkStackRunnable(job, resolved);
   if (problem?.code !== 'SOURCE_UNUSABLE' || traitsOf(job.run).retires) return problem;
@@ -350,7 +358,7 @@ export function whyNotRemovable(
 /** The files of a destroy are those of the last release, so editing them is not enough. */
 export function destroyProblem(
   { run, line }: Pick<StackUndoContext, 'run' | 'line'>,
-  entry: Entry,
+  entry: StackEntry,
   failure: ToolFailure & Pick<ToolOutcome, 'observed'>,
   runner: RunnerReport,
 ): Problem {
@@ -372,7 +380,7 @@ export function destroyProblem(
 
 async function removeEntry(
   { ports, scope, lease, run, ledger, guard }: StackUndoContext,
-  entry: Entry,
+  entry: StackEntry,
   outcome: UndoOutcome,
   record?: ToolRecord,
 ): Promise<LedgerLine> {
@@ -396,7 +404,7 @@ const closedRecord = (
 async function endRecord(
   { ports, scope, lease, run, ledger }: StackUndoContext,
   record: ToolRecord | undefined,
-  entry: Entry | undefined,
+  entry: StackEntry | undefined,
 ): Promise<void> {
   const ended = closedRecord(ports, record);
   if (!ended.external && !entry) return;

@@ -1,10 +1,10 @@
 /** Tracks the applies that may have created resources which their stack's state does not hold. */
+
 import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isEmptyState, type StateFacts } from '../../model/iac/state-facts.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
 import type { StackEntry, UnsavedApply } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { unsavedStateStep } from '../../store/tool-jobs/unsaved-state.ts';
@@ -16,20 +16,20 @@ export const hasCreates = (changes: readonly StackChange[]): boolean =>
   changes.some(({ type, actions }) => type !== 'output' && actions.includes('create'));
 
 /** A push may yet fill an empty state, which is then still this stack's. */
-function withList(entry: Entry, list: readonly UnsavedApply[]): Entry {
-  const { unsaved: _unsaved, ...stack } = entry.stack as StackEntry;
-  if (list.length === 0) return { ...entry, stack };
+function withList(entry: StackEntry, list: readonly UnsavedApply[]): StackEntry {
+  const { unsaved: _unsaved, ...stack } = entry.record;
+  if (list.length === 0) return { ...entry, record: stack };
   const { observed } = stack;
   const open = observed && isEmptyState(observed) && { observed: { ...observed, unsure: true as const } };
-  return { ...entry, stack: { ...stack, ...open, unsaved: list.slice(-maxRemembered) } };
+  return { ...entry, record: { ...stack, ...open, unsaved: list.slice(-maxRemembered) } };
 }
 
 /**
  * Records such an apply. A cluster is searched for its objects instead.
  * @param line the line of the run that has a copy of the state, if one was kept.
  */
-export function withUnsaved(entry: Entry, run: string, commit: string, line?: string): Entry {
-  const { root, observed, unsaved = [] } = entry.stack as StackEntry;
+export function withUnsaved(entry: StackEntry, run: string, commit: string, line?: string): StackEntry {
+  const { root, observed, unsaved = [] } = entry.record;
   if (root.name !== undefined) return entry;
   const copy = line !== undefined && {
     line,
@@ -41,10 +41,9 @@ export function withUnsaved(entry: Entry, run: string, commit: string, line?: st
   return withList(withoutValues(entry), isKnown ? unsaved : [...unsaved, { run, commit, ...copy }]);
 }
 
-export function withoutValues(entry: Entry): Entry {
-  if (!entry.stack) return entry;
-  const { values: _values, ...stack } = entry.stack;
-  return { ...entry, stack };
+export function withoutValues(entry: StackEntry): StackEntry {
+  const { values: _values, ...stack } = entry.record;
+  return { ...entry, record: stack };
 }
 
 /** What is known of a later job. */
@@ -64,8 +63,8 @@ const isPushed = ({ serial, mayBeLater }: UnsavedApply, found = 0): boolean =>
  * Drops the applies whose resources proved to be in the state. After a job that may have created them a second time, nothing can prove that.
  * @param entry with the state as the job left it.
  */
-export function afterLaterJob(entry: Entry, { from, createdNothing, completed }: LaterJob): Entry {
-  const { unsaved, observed } = entry.stack as StackEntry;
+export function afterLaterJob(entry: StackEntry, { from, createdNothing, completed }: LaterJob): StackEntry {
+  const { unsaved, observed } = entry.record;
   if (!unsaved) return entry;
   const open = unsaved.flatMap((one): UnsavedApply[] => {
     const { run, commit, serial } = one;
@@ -77,13 +76,13 @@ export function afterLaterJob(entry: Entry, { from, createdNothing, completed }:
 }
 
 /** Whether a destroy has to see the state first, to tell whether a kept copy was pushed. */
-export const awaitsPush = ({ stack }: Entry): boolean =>
-  stack?.unsaved?.some(({ serial }) => serial !== undefined) === true;
+export const awaitsPush = ({ record: stack }: StackEntry): boolean =>
+  stack.unsaved?.some(({ serial }) => serial !== undefined) === true;
 
 /** Refuses a destroy while the kept copy can still be pushed. Afterwards the backend would reject it as outdated. */
-export function notPushed(run: Run, line: string, entry: Entry, found: StateFacts): Problem | undefined {
-  const { label, stack } = entry;
-  const apply = stack?.unsaved?.find(({ serial }) => serial !== undefined && (found.serial ?? 0) <= serial);
+export function notPushed(run: Run, line: string, entry: StackEntry, found: StateFacts): Problem | undefined {
+  const { label, record: stack } = entry;
+  const apply = stack.unsaved?.find(({ serial }) => serial !== undefined && (found.serial ?? 0) <= serial);
   if (!apply) return undefined;
   return {
     code: 'STATE_CHANGED',
@@ -98,8 +97,8 @@ export function notPushed(run: Run, line: string, entry: Entry, found: StateFact
 }
 
 /** Says what a destroy leaves open, if anything. */
-export function unsavedText({ label, stack }: Entry): string | undefined {
-  const runs = [...new Set(stack?.unsaved?.map(({ run }) => run.slice(0, 12)))];
+export function unsavedText({ label, record: stack }: StackEntry): string | undefined {
+  const runs = [...new Set(stack.unsaved?.map(({ run }) => run.slice(0, 12)))];
   if (runs.length === 0) return undefined;
   return `${label} (run ${runs.join(' or ')} may have created resources that are not in its state; any such resources remain: look for them, and delete them by hand)`;
 }

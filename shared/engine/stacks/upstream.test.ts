@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
 import { renderTerminal } from '../../render/terminal/terminal.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -129,7 +128,7 @@ test('an approval that covers both plans, as older versions requested, does not 
   self.instead = () => {
     self.instead = undefined;
     const { pk, sk, spec } = self.harness.memory.items().find((item) => item.sk === 'LINE#app') ?? expect.fail();
-    const { links: _links, ...older } = spec as unknown as LineSpec;
+    const { links: _links, ...older } = spec as Record<string, unknown>;
     return void write(self.harness.world(), { pk, sk }, { set: { spec: older } }, present);
   };
   const first = await asked(self, pair('1', '1'));

@@ -1,7 +1,9 @@
 /** A stack can read another one through remote state, data sources or stack references, so its plan is valid only once that one is applied. */
+
 import { together } from '../../async/together.ts';
 import { isWrite } from '../../model/approval/effect.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import { asStackSpec } from '../../model/kinds/stack.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
@@ -10,7 +12,9 @@ import type { InspectContext } from '../inspect/context.ts';
 type Linked = Pick<InspectContext, 'ports' | 'run' | 'line'>;
 
 async function upstreamOf({ ports, run, line }: Linked): Promise<RunLine[]> {
-  const found = await together((line.spec.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)));
+  const found = await together(
+    (asStackSpec(line.spec)?.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)),
+  );
   return found.filter((one) => one !== undefined);
 }
 
@@ -27,8 +31,8 @@ export const isPlannedBeforeUpstream = async (job: Linked): Promise<boolean> =>
   (await upstreamOf(job)).some(({ spec }) => spec.approved?.some(isWrite));
 
 /** An upstream stack is applied once per run. Otherwise one that always has changes, as with `timestamp()`, would keep the others waiting for ever. */
-export const isAppliedUpstream = ({ run, line }: Linked, entry: Entry | undefined): boolean =>
-  line.spec.links?.hasDownstream === true &&
+export const isAppliedUpstream = ({ run, line }: Linked, entry: StackEntry | undefined): boolean =>
+  asStackSpec(line.spec)?.links?.hasDownstream === true &&
   run.round > 1 &&
   entry?.updatedBy === run.id &&
-  entry.stack?.applied !== undefined;
+  entry.record.applied !== undefined;

@@ -5,16 +5,16 @@ import { stackTools } from '../../iac/stack-tools.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { asStackSpec, stackEntryOf, stackOutputsContext, stackPart } from '../../model/kinds/stack.ts';
 import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, type Resolved, sideOf } from '../../model/op/value.ts';
+import type { JobOutcome } from '../../model/run/line-result.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { skippedStackNote } from '../../model/run/report.ts';
 import { isDashboardRun, reconciles } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
-import type { JobOutcome } from '../../model/run/run-line.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
@@ -29,8 +29,6 @@ type Context = InspectContext & StackContext;
 
 /** The outputs share the ledger item with the stack's variables. */
 const maxOutputBytes = 64 * 1024;
-
-export const stackOutputsContext = (identity: Identity): string => `outputs of stack ${identityHash(identity)}`;
 
 export const isWatched = ({ given: { watched } }: ResolvedStack): boolean =>
   watched !== undefined && 'digest' in watched;
@@ -62,9 +60,9 @@ export async function createBaseline(
 /** The line's result with the recorded outputs, or undefined if the tool has to run. */
 export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Promise<JobOutcome | undefined> {
   const { ports, run, scope, line, op, ledger } = job;
-  const entry = entryOf(ledger, resolved.identity);
+  const entry = stackEntryOf(ledger, resolved.identity);
   // Only an apply clears the orphan mark of a restored line. Until then, a prune would destroy the stack.
-  const applied = entry?.orphan ? undefined : entry?.stack;
+  const applied = entry?.orphan ? undefined : entry?.record;
   if (!isWatched(resolved) || needsLiveState(job) || !applied?.baseline || !ledger?.external) return undefined;
   const { inputs, withoutSecrets, sealed } = applied.baseline;
   const [current, claim] = await together([
@@ -102,14 +100,14 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
       ...stored.result,
       ...notes,
       names: stackNames(resolved, false, true),
-      stack: { key: resolved.identity.key },
+      ...stackPart({ key: resolved.identity.key }),
     },
     secret: stored.secret,
   };
 }
 
 function needsLiveState({ run, line }: Context): boolean {
-  const isAddressed = line.spec.stack?.targeting !== undefined;
+  const isAddressed = asStackSpec(line.spec)?.settings.targeting !== undefined;
   return isScan(run.kind) || isDashboardRun(run) || reconciles(run, line.spec.id) || isAddressed;
 }
 
@@ -146,10 +144,15 @@ function withSecretsByAddress(node: Resolved): unknown {
 
 /** Taken from the ledger, because an upstream stack may have changed in a run that never reached this one. */
 async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]> {
-  const lines = await together((line.spec.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)));
-  const entries = lines.flatMap((one) => one?.entries ?? []);
+  const lines = await together(
+    (asStackSpec(line.spec)?.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)),
+  );
+  const entries = lines.flatMap((upstream) => upstream?.entries ?? []);
   return entries
-    .map(({ key, updatedBy, stack }) => JSON.stringify([key, updatedBy, stack?.state?.lineage, stack?.state?.serial]))
+    .map((entry) => {
+      const { lineage, serial } = describeEntry(entry).stateVersion ?? {};
+      return JSON.stringify([entry.key, entry.updatedBy, lineage, serial]);
+    })
     .sort();
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { codedError } from '../../errors/error.ts';
+import { entryCodec } from '../../model/ledger/codec.ts';
 import { present } from '../../ports/condition.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { ledgerKey } from '../../table/keys.ts';
@@ -170,7 +171,7 @@ describe('an unmanaged resource', () => {
 test('a fingerprint under an unknown key stops the run', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', lines());
-  const older = [{ ...(await entry(harness)), fingerprint: { key: 'older', mac: 'x' } }];
+  const older = [entryCodec.encode({ ...(await entry(harness)), fingerprint: { key: 'older', mac: 'x' } })];
   await harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
   expect(await harness.release(7, 'two', lines('2'))).toMatchObject({
     outcome: 'failed',

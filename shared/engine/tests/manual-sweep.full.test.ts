@@ -50,7 +50,7 @@ sweepFaults(
         if (outcome === 'failed' && mayFail(harness)) return undefined;
         expect(outcome).toBe('complete');
         expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([
-          { manual: { by: 'mona' } },
+          { record: { by: 'mona' } },
         ]);
         return id;
       },

@@ -77,7 +77,7 @@ test('a confirmation resumes the run and is recorded with its user', async () =>
   expect(await on.statuses(run.id)).toEqual({ a: 'unchanged', invite: 'applied', b: 'applied' });
   const ledger = await readLedgerLine(on.memory.table, scopeOf(7), 'invite');
   expect(ledger?.entries).toMatchObject([
-    { key: 'step:Invite the bot', manual: { title: 'Invite the bot', how: 'confirmed', by: 'kim' } },
+    { key: 'step:Invite the bot', record: { title: 'Invite the bot', how: 'confirmed', by: 'kim' } },
   ]);
   const again = await on.release(7, 'two', changes);
   expect(await on.statuses(again.id)).toEqual({ a: 'unchanged', invite: 'unchanged', b: 'unchanged' });
@@ -120,7 +120,7 @@ test('a failure after a step was done rolls back what the run made, and leaves t
   expect(await on.statuses(run.id)).toEqual({ a: 'rolled_back', invite: 'applied', b: 'failed' });
   expect(on.provider.names()).toEqual([]);
   expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([
-    { manual: { by: 'kim' } },
+    { record: { by: 'kim' } },
   ]);
 });
 
@@ -178,7 +178,7 @@ test('a pull request inherits the completed steps of its branch', async () => {
   expect(await on.statuses(run.id)).toEqual({ invite: 'unchanged' });
   expect((await readLedgerLine(on.memory.table, scopeOf('branch-feat-7'), 'invite'))?.entries ?? []).toEqual([]);
   expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([
-    { manual: { by: 'kim' } },
+    { record: { by: 'kim' } },
   ]);
 });
 

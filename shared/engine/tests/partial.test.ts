@@ -57,10 +57,10 @@ describe.each([
     commit([net(a, '2')]);
     expect((await apply(targetA)).outcome).toBe('complete');
     expect(live()).toEqual({ 'thing.a': a, 'thing.b': '1' });
-    expect(entries()).toMatchObject([{ stack: { commit: commitOf('c1') } }]);
+    expect(entries()).toMatchObject([{ record: { commit: commitOf('c1') } }]);
     await apply();
     expect(live()).toEqual({ 'thing.a': a, 'thing.b': '2' });
-    expect(entries()).toMatchObject([{ stack: { commit: commitOf('c2') } }]);
+    expect(entries()).toMatchObject([{ record: { commit: commitOf('c2') } }]);
   });
 
   test('after a targeted first apply, the next one still may not delete what was there before', async () => {

@@ -1,9 +1,11 @@
 /** Tool output is unbounded, but table items are not. */
+
 import { expect, test } from 'vitest';
 import { scopeOf } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { summarizeAbandonedJob } from '../../store/tool-jobs/abandoned-job.ts';
 
@@ -107,7 +109,7 @@ test('a secret in an address is not stored, and the resource still counts as our
   ];
   self.instead = () => ({ format: 1, toolOutput: '', ...answers.shift() }) as ToolOutcome;
   await self.harness.release(7, 'one', lines);
-  expect((await ledgerOf(self))?.entries[0]?.stack?.made).toEqual(['thing.a["[REDACTED]"]']);
+  expect(stackEntriesIn(await ledgerOf(self))[0]?.record.made).toEqual(['thing.a["[REDACTED]"]']);
   await self.harness.release(7, 'two', lines);
   expect((await ledgerOf(self))?.entries[0]).toMatchObject({ createdBy: 'lockkeeper' });
   expect(JSON.stringify(self.harness.memory.items())).not.toContain('CANARY');
@@ -126,6 +128,6 @@ test('an oversized output fails its line after the apply is recorded (I11)', asy
   expect((await self.harness.report(run.id)).lines).toMatchObject([
     { id: 'net', status: 'failed', problem: { code: 'PARAM_INVALID' } },
   ]);
-  expect((await ledgerOf(self))?.entries[0]?.stack).toMatchObject({ state });
+  expect(stackEntriesIn(await ledgerOf(self))[0]?.record).toMatchObject({ state });
   expect(largestOf(self)).toBeLessThan(largestItem);
 });

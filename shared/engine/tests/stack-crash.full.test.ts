@@ -7,6 +7,7 @@ import { commitOf, type Harness, scopeOf } from '../../../test/support/harness/h
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { handleDeadLine } from '../../dispatch/dead-letter.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
@@ -43,8 +44,8 @@ async function expectApplied(
   expect(jobs().filter((did) => did !== 'plan')).toHaveLength(1);
   const ledger = await ledgerOf(harness, scope);
   expect(ledger?.external?.ended).toBeDefined();
-  expect(ledger?.entries[0]?.stack).toMatchObject({ state: { serial: state().serial } });
-  expect(ledger?.entries[0]?.stack).not.toHaveProperty('begun');
+  expect(stackEntriesIn(ledger)[0]?.record).toMatchObject({ state: { serial: state().serial } });
+  expect(stackEntriesIn(ledger)[0]?.record).not.toHaveProperty('begun');
   expect(harness.provider.names()).toEqual(['x=1']);
   expect(broken).toEqual([]);
 }

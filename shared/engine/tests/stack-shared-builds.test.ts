@@ -9,7 +9,7 @@ import {
 import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { registry } from '../../adapters/registry.ts';
-import type { StackSpec } from '../../model/run/run-line.ts';
+import type { StackSettings } from '../../model/run/stack-job.ts';
 import { buildGroup } from '../stacks/build-group.ts';
 
 const roots = ['a', 'b', 'c'].map((id) => stackLine(id, { [id]: '1' }));
@@ -88,7 +88,7 @@ test('a command never runs in a shared build [SEC-277]', async () => {
 
 test('jobs that the policy gives different roles, variables or secrets are in different groups', () => {
   const given = { env: { A: '1', B: '2' }, secrets: {}, timeLimitMs: 1, show: [], sharesBuilds: true } as const;
-  const changes: Partial<StackSpec>[] = [{}, { applyRole: 'other' }, { env: {} }, { secrets: { T: 'env://T' } }];
+  const changes: Partial<StackSettings>[] = [{}, { applyRole: 'other' }, { env: {} }, { secrets: { T: 'env://T' } }];
   expect(new Set(changes.map((change) => buildGroup({ ...given, ...change }, 'apply'))).size).toBe(4);
   expect(buildGroup({ ...given, env: { B: '2', A: '1' } }, 'apply')).toBe(buildGroup(given, 'apply'));
 });

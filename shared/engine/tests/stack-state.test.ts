@@ -15,13 +15,14 @@ import { type FakeState, toolFailed } from '../../../test/support/ports/fake-sta
 import { hintOf } from '../../advice/problem.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { ToolOutcome } from '../../model/iac/tool-work.ts';
+import { stackEntriesIn, stackInputsContext } from '../../model/kinds/stack.ts';
 import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent, present } from '../../ports/condition.ts';
 import { encrypt } from '../../secrets/encryption.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
-import { stackInputsContext } from '../stacks/inputs.ts';
 import { offering } from './steps.fixture.ts';
 
 type Command = Parameters<StackHarness['harness']['command']>[0];
@@ -51,12 +52,12 @@ function open(where: Partial<Command> = preview) {
   const problem = async (run: Run): Promise<Problem | undefined> =>
     (await harness.report(run.id)).lines.find((line) => line.problem)?.problem;
   const ledger = () => harness.memory.items().filter(({ sk }) => sk.startsWith('LEDGER#'));
-  const entries = (): Entry[] => ledger().flatMap((item) => ledgerLineOf(item).entries);
+  const entries = () => ledger().flatMap((item) => stackEntriesIn(ledgerLineOf(item)));
   const destroy = (more: Partial<Command> = {}): Promise<Run> => command({ intent: 'destroy', ...more });
   const live = (key?: string): string[] => [...self.state(key).live.keys()];
-  async function rewrite(change: (entry: Entry) => Entry): Promise<void> {
+  async function rewrite(change: (entry: StackEntry) => StackEntry): Promise<void> {
     for (const item of ledger()) {
-      const changed = ledgerLineOf(item).entries.map((entry) => entryCodec.encode(change(entry)));
+      const changed = stackEntriesIn(ledgerLineOf(item)).map((entry) => entryCodec.encode(change(entry)));
       await harness.memory.table.write(item, { set: { entries: changed } }, present);
     }
   }
@@ -91,7 +92,7 @@ describe.each([
       const { apply, entries } = open(where);
       await apply([{ ...net, ...more }]);
       expect((await apply([{ ...net, ...more }])).outcome).toBe('complete');
-      expect(entries()).toMatchObject([{ stack: { commit: commitOf('c2') } }]);
+      expect(entries()).toMatchObject([{ record: { commit: commitOf('c2') } }]);
     },
   );
 
@@ -101,7 +102,7 @@ describe.each([
     self.breaksAfter = 1;
     expect((await apply([stackLine('net', { a: '1', b: '1', c: '1' })])).outcome).not.toBe('complete');
     self.breaksAfter = undefined;
-    expect(entries()).toMatchObject([{ stack: { commit: commitOf('c1') } }]);
+    expect(entries()).toMatchObject([{ record: { commit: commitOf('c1') } }]);
     await destroy();
     expect([self.runner.began.at(-1)?.work.variables, live()]).toEqual([{ a: '1' }, []]);
   });
@@ -115,7 +116,7 @@ describe.each([
       code: 'STATE_CHANGED',
       details: { change },
     });
-    expect([self.state().serial, entries()[0]?.stack?.commit]).toEqual([serial, commitOf('c1')]);
+    expect([self.state().serial, entries()[0]?.record.commit]).toEqual([serial, commitOf('c1')]);
   });
 
   describe.each([
@@ -135,7 +136,7 @@ describe.each([
         self.instead = (work) => (work.do === 'plan' ? undefined : outcome);
         await apply(lineOf('2'));
         self.instead = undefined;
-        expect(entries()).toMatchObject([{ stack: { observed: { unsure: true } } }]);
+        expect(entries()).toMatchObject([{ record: { observed: { unsure: true } } }]);
         const backup = self.state(key);
         self.states.set(key, next(backup));
         const before = live(key);
@@ -469,8 +470,8 @@ describe.each([
       await apply([net]);
       await apply([{ ...net, id, path: 'infra/app' }]);
       await rewrite((entry) => {
-        const { succeeds: _succeeds, ...stack } = entry.stack as NonNullable<Entry['stack']>;
-        return entry.key === 'infra/app' ? { ...entry, createdBy: 'adopted', stack } : entry;
+        const { succeeds: _succeeds, ...stack } = entry.record;
+        return entry.key === 'infra/app' ? { ...entry, createdBy: 'adopted', record: stack } : entry;
       });
       expect((await command(prune)).outcome).toBe('complete');
       expect([live(), entries()]).toMatchObject([['thing.a'], [{ key: 'infra/app', createdBy: 'lockkeeper' }]]);
@@ -491,8 +492,8 @@ describe.each([
     const { self, harness, apply, destroy, problem, ledger, live } = open(where);
     await apply([net]);
     for (const item of ledger()) {
-      const entries = ledgerLineOf(item).entries.map(
-        ({ stack: { observed: _observed, fresh: _fresh, ...stack } = {}, ...entry }) => ({ ...entry, stack }),
+      const entries = stackEntriesIn(ledgerLineOf(item)).map(
+        ({ record: { observed: _observed, fresh: _fresh, ...record }, ...entry }) => ({ ...entry, record }),
       );
       await harness.memory.table.write(
         item,
@@ -530,7 +531,7 @@ test('a destroy does not use a commit that was never approved', async () => {
   const { apply, entries } = open(production);
   await apply([net]);
   expect((await apply([stackLine('net', { a: '2' })], {}, false)).phase).toBe('awaiting');
-  expect(entries()).toMatchObject([{ stack: { commit: commitOf('c1') } }]);
+  expect(entries()).toMatchObject([{ record: { commit: commitOf('c1') } }]);
 });
 
 test('a preview cannot take the state of production, even one that production no longer declares', async () => {
@@ -687,7 +688,7 @@ test('a destroy refuses variables in a form that this version does not know', as
   await apply([net]);
   await rewrite((entry) => {
     const sealed = encrypt(harness.world().keys.sealing, '{"variables":[]}', stackInputsContext(entry));
-    return { ...entry, stack: { ...(entry.stack as NonNullable<Entry['stack']>), sealed } };
+    return { ...entry, record: { ...entry.record, sealed } };
   });
   expect(await problem(await destroy())).toMatchObject({
     code: 'SEAL_UNREADABLE',

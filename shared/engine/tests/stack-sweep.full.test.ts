@@ -127,7 +127,7 @@ sweepFaults(
         await runUntilIdle(harness);
         expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete' });
         const ledger = await readLedgerLine(harness.memory.table, runScope(run), 'net');
-        expect(ledger?.entries).toMatchObject([{ stack: { commit: run.commit } }]);
+        expect(ledger?.entries).toMatchObject([{ record: { commit: run.commit } }]);
         expect([...stacks(harness).state().live]).toEqual([['thing.a', '1']]);
       },
     ],

@@ -12,6 +12,7 @@ import {
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { encryptObject } from '../../iac/jobs/encrypted-object.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
@@ -431,7 +432,8 @@ test('an unchanged stack of another scope is refused, because that scope could d
 
 test('a destroy uses the last applied commit, not a later failed one (I8)', async () => {
   const self = createStackHarness();
-  const made = async () => (await readLedgerLine(self.harness.memory.table, scopeOf(7), 'net'))?.entries[0]?.stack;
+  const made = async () =>
+    stackEntriesIn(await readLedgerLine(self.harness.memory.table, scopeOf(7), 'net'))[0]?.record;
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const first = await made();
   self.instead = (work) =>

@@ -7,6 +7,8 @@ import { commitOf, type Harness } from '../../../test/support/harness/harness.ts
 import type { FakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { countedKeys } from '../../../test/support/ports/test-keys.ts';
 import { codedError } from '../../errors/error.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import { entryCodec } from '../../model/ledger/codec.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { keysNeededBy } from '../../store/keys/key-use.ts';
@@ -295,8 +297,8 @@ test.each<[unknown]>([[null], [{}], [[null]], [[{ run: 'r', at: 't', commit: 'c'
     const { harness, push } = await pushed([]);
     const scope = runScope((await push(['succeeds', a])).run);
     const { table } = harness.memory;
-    const entry = (await readLedger(table, scope))[0]?.entries[0];
-    const entries = [{ ...entry, command: { ...entry?.command, teardowns } }];
+    const entry = commandEntryIn((await readLedger(table, scope))[0]);
+    const entries = [entryCodec.encode({ ...entry, record: { ...entry?.record, teardowns } } as never)];
     await table.write(ledgerKey(scope, 'app'), { set: { entries } }, { is: 'always' });
     await expect(readLedger(table, scope)).rejects.toMatchObject({ code: 'RECEIPT_CORRUPT' });
   },

@@ -50,7 +50,7 @@ test('a step verified by the API needs no confirmation and is checked on every r
   const run = await release(harness, 'a1');
   expect(await harness.statuses(run.id)).toEqual({ invite: 'applied' });
   expect(shown.asked).toEqual(['GET /members/the%20bot']);
-  expect(await entriesOf(harness)).toMatchObject([{ key: 'step:Invite the bot', manual: { how: 'verified' } }]);
+  expect(await entriesOf(harness)).toMatchObject([{ key: 'step:Invite the bot', record: { how: 'verified' } }]);
   const again = await release(harness, 'a2');
   expect(await harness.statuses(again.id)).toEqual({ invite: 'unchanged' });
   expect(shown.asked).toHaveLength(2);

@@ -1,10 +1,9 @@
+import { previousContext } from '../../model/kinds/resource.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { Previous } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
-
-export const previousContext = (identity: Identity): string => `previous ${identityHash(identity)}`;
 
 /** Encrypts a value, bound to one resource. */
 export const encryptValue = ({ keys }: Pick<WorkerPorts, 'keys'>, identity: Identity, value: Previous): string =>

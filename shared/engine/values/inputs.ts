@@ -5,9 +5,11 @@ import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import { isAppliedWhole } from '../../model/run/line-spec.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn, splitReference } from '../../plan/references.ts';
 import { leaves, type OutputSource, resolveParams } from '../../plan/resolve.ts';
 import { opOf } from '../../runtime/line-call.ts';
@@ -194,7 +196,7 @@ function decryptOutputs(
   const known = Object.entries(result.outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null);
   // Outdated sensitive outputs stay stored for masking. Pass on only those that the result of a stack or rebuilt database lists, as null.
   const sensitive = Object.entries(line.secret ?? decryptLineOutputs(ports, secrets, line)).filter(
-    ([name]) => !(line.spec.stack ?? line.spec.rebuilds) || result.outputs[name] === null,
+    ([name]) => !(isAppliedWhole(line.spec) || line.spec.rebuilds) || result.outputs[name] === null,
   );
   return Object.fromEntries([...known, ...sensitive]);
 }

@@ -14,6 +14,8 @@ import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
+import { declaredKeysOf } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -88,7 +90,7 @@ export async function checkProductionOutputs(check: Check, params: Params): Prom
 export async function recheckSources(check: Check, sources: readonly CredentialSource[]): Promise<string | undefined> {
   const { ports, run, secrets } = check;
   for (const source of isProtectedRun(run) ? [] : sources) {
-    const spec = { ...source, id: source.line, order: 0, needs: [], dependants: [] };
+    const spec: LineSpec = { ...source, kind: 'inline', id: source.line, order: 0, needs: [], dependants: [] };
     const { op, call } = await bindLineOp(ports, run, { spec }, secrets, readOnlyGuard);
     const recorded = new Map(Object.entries(source.ids));
     const access = await op.access?.(resolveLine(ports, run, { spec }, [], secrets), { ...call, recorded });
@@ -149,7 +151,7 @@ async function sourceOf(
     if (value.kind !== 'known' || value.sensitive || path.includes('.') || hidden.includes(path)) return [];
     return ports.redactor.contains(String(value.value)) ? [] : [[path, value.value]];
   });
-  const keys = result?.stack ? [result.stack.key] : (result?.changes ?? []).map(({ key }) => key);
+  const keys = result ? declaredKeysOf(result) : [];
   const ledger = await readLedgerLine(ports.table, runScope(run), line);
   const ids = (ledger?.entries ?? []).flatMap(({ key, id }) => (id && keys.includes(key) ? [[key, id]] : []));
   return {

@@ -2,7 +2,8 @@ import type { Problem } from '../../errors/error.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { OutputReasons, Outputs } from '../../model/op/resource.ts';
-import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { hasConsumers } from './outputs.ts';
 
 const unexplained: OutputReasons[string] = {

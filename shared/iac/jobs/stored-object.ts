@@ -1,6 +1,6 @@
+import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import { objectKeyContext } from '../../model/iac/encrypted-artifact.ts';
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
-import type { EncryptedArtifact } from '../../model/run/run-line.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';

@@ -1,10 +1,13 @@
 import { authorizeActor } from '../../approvals/authorize.ts';
 import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import { resumeById } from '../../lifecycle/control/resume.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import { entriesOfKind } from '../../model/ledger/entry.ts';
+import type { ManualRecord } from '../../model/ledger/manual-entry.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readLease } from '../../store/lease/lease.ts';
@@ -24,7 +27,7 @@ export interface PendingStep {
 /** A step that was already confirmed. Confirming it again has no effect. */
 export interface DoneStep {
   readonly run: string;
-  readonly done: NonNullable<Entry['manual']>;
+  readonly done: ManualRecord;
 }
 
 /** `start` is the id of the event or command. `at` is in ISO 8601. */
@@ -50,9 +53,9 @@ export async function findStep(ports: BasePorts, scope: string, line: string): P
       throw notManual(line, runLine.spec, runLine.result.waitingOn);
   }
   const ledger = await readLedgerLine(ports.table, scope, line);
-  const done = ledger?.entries.find((entry) => entry.manual)?.manual;
+  const done = entriesOfKind('manual', ledger)[0]?.record;
   if (done && head?.settled) return { run: head.settled.run, done };
-  if (ledger?.entries.some(({ command }) => command))
+  if (commandEntryIn(ledger))
     throw usageError(`No run is waiting for a confirmation of the command in line ${line}.`, {
       verb: 'plan',
       to: 'see its state',

@@ -1,5 +1,5 @@
 import { unlessUnreadable } from '../../errors/error.ts';
-import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { liveRelease, readCurrentRelease } from '../../reporting/status/current-release.ts';
 import { readIntactHead } from '../../store/ledger/head.ts';
@@ -33,6 +33,6 @@ async function readLiveCommit(
   const written = (await readLedger(ports.table, scopeKey(at)))
     .flatMap(({ entries }) => entries)
     .filter(({ run, updatedBy }) => run === release.run || updatedBy === release.run);
-  const canBeUndone = written.length > 0 && written.every((entry) => !entry.stack && !isOneTimeEntry(entry));
+  const canBeUndone = written.length > 0 && written.every((entry) => traitsOfKind(entry).hasObjects);
   return canBeUndone ? { run: release.run } : {};
 }

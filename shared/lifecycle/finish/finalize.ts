@@ -3,9 +3,12 @@ import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import { detailsOf } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { findUnapplied } from '../../model/run/approved-work.ts';
 import { continuesOnFailure, hasFailed } from '../../model/run/on-failure.ts';
@@ -221,10 +224,10 @@ function buildFinalReport(
 function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
   if (!appliesPlan(run.kind) || (run.progress.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
-  const written = entries.filter(
-    (entry) =>
-      (entry.run === run.id && entry.createdBy === 'lockkeeper' && !entry.command) || entry.updatedBy === run.id,
-  );
+  // A command's entry does not show that it changed anything.
+  const isCreated = (entry: Entry): boolean =>
+    entry.run === run.id && entry.createdBy === 'lockkeeper' && !traitsOfKind(entry).isOpaque;
+  const written = entries.filter((entry) => isCreated(entry) || entry.updatedBy === run.id);
   return written.map(({ label }) => label);
 }
 
@@ -251,15 +254,16 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const undo = purposeIf(run, 'undo');
   const id = undo?.restore ? undo.run : run.id;
   const updated = entries.filter((entry) => entry.updatedBy === id);
-  const sent = entries.filter((entry) => entry.action?.run === run.id);
+  const attempted = entries
+    .filter((entry) => describeEntry(entry).lastAttempt?.run === run.id)
+    .sort((a, b) => a.kind.localeCompare(b.kind));
   return [
     ...updated.map((entry) =>
       entry.expectedFingerprint && !entry.previous?.restoring
         ? `${entry.label} (it may have been written)`
         : entry.label,
     ),
-    ...sent.map(({ label }) => `${label} (it was sent)`),
-    ...entries.filter(({ command }) => command?.last?.run === run.id).map(({ label }) => `${label} (it was run)`),
+    ...attempted.map((entry) => `${entry.label} (${describeEntry(entry).happened?.text})`),
   ];
 }
 

@@ -1,13 +1,15 @@
 /** Ends an orphan whose object a declared entry now manages under another key, so that no prune deletes it. */
 
+import { afterHandOver } from '../../engine/actions/owed-undos.ts';
 import { replaceEntry } from '../../engine/apply/intents.ts';
-import { afterHandOver } from '../../engine/apply/owed-undos.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { type ActionEntry, undoRequestsOf } from '../../model/ledger/action-entry.ts';
+import type { Successor, Successors } from '../../model/kinds/successor.ts';
+import { successorsIn } from '../../model/kinds/successor.ts';
+import type { ActionEntry } from '../../model/ledger/action-entry.ts';
+import { undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { type Successor, type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { orphaned } from '../../reporting/report/orphans.ts';
@@ -36,9 +38,9 @@ export async function handOverOrphans(
     void lines.set(line, await replaceEntry(contextOf(line), entry, next));
   for (const { line, entries } of initial)
     for (const orphan of entries.filter(isOrphan)) {
-      const { successors, rest } = (orphan.action ? ofAction : ofResource)(declared, orphan);
+      const { successors, rest } = orphan.kind === 'action' ? ofAction(declared, orphan) : ofResource(declared, orphan);
       if (successors.length === 0) continue;
-      const hold = orphan.action ? undefined : await readHold(contextOf(line), orphan);
+      const hold = orphan.kind === 'action' ? undefined : await readHold(contextOf(line), orphan);
       // Other scopes know the object by the orphan's key.
       if (hold && (!hold.owns || hold.users.length > 0)) continue;
       for (const { line: to, entry } of successors)
@@ -56,8 +58,8 @@ function ofResource(declared: Successors, orphan: Entry): HandOver {
   return { successors: found && !found.entry.use ? [found] : [], rest: undefined };
 }
 
-function ofAction(declared: Successors, orphan: Entry): HandOver {
-  const action = orphan.action as ActionEntry;
+function ofAction(declared: Successors, orphan: ActionEntry): HandOver {
+  const action = orphan.record;
   const taken = undoRequestsOf(action).flatMap((undo) => {
     const successor = declared.certain(orphan, undo);
     return successor && !successor.entry.use ? [{ undo, successor }] : [];
@@ -67,7 +69,7 @@ function ofAction(declared: Successors, orphan: Entry): HandOver {
     action,
     taken.map(({ undo }) => undo),
   );
-  const [rest] = orphaned({ ...orphan, action: { run, ...definedFields({ at, outputs }), ...owed } });
+  const [rest] = orphaned({ ...orphan, record: { run, ...definedFields({ at, outputs }), ...owed } });
   return { successors: taken.map(({ successor }) => successor), rest };
 }
 

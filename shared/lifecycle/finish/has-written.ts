@@ -1,3 +1,4 @@
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -14,6 +15,7 @@ export async function hasWritten({ table }: Pick<Ports, 'table'>, run: Run): Pro
   // Another run may have overwritten the lines since.
   if (own.length === 0) return run.progress.appliedUnder !== undefined;
   return (
-    isRemoval(run.kind) || own.some(({ entries }) => entries.some((one) => !one.manual && writerOf(one) === run.id))
+    isRemoval(run.kind) ||
+    own.some(({ entries }) => entries.some((entry) => !traitsOfKind(entry).isByHand && writerOf(entry) === run.id))
   );
 }

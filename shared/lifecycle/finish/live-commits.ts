@@ -2,6 +2,7 @@
 
 import { releasesCommit } from '../../approvals/gate/holds-of-run.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { hasFailed } from '../../model/run/on-failure.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
@@ -59,10 +60,9 @@ function afterRollback(
   ];
   const commitOf = (id: string): string => {
     // A failed release has reached only some lines, and a stack knows whether it is among them.
-    const stack = ledger.find(({ line }) => line === id)?.entries.find((one) => one.stack && !isOrphan(one))?.stack;
-    return before
-      ? liveCommitOf(before, id)
-      : (stack?.commit ?? replaced?.get(id) ?? report.rollback?.from.commit ?? run.commit);
+    const entries = ledger.find(({ line }) => line === id)?.entries ?? [];
+    const [own] = entries.flatMap((entry) => (isOrphan(entry) ? [] : (describeEntry(entry).commit ?? [])));
+    return before ? liveCommitOf(before, id) : (own ?? replaced?.get(id) ?? report.rollback?.from.commit ?? run.commit);
   };
   const lines = ids.filter((id) => !back.has(id)).map((id) => [id, commitOf(id)] as const);
   const { path, object } = run.plan;

@@ -1,7 +1,7 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
+import { type Needs, needsAfterApply, needsAfterRemoval } from '../../model/kinds/former-needs.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { type Needs, needsAfterApply, needsAfterRemoval } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';

@@ -120,6 +120,7 @@ async function record(
 }
 
 const lostEntry = (ports: Ports, { line, identity, resource }: Unrecorded): Entry => ({
+  kind: 'resource',
   ...identity,
   ...lostCreation,
   op: line.op,

@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { contextOf, identityOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';

@@ -4,7 +4,7 @@ import { findLoaded } from '../../engine/migrations/loaded-files.ts';
 import { isSql } from '../../engine/migrations/migration.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { literalVariables, matchesOf } from './prepare-commands.ts';
 

@@ -1,6 +1,7 @@
 import type { ClusterLimits, ReservedNamespace } from '../../model/config/cluster-limits.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
@@ -37,15 +38,15 @@ async function released(table: Table, policy: Policy, repository: string): Promi
     .map(({ address }) => address as ScopeAddress)
     .filter(({ environment }) => isProtected(policy, environment));
   const found = await inBatches(scopes, async (address) => {
-    const entries = (await readLedger(table, scopeKey(address))).flatMap((line) => line.entries);
+    const entries = (await readLedger(table, scopeKey(address))).flatMap(stackEntriesIn);
     return entries.flatMap((entry) => reservationOf(entry, address.environment) ?? []);
   });
   // mutation-point: cluster.released-namespaces
   return found.flat();
 }
 
-function reservationOf({ stack }: Entry, environment: string): ReservedNamespace | undefined {
-  const [namespace, name] = stack?.root.name?.split('/') ?? [];
-  const location = stack?.observed?.location;
+function reservationOf({ record }: StackEntry, environment: string): ReservedNamespace | undefined {
+  const [namespace, name] = record.root.name?.split('/') ?? [];
+  const location = record.observed?.location;
   return namespace && name && location ? { namespace, environment, release: { name, location } } : undefined;
 }

@@ -60,7 +60,7 @@ export function withDatabases(ports: Registry, plan: LinesById, lines: readonly 
   const migrated = new Set(migrating.flatMap((line) => databasesBehind(ports, plan, envOf(line))));
   return lines.map((line) => {
     const { spec } = line;
-    if (!spec.command) return line;
+    if (spec.kind !== 'command') return line;
     const { once, migrations } = opOf(ports, spec).command?.of(spec.params) ?? {};
     // A seed may copy rows from another database.
     const used = once ? databasesBehind(ports, plan, envOf(spec)) : usedDatabases(ports, plan, spec);
@@ -70,7 +70,7 @@ export function withDatabases(ports: Registry, plan: LinesById, lines: readonly 
       .flatMap((id) => plan.get(id) ?? [])
       .filter((one) => used.includes(one.id) || migrated.has(one.id) || mayUse(one))
       .map(({ id }) => id);
-    const command = { ...spec.command, databases: { used, upstream } };
-    return upstream.length === 0 ? line : { ...line, spec: { ...spec, command } };
+    const settings = { ...spec.settings, databases: { used, upstream } };
+    return upstream.length === 0 ? line : { ...line, spec: { ...spec, settings } };
   });
 }

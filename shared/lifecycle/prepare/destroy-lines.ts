@@ -1,5 +1,6 @@
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 
 /**
@@ -36,7 +37,7 @@ function dependantsByLine(held: readonly LedgerLine[]): ReadonlyMap<string, read
 
 /** Inherited teardowns run before their heir is removed, whatever its line is called by then. */
 function heirsOf({ entries }: LedgerLine, held: readonly LedgerLine[]): string[] {
-  const heir = entries.find(({ command }) => command?.inherited)?.command?.inherited?.heir;
+  const [heir] = entries.flatMap((entry) => describeEntry(entry).awaits ?? []);
   const lines = heir === undefined ? [] : held.filter((line) => line.entries.some(({ sequence }) => sequence === heir));
   return lines.map(({ line }) => line);
 }
@@ -67,6 +68,7 @@ function withoutCycles(needs: ReadonlyMap<string, readonly string[]>): ReadonlyM
 function specOf(line: LedgerLine, order: number, needs: readonly string[]): LineSpec {
   const [first] = line.entries;
   return {
+    kind: 'inline',
     id: line.line,
     order,
     adapter: line.adapter,

@@ -1,6 +1,5 @@
 /** Finds the migrations that a database has run: its own in the ledger, and its parent's in the repository. */
 
-import { commandOf } from '../../engine/commands/entry.ts';
 import { databaseNameIn } from '../../engine/commands/new-database.ts';
 import { findConflicts, findDoubts, pairMigrations } from '../../engine/migrations/conflicts.ts';
 import { deletedImports, isImported } from '../../engine/migrations/helper-files.ts';
@@ -13,14 +12,15 @@ import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import { TarError } from '../../iac/checkout/tar-file.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
-import { type CommandEntry, withAbandonedAttempt } from '../../model/ledger/command-entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import { type CommandRecord, withAbandonedAttempt } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { failsItsLines } from './unavailable-files.ts';
 
-type Attempt = NonNullable<CommandEntry['last']>;
+type Attempt = NonNullable<CommandRecord['last']>;
 
 /** A line with `migrations`, at the run's commit. */
 export interface MigratingLine {
@@ -35,7 +35,7 @@ export interface MigratingLine {
 
 /** An attempt that was abandoned counts, because it may have applied some of its files. */
 export function lastAttemptOf(line: LedgerLine): Attempt | undefined {
-  const command = commandOf(line)?.command;
+  const command = commandEntryIn(line)?.record;
   return command && !command.inherited ? withAbandonedAttempt(command, line).last : undefined;
 }
 

@@ -3,9 +3,11 @@
 import type { PlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
+import { wholeKeyOf } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { PlannedRollback, StayingLine } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
@@ -35,10 +37,10 @@ export async function withPlannedRollback(
 
 function plannedOf(line: RunLine): PlannedRollback | undefined {
   if (!isPlanning(line) || !line.result) return line.spec.rollback?.planned;
-  const { outputs, stays, carried, structured, once, changes, stack } = line.result;
+  const { outputs, stays, carried, structured, once, changes } = line.result;
+  const whole = wholeKeyOf(line.result);
   const reusesBuild = changes.find((change) => change.reusesBuild)?.reusesBuild;
-  const owner = stack
-    ? { stack: { key: stack.key } }
-    : { resources: changes.map(({ key, label }) => ({ key, label })) };
+  const owner =
+    whole !== undefined ? { stack: { key: whole } } : { resources: changes.map(({ key, label }) => ({ key, label })) };
   return { outputs, ...owner, ...definedFields({ stays, carried, structured, once, reusesBuild }) };
 }

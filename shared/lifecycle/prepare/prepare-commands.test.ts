@@ -1,12 +1,15 @@
 import { expect, it } from 'vitest';
 import { changedInputs } from '../../engine/commands/inputs.ts';
 import { sourceTree } from '../../iac/checkout/tree.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
 import { withCommandFiles } from './prepare-commands.ts';
 
 function inputsWith(link: string, pattern: string) {
   const files = [{ path: 'seed.sql' }, { path: 's/1/f' }, { path: 's/2/f' }, { path: 's/current', link }];
   const tree = sourceTree({ files: files.map((one) => ({ ...one, body: new Uint8Array() })), gaps: [] });
-  const { command } = withCommandFiles(tree, link, {} as never, { path: '.', watches: [pattern] } as never);
+  const command = commandSettingsOf(
+    withCommandFiles(tree, link, { kind: 'command' } as never, { path: '.', watches: [pattern] } as never),
+  );
   return { commit: link, definition: '', env: {}, resources: {}, ...command };
 }
 

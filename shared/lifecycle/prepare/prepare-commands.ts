@@ -1,5 +1,4 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
-import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
 import { digestScripts } from '../../engine/commands/seed-scripts.ts';
 import { ignoredErrorsWarning } from '../../engine/migrations/ignored-errors.ts';
 import { findLoaded } from '../../engine/migrations/loaded-files.ts';
@@ -9,62 +8,9 @@ import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { CommandsPolicy, Policy } from '../../model/config/policy.ts';
-import type { Teardown } from '../../model/ledger/command-entry.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { modeOf } from '../../model/run/mode.ts';
-import type { Run } from '../../model/run/run.ts';
-import type { EncryptedArtifact, LineSpec } from '../../model/run/run-line.ts';
-import { environmentPolicy } from '../../policy/policy.ts';
-import type { Ports } from '../../runtime/ports.ts';
-import type { PhaseLine } from '../../store/runs/phase.ts';
+import type { CommandLineSpec, LineSpec } from '../../model/run/line-spec.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-
-/** Adds the policy's settings to command lines. */
-export function withCommands(
-  { registry }: Pick<Ports, 'registry'>,
-  run: Pick<Run, 'environment'>,
-  lines: readonly PhaseLine[],
-  policy: Policy,
-): PhaseLine[] {
-  const { commands } = environmentPolicy(policy, run.environment);
-  return withCommandSettings(lines, commands, ({ adapter, op }) => registry.find(adapter, op)?.command !== undefined);
-}
-
-export const withCommandSettings = (
-  lines: readonly PhaseLine[],
-  command: CommandsPolicy | undefined,
-  isCommand: (spec: LineSpec) => boolean,
-): PhaseLine[] =>
-  lines.map((line) => (command && isCommand(line.spec) ? { ...line, spec: { ...line.spec, command } } : line));
-
-/** The teardowns that a removal of the line may run. */
-export const teardownsIn = ({ entries }: LedgerLine): Teardown[] =>
-  entries.flatMap(({ command }) => possibleTeardowns(command));
-
-export const declaresDestroy = (
-  { registry }: Pick<Ports, 'registry'>,
-  { adapter, op, params, deferred }: LineSpec,
-): boolean => deferred === undefined && registry.find(adapter, op)?.command?.of(params).destroy !== undefined;
-
-/** The kept files of these teardowns that can still be read, by object name. */
-export async function readableCheckouts(
-  ports: Pick<Ports, 'objects' | 'keys' | 'mode'>,
-  teardowns: readonly Teardown[],
-): Promise<{ readonly kept: Record<string, EncryptedArtifact>; readonly archives: ReadonlyMap<string, Uint8Array> }> {
-  const named = new Map(teardowns.flatMap(({ checkout }) => (checkout ? [[checkout.object, checkout] as const] : [])));
-  const kept: Record<string, EncryptedArtifact> = {};
-  const archives = new Map<string, Uint8Array>();
-  for (const [name, checkout] of named) {
-    const archive = await readKeptCheckout(ports, checkout);
-    if (archive) kept[name] = checkout;
-    // Only a local one can be a working tree, and a function's memory is limited.
-    if (archive && modeOf(ports).readsCheckout) archives.set(name, archive);
-  }
-  return { kept, archives };
-}
 
 /** The list of files shares the ledger item with that of the previous run. */
 const maxListBytes = 48 * 1024;
@@ -77,7 +23,7 @@ const maxListBytes = 48 * 1024;
 export function withCommandFiles(
   tree: SourceTree,
   whole: string,
-  line: LineSpec,
+  line: CommandLineSpec,
   command: CommandLine,
   outside: readonly string[] = [],
 ): LineSpec {
@@ -87,7 +33,7 @@ export function withCommandFiles(
   const seed = command.once && { scripts: digestScripts(tree, command, literalVariables(line)) };
   const warning = ignoredErrorsWarning(line.id, tree, command);
   const warned = warning && { warnings: [...(line.warnings ?? []), warning] };
-  const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named, ...seed } };
+  const spec = { ...line, ...warned, settings: { ...line.settings, tree: whole, ...named, ...seed } };
   if (!command.watches) return spec;
   const tracked = { ...tree, followed: new Set<string>() };
   return command.migrations ? watchLoaded(tracked, spec, command, outside) : watchFiles(tracked, spec, command, []);
@@ -107,7 +53,12 @@ export const matchesOf = (tree: SourceTree, { path, watches = [] }: CommandLine)
 type TrackedTree = Required<SourceTree>;
 
 /** A line with `migrations` also watches what its command loads. */
-function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine, outside: readonly string[]): LineSpec {
+function watchLoaded(
+  tree: TrackedTree,
+  spec: CommandLineSpec,
+  command: CommandLine,
+  outside: readonly string[],
+): LineSpec {
   const loaded = findLoaded(tree, command, literalVariables(spec));
   if (!loaded) return unwatched(spec, 'the command loads too many files');
   const warnings = [...(spec.warnings ?? []), ...undeclaredFolderWarnings(spec.id, loaded.undeclared)];
@@ -118,7 +69,12 @@ function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine, ou
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
-function watchFiles(tree: TrackedTree, spec: LineSpec, command: CommandLine, loaded: readonly string[]): LineSpec {
+function watchFiles(
+  tree: TrackedTree,
+  spec: CommandLineSpec,
+  command: CommandLine,
+  loaded: readonly string[],
+): LineSpec {
   const { path, watches = [] } = command;
   const matches = matchesOf(tree, command);
   const paths = [...new Set([...matches.flat(), ...loaded])].filter((one) => !tree.folders.has(one));
@@ -136,8 +92,8 @@ function watchFiles(tree: TrackedTree, spec: LineSpec, command: CommandLine, loa
   };
   return {
     ...spec,
-    command: {
-      ...(spec.command as CommandsPolicy),
+    settings: {
+      ...spec.settings,
       watched: digestFiles(tree, paths),
       links: digestLinks(tree, paths),
       ...files,

@@ -8,17 +8,17 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
+import { needsBeforeApply } from '../../model/kinds/former-needs.ts';
 import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
-import { needsBeforeApply } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run, RunScan } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan, isScan, type RunKind } from '../../model/run/run-kind.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { referencesIn, splitReference } from '../../plan/references.ts';
@@ -39,6 +39,7 @@ import { enterPhase } from '../../store/runs/enter-phase.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { closeEarly } from '../finish/close-early.ts';
+import { policySecretsFor, throughKinds } from '../kinds/controller-kinds.ts';
 import { resolveAccounts } from './accounts.ts';
 import { carryFailures } from './carry-failures.ts';
 import { keepDefaultNames } from './default-names.ts';
@@ -47,11 +48,8 @@ import type { LoadedPlan } from './load-plan.ts';
 import { withVerification } from './order-verification.ts';
 import { withPlannedRollback } from './past-lines.ts';
 import { withPreflight } from './preflight.ts';
-import { withCommands } from './prepare-commands.ts';
-import { withMigrations } from './prepare-migrations.ts';
-import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
-import { withScopeReleases } from './scope-releases.ts';
+import { withRunSource } from './run-source.ts';
 import { coverageOf, promotionWarnings, secretInSelection } from './select-lines.ts';
 import { signingRoles } from './signing-roles.ts';
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
@@ -87,7 +85,6 @@ export async function prepareLines(
     return false;
   }
   const accounts = await resolveAccounts(ports, run, inspected, secrets);
-  const links = stackLinks(ports, loaded.lines);
   // A one-time output is also stored for a line that is left out.
   const declared = [...loaded.lines, ...(loaded.leftOut ?? [])];
   const references = declared.flatMap(({ needs, params }) => (needs.length > 0 ? referencesIn(params) : []));
@@ -101,7 +98,6 @@ export async function prepareLines(
     const ignores = ignoreRulesForLine(line.id, environmentPolicy(loaded.policy, run.environment).drift.ignore);
     const spec = {
       ...specOf(ports, run, line, order, accounts.get(line.id)),
-      ...links.get(line.id),
       ...loaded.past?.specs.get(line.id),
       ...(referenced
         .get(line.id)
@@ -132,21 +128,15 @@ export async function prepareLines(
     await closeEarly(ports, run, 'failed', refusal.message, refusal);
     return false;
   }
-  const stacks = await withStacks(ports, run, lease ? withRedeploys(ports, run, checked) : checked, loaded.policy);
-  const configured = await withScopeReleases(ports, run, stacks, loaded, update.settings?.predecessor);
+  const context = { ports, run, loaded, predecessor: update.settings?.predecessor };
+  const withBuilds = lease ? withRedeploys(ports, run, checked) : checked;
+  const configured = await throughKinds(withBuilds, (kind, given) => kind.configure(context, given));
   const {
     lines: sourced,
     archive,
     ...sources
-  } = await withRunSource(
-    ports,
-    run,
-    withCommands(ports, run, configured, loaded.policy),
-    [...loaded.lines, ...(loaded.leftOut ?? [])],
-    lease ? 'apply' : 'plan',
-    update.settings,
-  );
-  const all = await withMigrations(ports, run, sourced, loaded, { archive, predecessor: update.settings?.predecessor });
+  } = await withRunSource(context, configured, lease ? 'apply' : 'plan', update.settings);
+  const all = await throughKinds(sourced, (kind, given) => kind.checkHistory(context, given, archive));
   const rollback = loaded.rollback && { rollback: loaded.rollback };
   const coverage = await coverageOf(ports, run, loaded);
   const change: RunUpdate = {
@@ -202,7 +192,7 @@ function secretsFor(
   policy: Policy,
   entries: readonly Entry[],
 ): Promise<SecretSet> {
-  const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
+  const tools = policySecretsFor(ports, policy, run, lines);
   if (traitsOf(run).hasReadOnlyAccess) return storeReadCredentials(ports, run, lines, policy, tools);
   return isScan(run.request.intent)
     ? storeScanSecrets(ports, run, lines, policy, tools)
@@ -286,6 +276,7 @@ function specOf(
   const { id, adapter, op, params, provider, needs, recipe, fieldParams, defaultName } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
   const spec = {
+    kind: 'inline' as const,
     id,
     order,
     adapter,

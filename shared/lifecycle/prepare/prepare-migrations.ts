@@ -43,7 +43,8 @@ import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { CommandEntry } from '../../model/ledger/command-entry.ts';
+import { commandSettingsOf } from '../../model/kinds/command.ts';
+import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import {
   type HistoryCheck,
@@ -52,9 +53,9 @@ import {
   type RebuildRequest,
 } from '../../model/ledger/migration-record.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
@@ -104,7 +105,8 @@ export async function withMigrations(
   const lines = withDatabases(ports, plan, prepared);
   const hasApprover = isProtected(loaded.policy, run.environment);
   const commands = lines.flatMap(({ spec }) => {
-    const command = spec.command?.tree === undefined ? undefined : opOf(ports, spec).command?.of(spec.params);
+    const command =
+      commandSettingsOf(spec)?.tree === undefined ? undefined : opOf(ports, spec).command?.of(spec.params);
     return command && (command.migrations || hasApprover) ? { spec, command } : [];
   });
   // An earlier commit lacks the later migrations, which does not mean that anybody removed them.
@@ -253,10 +255,10 @@ async function ownRunsOf({ ports, run, ledger, plan }: Context, database: string
   return own;
 }
 
-const ownAttempt = (ledger: readonly LedgerLine[], { id }: LineSpec): CommandEntry['last'] =>
+const ownAttempt = (ledger: readonly LedgerLine[], { id }: LineSpec): CommandRecord['last'] =>
   ledger.flatMap((one) => (one.line === id && lastAttemptOf(one)) || [])[0];
 
-function findAttempt({ ledger, plan }: Context, spec: LineSpec, line: MigratingLine): CommandEntry['last'] {
+function findAttempt({ ledger, plan }: Context, spec: LineSpec, line: MigratingLine): CommandRecord['last'] {
   const own = ownAttempt(ledger, spec);
   const removed = ledger.filter((one) => !plan.has(one.line));
   return own ? latestOnDatabase(own, removed) : attemptBeforeRename(line, removed);
@@ -308,8 +310,7 @@ function withChecks(spec: LineSpec, checks: ReadonlyMap<string, Checked>): LineS
   const message = `Line ${spec.id}: edited migrations are not detected, because ${gap}.`;
   const added = [gap === undefined ? [] : { code: 'TOOL_WARNING' as const, message }, warnings].flat();
   return {
-    ...spec,
-    ...(history && spec.command && { command: { ...spec.command, history } }),
+    ...(history && spec.kind === 'command' ? { ...spec, settings: { ...spec.settings, history } } : spec),
     ...(added.length > 0 && { warnings: [...(spec.warnings ?? []), ...added] }),
   };
 }

@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
+import { orphanedDependants } from '../../model/kinds/orphaned-dependants.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
 import { removedLine } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';

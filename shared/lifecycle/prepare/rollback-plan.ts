@@ -5,9 +5,10 @@ import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
-import { type Entry, isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { stackOpOf } from '../../model/op/line-kind.ts';
+import { stackOpOf, traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
@@ -112,15 +113,8 @@ function outputsAfter({ lines }: Receipt, id: string): Outputs {
 }
 
 function releasedOutputs(line: LedgerLine | undefined): Pick<LineRollback, 'released'> {
-  const entry = line?.entries.find((one) => !isOrphan(one) && (one.action ?? one.command?.last));
-  if (!entry) return {};
-  const { last } = entry.command ?? {};
-  return {
-    released: {
-      run: last?.run ?? entry.run,
-      ...definedFields({ sealed: last?.sealed, outputs: entry.action?.outputs }),
-    },
-  };
+  const entries = (line?.entries ?? []).filter((entry) => !isOrphan(entry));
+  return definedFields({ released: entries.map((entry) => describeEntry(entry).released).find(Boolean) });
 }
 
 /** A release in a cluster reads no remote state, so it can be planned, and go back, before the stacks that it depends on. */
@@ -140,17 +134,12 @@ function addedSince(
 ): StayingLine[] {
   const known = new Set(released.flatMap(({ entries }) => entries.filter((one) => !isOrphan(one)).map(identityHash)));
   const lines = ledger.flatMap(({ line, entries }) => {
-    const isLeftBehind = ({ stack }: Entry): boolean => included.includes(line) && !!stack && !stack.succeeds;
+    const isLeftBehind = (entry: Entry): boolean =>
+      included.includes(line) && traitsOfKind(entry).isWhole && !describeEntry(entry).continues;
     const added = entries
       .filter((one) => !isOrphan(one) && !known.has(identityHash(one)))
-      .filter((one) => !ids.includes(line) || isLeftBehind(one) || !(one.stack || isOneTimeEntry(one)))
-      .flatMap(({ label, command }) => [
-        label,
-        ...Object.keys(command?.last?.files ?? {})
-          .map(foreignText)
-          .sort()
-          .reverse(),
-      ]);
+      .filter((one) => !ids.includes(line) || isLeftBehind(one) || traitsOfKind(one).hasObjects)
+      .flatMap((entry) => [entry.label, ...(describeEntry(entry).files ?? []).map(foreignText).sort().reverse()]);
     return added.length === 0 ? [] : [{ line, ...stayFor('added', added) }];
   });
   return lines.slice(0, maxAddedLines);

@@ -3,6 +3,7 @@
 import { linesAt } from '../../approvals/gate/declared-values.ts';
 import { usageError } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
@@ -56,7 +57,7 @@ const isStillHere = (id: string, lines: Lines): boolean =>
 function formerLines(id: string, { ids, released, ledger }: Lines): string[] {
   const own = ledger.find(({ line }) => line === id)?.entries ?? [];
   const known = new Set(
-    own.flatMap((entry) => [identityHash(entry), entry.sequence, ...(entry.stack?.succeeds?.entries ?? [])]),
+    own.flatMap((entry) => [identityHash(entry), entry.sequence, ...(describeEntry(entry).continues ?? [])]),
   );
   return released
     .filter(

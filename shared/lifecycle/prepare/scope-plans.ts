@@ -7,6 +7,7 @@ import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
@@ -54,7 +55,7 @@ export function scopePlans(
     address: (plan) => ({ ...runAddress(run), plan }),
     async isSameAccount(declaration, entry) {
       const block = canonicalJson(declaration.provider);
-      if (entry.stack || block === canonicalJson(entry.provider)) return true;
+      if (traitsOfKind(entry).isWhole || block === canonicalJson(entry.provider)) return true;
       const account = await cached(accounts, `${entry.adapter}.${entry.op} ${block}`, () =>
         accountOf(ports, run, declaration, entry),
       );

@@ -15,19 +15,22 @@ import {
   type ScopeReleases,
   unknownValue,
 } from '../../model/iac/scope-releases.ts';
-import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
+import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { StackSpec } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
+import type { StackSettings } from '../../model/run/stack-job.ts';
 import { resolveParams, type ValueSources } from '../../plan/resolve.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
+import { withStackSettings } from '../kinds/stack/settings.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { currentCommit, linesOfPlan, plansOfRun } from './scope-plans.ts';
 
@@ -53,10 +56,7 @@ export async function withScopeReleases(
   const all = await readScopeReleases(ports, run, { listed, commit: run.commit, own, predecessor });
   if (isAlone(all)) return lines;
   const releases = await storeReleases(ports, run, all);
-  return lines.map(({ spec, after }) => ({
-    spec: spec.stack && clusterOpOf(ports, spec) ? { ...spec, stack: { ...spec.stack, releases } } : spec,
-    after,
-  }));
+  return lines.map((line) => (clusterOpOf(ports, line.spec) ? withStackSettings(line, { releases }) : line));
 }
 
 /**
@@ -66,8 +66,8 @@ export async function withScopeReleases(
 export async function releasesOfRemoval(
   ports: Ports,
   run: Run,
-  entries: readonly Entry[],
-): Promise<Pick<StackSpec, 'releases' | 'releasesAt'>> {
+  entries: readonly StackEntry[],
+): Promise<Pick<StackSettings, 'releases' | 'releasesAt'>> {
   const recorded = entries.flatMap((entry) => recordedRelease(entry) ?? []);
   if (!hasPurpose(run, 'prune'))
     return recorded.length < 2
@@ -108,7 +108,7 @@ async function readScopeReleases(
     const ledger = (await together(scopes.map((one) => readIntactLedger(ports, one)))).flatMap((one) => one.lines);
     return {
       declared: lines.flatMap((line) => declaredRelease(ports, line, ledger) ?? []),
-      recorded: ledger.flatMap(({ entries }) => entries.flatMap((entry) => recordedRelease(entry) ?? [])),
+      recorded: ledger.flatMap(stackEntriesIn).flatMap((entry) => recordedRelease(entry) ?? []),
       unreadable: [],
     };
   });
@@ -119,9 +119,9 @@ async function readScopeReleases(
   };
 }
 
-function recordedRelease({ stack, createdBy }: Entry): RecordedRelease | undefined {
-  const [namespace, name] = stack?.root.name?.split('/') ?? [];
-  const location = stack?.observed?.location;
+function recordedRelease({ record: stack, createdBy }: StackEntry): RecordedRelease | undefined {
+  const [namespace, name] = stack.root.name?.split('/') ?? [];
+  const location = stack.observed?.location;
   if (!namespace || !name || !location || stack.unverified) return undefined;
   return {
     tool: stack.tool === 'helm' ? 'helm' : 'kubectl',
@@ -141,7 +141,7 @@ function declaredRelease(ports: Ports, line: ActiveLine, ledger: readonly Ledger
   const { namespace, name, chart, manifests, secret } = stack.cluster;
   const tool = chart ? 'helm' : 'kubectl';
   const applied = ledger
-    .flatMap((one) => (one.line === line.id ? one.entries : []))
+    .flatMap((one) => (one.line === line.id ? stackEntriesIn(one) : []))
     .flatMap((entry) => (isOrphan(entry) ? [] : (recordedRelease(entry) ?? [])))
     .find((one) => mayBeOwner({ tool, namespace, name }, one));
   return {

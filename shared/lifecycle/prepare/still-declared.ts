@@ -6,8 +6,11 @@ import { readHold } from '../../engine/remove/release.ts';
 import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import type { Successors } from '../../model/kinds/successor.ts';
+import { successorsIn } from '../../model/kinds/successor.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
-import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { PlanSource } from '../../model/run/plan-source.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
@@ -189,8 +192,8 @@ function mayBeMovedCommand(
   { line }: LedgerLine,
   entry: Entry,
 ): boolean {
-  if (!entry.command || entry.command.inherited || declaration.adapter !== entry.adapter || recorded.length > 0)
-    return false;
+  const isOwnCommand = traitsOfKind(entry).isOpaque && describeEntry(entry).awaits === undefined;
+  if (!isOwnCommand || declaration.adapter !== entry.adapter || recorded.length > 0) return false;
   const folder = entry.key.slice(0, entry.key.lastIndexOf(':') + 1);
   return declaration.line === line || declaration.keys.some((key) => key.startsWith(folder));
 }

@@ -1,8 +1,8 @@
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { ActiveLine, ProviderBlock } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isSecretAllowed } from '../../policy/authorize-lines.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
@@ -51,7 +51,7 @@ export async function storeRemovalSecrets(
   ];
   const policy = references.length === 0 ? policyOf() : await loadPolicy(ports, run.repository).catch(() => policyOf());
   const allowed = references.filter((reference) => isSecretAllowed(policy, run.environment, reference));
-  const sources = entries.flatMap(({ command }) => possibleTeardowns(command).flatMap((one) => one.sources ?? []));
+  const sources = entries.flatMap((entry) => describeEntry(entry).credentialSources ?? []);
   return resolveAndStore(ports, run, [...allowed, ...tools], [...entries, ...sources]);
 }
 

@@ -1,13 +1,14 @@
 import { producersToRecreate, recreateStep } from '../../engine/inspect/recreate-advice.ts';
-import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { unknownLine } from '../../store/overrides/line-command.ts';
 import { listed } from '../../text/quoted.ts';
+import { controllerKinds } from '../kinds/controller-kinds.ts';
 import type { SelectedLines } from './select-lines.ts';
 
 /**
@@ -34,28 +35,11 @@ export async function validateRecreate(
   )[0];
   if (unknown) return unknown;
   const ledger = new Map((await readLedger(ports.table, runScope(run))).map((line) => [line.line, line]));
-  const stack = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.stack !== undefined));
-  if (stack !== undefined) {
-    const why = `Line ${stack} is a stack and cannot be recreated by Lockkeeper.`;
-    return {
-      code: 'USAGE',
-      message: why,
-      ...advised(
-        ledger.get(stack)?.entries.some((entry) => entry.stack?.root.name !== undefined)
-          ? 'Delete its objects or uninstall it by hand. The next apply creates them again.'
-          : {
-              verb: 'apply',
-              flags: { only: stack, replace: { blank: 'address' } },
-              to: 'replace one of its resources',
-            },
-      ),
-    };
-  }
-  const action = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.action !== undefined));
-  if (action !== undefined) {
-    const message = `Line ${action} is an action and cannot be recreated.`;
-    return { code: 'USAGE', message, hint: 'To send its request again, change its `trigger`.' };
-  }
+  const recorded = recreate.flatMap((id) => ledger.get(id) ?? []);
+  const [refused] = Object.entries(controllerKinds).flatMap(([name, kind]) =>
+    recorded.flatMap((held) => (held.entries.some((entry) => entry.kind === name) && kind.refuseRecreate(held)) || []),
+  );
+  if (refused) return refused;
   const line = recreate.find((id) => (ledger.get(id)?.entries.length ?? 0) > 0 && !hasCreatedResource(ledger.get(id)));
   if (line === undefined)
     return refuseIncomplete(run, producersToRecreate({ ports, run }, recreate, lines, [...ledger.values()]));
@@ -83,5 +67,5 @@ function refuseIncomplete(run: Run, needed: readonly string[]): Problem | undefi
 
 const hasCreatedResource = (line: LedgerLine | undefined): boolean =>
   line?.entries.some(
-    ({ createdBy, manual, action }) => createdBy !== 'adopted' && manual === undefined && action === undefined,
+    (entry) => entry.createdBy !== 'adopted' && (traitsOfKind(entry).hasTarget || traitsOfKind(entry).runsFiles),
   ) === true;

@@ -9,9 +9,10 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
+import { usesToolJob } from '../../model/run/line-spec.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
-import { type LineSpec, usesToolJob } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { declarations } from '../../store/approvals/rule-records.ts';
@@ -49,7 +50,9 @@ export function earlierWrites(ports: Ports, run: Run): EarlierWrites {
     if (!then || !line) return undefined;
     // The archive of a local run's own commit is the working tree as it is now.
     const hasFiles = usesToolJob(spec) && !(modeOf(ports).readsCheckout && commit === run.commit);
-    const code = hasFiles ? (await files(commit))?.({ ...line, ...(spec.stack && { stack: spec.stack }) }) : {};
+    const code = hasFiles
+      ? (await files(commit))?.({ ...spec, adapter: line.adapter, op: line.op, params: line.params })
+      : {};
     return declare(ports, { ...line, ...code }, new Map<string, DeclaredLine>(then.lines.map((one) => [one.id, one])));
   }
 
@@ -87,8 +90,8 @@ async function receiptsOfRun({ objects }: Ports, run: Run, writer: string): Prom
 
 function unlessDamaged(body: string): Receipt[] {
   try {
-    const receipt = receiptCodec.decode(JSON.parse(body));
-    return receipt.ledger.every(isValidLedgerLine) && Array.isArray(receipt.lines) ? [receipt] : [];
+    const stored = JSON.parse(body);
+    return stored.ledger.every(isValidLedgerLine) && Array.isArray(stored.lines) ? [receiptCodec.decode(stored)] : [];
   } catch {
     return [];
   }

@@ -7,10 +7,13 @@ import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { Binding, Declaration, LineFacts, PlanFacts } from '../../model/approval/plan-facts.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { OptIn } from '../../model/config/rule.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { dashboardRequestOf, selectionOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -128,7 +131,7 @@ async function bindingOf(
 function entryAt(held: LedgerLine | undefined, address: string, spec: LineSpec | undefined): Entry | undefined {
   const entries = (held?.entries ?? []).filter((entry) => !spec || opsOf(entry).join() === opsOf(spec).join());
   const exact = entries.find((entry) => addressOfEntry(entry) === address);
-  return exact ?? (spec && entries.findLast(({ command, orphan }) => command && !orphan));
+  return exact ?? (spec && entries.findLast((entry) => traitsOfKind(entry).isOpaque && !entry.orphan));
 }
 
 /** A removal runs the stack's last commit, or the requests in the ledger. A release without changes can have replaced either. */
@@ -137,9 +140,9 @@ function removesAsWritten(entry: Entry, line: string, receipt: Receipt | undefin
     receipt?.ledger.find((one) => one.line === line),
     entry,
   );
-  const codeOf = ({ stack, recall, provider, action }: Entry): string =>
-    canonicalJson([stack?.commit ?? null, recall ?? null, provider, action?.undo ?? null]);
-  return then ? codeOf(then) === codeOf(entry) : (entry.stack ?? entry.command) === undefined;
+  const codeOf = (held: Entry): string =>
+    canonicalJson([describeEntry(held).removalCode ?? null, held.recall ?? null, held.provider]);
+  return then ? codeOf(then) === codeOf(entry) : !traitsOfKind(entry).runsFiles;
 }
 
 function differences(now: Declaration, then: Declaration | undefined): OptIn[] {

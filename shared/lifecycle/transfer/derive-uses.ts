@@ -4,6 +4,8 @@ import { together } from '../../async/together.ts';
 import { unlessUnreadable } from '../../errors/error.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
+import { wholeKeyOf } from '../../model/run/line-result.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { LineReport } from '../../model/run/report.ts';
@@ -142,7 +144,7 @@ async function identitiesOf(
   everyEntry: () => Promise<Entry[]>,
 ): Promise<Identity[]> {
   const ran = await readIntactLine(ports.table, receipt.run, line.id);
-  if (key === undefined) return stacksOf(ports, scope, line, ran?.result?.stack?.key);
+  if (key === undefined) return stacksOf(ports, scope, line, wholeKeyOf(ran?.result));
   const account = ran?.spec.account ?? ran?.result?.account;
   if (account) return [{ adapter: line.adapter, account, key }];
   return (await everyEntry()).filter((entry) => entry.adapter === line.adapter && entry.key === key && !entry.use);
@@ -152,7 +154,7 @@ async function identitiesOf(
 async function stacksOf(ports: Ports, scope: string, line: LineReport, key: string | undefined): Promise<Identity[]> {
   const lines = await linesOf(ports, await liveScopes(ports, scopeAddress(scope).repository));
   return lines.flatMap(({ line: id, entries }) =>
-    entries.filter((one) => one.stack && (key === undefined ? id === line.id : one.key === key)),
+    entries.filter((entry) => traitsOfKind(entry).isWhole && (key === undefined ? id === line.id : entry.key === key)),
   );
 }
 
@@ -168,7 +170,7 @@ async function recordUse(ports: Ports, scope: string, reliance: Reliance, identi
   ]);
   const owned = entryOf(owner, identity);
   if (!owned || !head || head.tombstone) return;
-  if (!owned.stack) await recordUseEntry(ports, scope, reliance, owned, head.fence);
+  if (traitsOfKind(owned).hasObjects) await recordUseEntry(ports, scope, reliance, owned, head.fence);
   const saved = await saveClaim(ports, identity, claim, { ...claim, users: [...(claim.users ?? []), holder] });
   if (!saved) await recordUse(ports, scope, reliance, identity);
 }
@@ -204,7 +206,10 @@ async function recordUseEntry(
     fence: receipt.fence,
     sequence: ports.ids.fresh(),
   } as const;
-  const entries = [...ledger.entries, { adapter, op, opVersion, provider, account, key, label, ...located, ...use }];
+  const entries: Entry[] = [
+    ...ledger.entries,
+    { kind: 'resource', adapter, op, opVersion, provider, account, key, label, ...located, ...use },
+  ];
   if (!entryOf(ledger, owned))
     await saveLedgerLine(ports, scope, { fence: ledger.fence, deadline: 0 }, receipt.run, ledger, { entries });
 }

@@ -1,13 +1,14 @@
 /** Decides for each removed command whether its teardowns run, or wait for a line that still needs their target. Writes nothing. */
 
 import { scriptReader } from '../../engine/commands/destroy-scripts.ts';
-import { commandOf, type FoundCommand } from '../../engine/commands/entry.ts';
+import type { FoundCommand } from '../../engine/commands/entry.ts';
 import { findProvider, type ProviderSearch } from '../../engine/commands/find-provider.ts';
 import { type Awaited, type Neighbours, readAwaited, readNeighbours } from '../../engine/commands/neighbours.ts';
 import { findResourceUser, type RemainingUser } from '../../engine/commands/remaining-user.ts';
 import { settleCommand } from '../../engine/commands/teardowns.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { possibleTeardowns, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
@@ -44,10 +45,10 @@ export async function findHeirs(ports: Ports, run: Run, selected: readonly Ledge
   const search = { ports, run, read: scriptReader(ports), neighbours, lost };
   const fates: Fate[] = [];
   for (const holder of selected) {
-    const stored = commandOf(holder);
-    if (!stored || possibleTeardowns(stored.command).length === 0) continue;
-    const command = await settleCommand(ports, stored.command, holder);
-    fates.push(await fateOf(search, { holder, entry: { ...stored, command } }));
+    const stored = commandEntryIn(holder);
+    if (!stored || possibleTeardowns(stored.record).length === 0) continue;
+    const command = await settleCommand(ports, stored.record, holder);
+    fates.push(await fateOf(search, { holder, entry: { ...stored, record: command } }));
   }
   return fates;
 }
@@ -56,7 +57,7 @@ async function fateOf(search: Search, from: FoundCommand): Promise<Fate> {
   const { ports, run } = search;
   const { holder, entry } = from;
   const scope = runScope(run);
-  const user = await findResourceUser({ ports, run, scope, ledger: holder }, teardownsOf(entry.command));
+  const user = await findResourceUser({ ports, run, scope, ledger: holder }, teardownsOf(entry.record));
   // The job finds and reports a user that cannot inherit.
   if (user) return user.mayInherit ? { from, is: 'passed', heir: user } : { from, is: 'run', similar: [] };
   const awaited = await readAwaited(ports, scope, entry);
@@ -69,7 +70,7 @@ async function fateOf(search: Search, from: FoundCommand): Promise<Fate> {
     const heir = { scope: provider.scope, line, sequence: provider.entry.sequence, why, mayInherit: true };
     return { from, is: 'passed', heir };
   }
-  const why = entry.command.inherited && (await whyItStays(search, awaited));
+  const why = entry.record.inherited && (await whyItStays(search, awaited));
   if (why) return { from, is: 'dropped', why };
   const problem = damage ?? (await search.lost());
   return problem ? { from, is: 'refused', problem } : { from, is: 'run', similar };
@@ -78,7 +79,7 @@ async function fateOf(search: Search, from: FoundCommand): Promise<Fate> {
 /** Inherited teardowns run before their heir is removed, so one that has left the ledger was not removed. */
 async function whyItStays({ ports, run }: Search, awaited: Awaited | undefined): Promise<string | undefined> {
   if (!awaited) return 'what it waited for was left in place';
-  if (awaited.entry.command) return undefined;
+  if (awaited.entry.kind === 'command') return undefined;
   const { entry } = await readHold({ ports, run, scope: runScope(run), ledger: awaited.holder }, awaited.entry);
   // What `retains` reads is recorded in the entry.
   const isRetained = ports.registry.find(entry.adapter, entry.op)?.retains?.(entry as Entry & LiveResource);

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { readLatestReceipt, receiptsOf } from '../../store/receipts/chain.ts';
@@ -43,7 +44,7 @@ export async function originsInSharedLedger(objects: Objects, address: ScopeAddr
       lines.some(
         (one) =>
           one.adapter === entry.adapter &&
-          (entry.stack ? one.id === line : one.changes.some(({ key }) => key === entry.key)),
+          (traitsOfKind(entry).isWhole ? one.id === line : one.changes.some(({ key }) => key === entry.key)),
       );
     const stillDeclares = (path: string): boolean => {
       const newest = latest.get(path)?.[0];

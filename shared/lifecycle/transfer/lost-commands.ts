@@ -1,6 +1,6 @@
-import { commandOf } from '../../engine/commands/entry.ts';
 import { listScopes } from '../../engine/commands/neighbours.ts';
 import { isUnreadable, type Problem, problemOf } from '../../errors/error.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -24,8 +24,8 @@ export async function findLostCommand(ports: Ports, run: Run): Promise<Problem |
 async function lostIn({ objects, table }: Ports, scope: string): Promise<Problem | undefined> {
   try {
     const receipt = await readLatestReceipt(objects, scopePath(scopeAddress(scope)));
-    if (!receipt?.ledger.some(commandOf)) return undefined;
-    const lost = lostLines(receipt, await readLedger(table, scope)).find(commandOf);
+    if (!receipt?.ledger.some(commandEntryIn)) return undefined;
+    const lost = lostLines(receipt, await readLedger(table, scope)).find(commandEntryIn);
     const what = lost && `Ledger line ${lost.line} of ${scopeText(scopePartition(scope))}`;
     return what === undefined ? undefined : { ...damagedProblem(what), details: { scope } };
   } catch (error) {

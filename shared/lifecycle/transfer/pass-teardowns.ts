@@ -7,18 +7,18 @@
  * Of two scopes that leave together, the second therefore finds that the first is gone, and runs the teardowns of both.
  */
 
-import { commandOf } from '../../engine/commands/entry.ts';
 import { notRunNote } from '../../engine/commands/remaining-user.ts';
 import { isSameTeardown } from '../../engine/commands/same-target.ts';
 import { recreateStep } from '../../engine/inspect/recreate-advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { reachable } from '../../model/config/reachable.ts';
-import type { Teardown } from '../../model/ledger/command-entry.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { commandEntryIn } from '../../model/kinds/command.ts';
+import type { CommandEntry, Teardown } from '../../model/ledger/command-entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { teardownsOf } from '../../model/ledger/teardown.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -63,7 +63,7 @@ const isPassed = (fate: Fate): fate is Inheritance => fate.is === 'passed';
 const markOf = ({ from, heir }: Inheritance): string => sha256(`${from.entry.sequence} ${heir.sequence}`).slice(0, 6);
 
 const copyIdOf = (one: Inheritance): string =>
-  `${one.from.entry.command.inherited?.line ?? one.from.holder.line}-${markOf(one)}`;
+  `${one.from.entry.record.inherited?.line ?? one.from.holder.line}-${markOf(one)}`;
 
 /** When several `destroy` commands move to another scope, their copies there depend on each other as the originals did. */
 function neededCopies(one: Inheritance, together: readonly Inheritance[], ledger: readonly LedgerLine[]): string[] {
@@ -79,15 +79,13 @@ async function copyToHeir(transfer: Transfer, run: Run, passed: Inheritance, nee
   const ledger = await readLedger(ports.table, to.scope);
   const isOwn = to.scope === runScope(run);
   const held = ledger.flatMap((line): readonly Teardown[] => {
-    const other = commandOf(line);
+    const other = commandEntryIn(line);
     const isLeaving = isOwn && (other?.orphan || line.line === holder.line);
-    return other && !isLeaving ? teardownsOf(other.command) : [];
+    return other && !isLeaving ? teardownsOf(other.record) : [];
   });
-  const teardowns = teardownsOf(entry.command).filter(
-    (one) => !held.some((other) => isSameTeardown(ports, one, other)),
-  );
+  const teardowns = teardownsOf(entry.record).filter((one) => !held.some((other) => isSameTeardown(ports, one, other)));
   if (teardowns.length === 0) return;
-  const origin = entry.command.inherited ?? { line: holder.line, scope: run.scope };
+  const origin = entry.record.inherited ?? { line: holder.line, scope: run.scope };
   const { adapter, op, writes, wrote } = holder;
   const line = await ensureTargetLine(transfer, {
     line: copyIdOf(passed),
@@ -99,17 +97,17 @@ async function copyToHeir(transfer: Transfer, run: Run, passed: Inheritance, nee
   const { orphan: _orphan, takenFrom: _takenFrom, ...kept } = entry;
   // No line declares this key, so the entry is never taken for a moved one.
   const key = `command:inherited:${markOf(passed)}`;
-  const copy: Entry = {
+  const copy: CommandEntry = {
     ...kept,
     ...(ledger.some(({ entries }) => entries.some((one) => one.sequence === heir.sequence && one.orphan)) && {
       orphan: true,
     }),
     key,
     id: key,
-    label: entry.command.inherited ? entry.label : `${entry.label} (left by line ${origin.line} of ${origin.scope})`,
-    command: {
-      ...entry.command,
-      teardowns: [...teardownsOf(commandOf(line)?.command ?? {}), ...teardowns],
+    label: entry.record.inherited ? entry.label : `${entry.label} (left by line ${origin.line} of ${origin.scope})`,
+    record: {
+      ...entry.record,
+      teardowns: [...teardownsOf(commandEntryIn(line)?.record ?? {}), ...teardowns],
       inherited: { line: origin.line, scope: origin.scope, heir: heir.sequence },
     },
   };
@@ -124,7 +122,7 @@ export const withPassedTeardowns = (run: Run, lines: readonly PhaseLine[], fates
     return fate ? { ...line, spec: { ...line.spec, ...specFor(run, line.spec, fate) } } : line;
   });
 
-function specFor(run: Run, spec: LineSpec, fate: Fate): Partial<LineSpec> {
+function specFor(run: Run, spec: LineSpec, fate: Fate): Pick<LineSpec, 'passed' | 'refusal' | 'warnings'> {
   const { entry } = fate.from;
   switch (fate.is) {
     case 'passed':

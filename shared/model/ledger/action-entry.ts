@@ -2,6 +2,9 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { StoredRequest } from '../op/kinds.ts';
 import type { Outputs } from '../op/resource.ts';
+import type { RecordEntry } from './resource-entry.ts';
+
+export type ActionEntry = RecordEntry<'action', ActionRecord>;
 
 /** What a removal owes for the requests of an action. Up to 0.2.0 there was only `undo`. */
 export interface ActionUndos {
@@ -18,7 +21,7 @@ export interface ActionUndos {
 }
 
 /** The ledger's record of a one-time action. */
-export interface ActionEntry extends ActionUndos {
+export interface ActionRecord extends ActionUndos {
   /** When it last succeeded. */
   readonly at?: string;
   readonly run: string;

@@ -1,4 +1,4 @@
-import { codec } from '../../json/codec.ts';
+import { codec, type Stored, unionCodec } from '../../json/codec.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem } from '../../table/damaged.ts';
 import { scopeText } from '../../table/keys.ts';
@@ -6,10 +6,13 @@ import { isJobOpen, type ToolRecord } from '../iac/tool-record.ts';
 import type { Entry, LedgerLine } from './entry.ts';
 import { isOwnershipLine, isToolRecord, isValidLedgerLine } from './stored-shape.ts';
 
-export const entryCodec = codec<Entry>({
-  expectedFingerprint: 'foretells',
-  stack: codec({ observed: 'seen', before: codec({ observed: 'seen' }) }),
-});
+export const entryCodec = unionCodec<Entry>(
+  { member: 'record', kinds: ['stack', 'command', 'action', 'manual'], otherwise: 'resource' },
+  codec<Stored>({
+    expectedFingerprint: 'foretells',
+    stack: codec({ observed: 'seen', before: codec({ observed: 'seen' }) }),
+  }),
+);
 
 export const ledgerLineCodec = codec<LedgerLine>({
   entries: entryCodec,

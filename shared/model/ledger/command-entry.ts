@@ -6,6 +6,9 @@ import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts
 import type { ToolFailureCause } from '../iac/tool-work.ts';
 import type { Identity } from './identity.ts';
 import type { DatabaseMarks, MigrationRecord, ShownWarnings } from './migration-record.ts';
+import type { RecordEntry } from './resource-entry.ts';
+
+export type CommandEntry = RecordEntry<'command', CommandRecord>;
 
 /** What a command ran with. A later run compares it with its own inputs. */
 export interface CommandInputs extends DatabaseMarks {
@@ -109,7 +112,7 @@ export interface Teardown {
 export type CommandOutcome = 'succeeded' | 'failed' | 'unknown';
 
 /** The ledger's record of a command line. */
-export interface CommandEntry {
+export interface CommandRecord {
   /** The latest attempt that reached the command. */
   readonly last?: CommandAttempt & {
     readonly outcome: CommandOutcome;
@@ -146,9 +149,9 @@ export const outcomeOf = (cause: ToolFailureCause | LostReason | undefined): Com
  * destroy, an entry that remains is due again.
  */
 export function endAttempt(
-  { last, begun, destroying, ...rest }: CommandEntry,
+  { last, begun, destroying, ...rest }: CommandRecord,
   outcome: CommandOutcome | 'not-run',
-): CommandEntry {
+): CommandRecord {
   if (begun && outcome !== 'not-run') return { ...rest, last: { ...begun, outcome } };
   if (!last) return {};
   return {
@@ -159,9 +162,9 @@ export function endAttempt(
 
 /** Ends an attempt whose run never collected the result, from what the next lease holder found (P9). */
 export function withAbandonedAttempt(
-  command: CommandEntry,
+  command: CommandRecord,
   { external, left }: { readonly external?: ToolRecord; readonly left?: AbandonedJob },
-): CommandEntry {
+): CommandRecord {
   const run = command.begun?.run ?? command.destroying;
   if (run === undefined) return command;
   if (external?.run !== run || external.ended === undefined) return endAttempt(command, 'unknown');
@@ -171,6 +174,6 @@ export function withAbandonedAttempt(
   return endAttempt(command, left.did === 'failed' ? outcomeOf(left.cause ?? 'gone') : 'unknown');
 }
 
-/** Whether removing the entry may have to run a command. */
-export const hasDestroyCommand = ({ command }: { readonly command?: CommandEntry }): boolean =>
-  (command?.begun?.destroy ?? command?.last?.destroy) !== undefined;
+/** Whether a removal may have to run a command. */
+export const hasDestroyCommand = ({ begun, last }: CommandRecord): boolean =>
+  (begun?.destroy ?? last?.destroy) !== undefined;

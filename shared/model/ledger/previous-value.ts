@@ -1,15 +1,18 @@
 import { storedSize } from './codec.ts';
 import type { Entry, LedgerLine } from './entry.ts';
-import { type RecordedValue, valueFields } from './entry.ts';
+import type { RecordedValue, ResourceEntry } from './resource-entry.ts';
+import { valueFields } from './resource-entry.ts';
 
 export const recordedValue = (entry: Entry): RecordedValue =>
   Object.fromEntries(valueFields.filter((name) => entry[name] !== undefined).map((name) => [name, entry[name]]));
 
 /** The entry as it was before its update, without any mark of an unfinished write. */
-export function withRecordedValue(entry: Entry, recorded: RecordedValue): Entry {
+export function withRecordedValue(entry: ResourceEntry, recorded: RecordedValue): ResourceEntry {
   const dropped = new Set<keyof Entry>([...valueFields, 'previous', 'copy', 'expectedFingerprint', 'begunAt']);
   return {
-    ...(Object.fromEntries(Object.entries(entry).filter(([name]) => !dropped.has(name as keyof Entry))) as Entry),
+    ...(Object.fromEntries(
+      Object.entries(entry).filter(([name]) => !dropped.has(name as keyof Entry)),
+    ) as ResourceEntry),
     ...recorded,
   };
 }
@@ -28,7 +31,8 @@ const withoutKeptValues = ({ onceOutputs: _onceOutputs, ...entry }: Entry): Entr
 function withoutRestoreValues(entry: Entry): Entry {
   if (!entry.previous) return withoutRestoreState(entry);
   const { sealed: _sealed, earlier: _earlier, ...previous } = entry.previous;
-  return { ...withoutRestoreState(entry), previous };
+  const { copy: _copy, literals: _literals, ...kept } = entry;
+  return { ...kept, previous };
 }
 
 /** Drops what a restore needs from entries that would exceed `limit` bytes with it, so that keeping values never fails a release. */

@@ -1,6 +1,9 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { AppliedValues, StateFacts } from '../iac/state-facts.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
+import type { RecordEntry } from './resource-entry.ts';
+
+export type StackEntry = RecordEntry<'stack', StackRecord>;
 
 /** A state that the engine accepted for a stack. */
 export interface ObservedState extends StateFacts {
@@ -51,7 +54,7 @@ export interface UnsavedApply {
 }
 
 /** The ledger's record of a stack. Individual resources are tracked in the tool's state. */
-export interface StackEntry extends StackInputs {
+export interface StackRecord extends StackInputs {
   /** The state's lineage and serial, as last reported by an apply. */
   readonly state?: StateVersion;
   /** Absent after a job that may have written to the state without reporting the result. */
@@ -89,4 +92,4 @@ export interface StackEntry extends StackInputs {
 /** What an entry knows of its state. Without `resources` it was recorded by an earlier version. */
 export type KnownState = Partial<ObservedState>;
 
-export const knownState = ({ observed, state }: StackEntry): KnownState => observed ?? state ?? {};
+export const knownState = ({ observed, state }: StackRecord): KnownState => observed ?? state ?? {};

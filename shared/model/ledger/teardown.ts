@@ -1,7 +1,7 @@
 /** The ledger's record of what a command line has to remove. It outlives the attempt that it came from. */
 
 import { definedFields } from '../../json/defined-fields.ts';
-import type { CommandAttempt, CommandEntry, Teardown, UsedResources } from './command-entry.ts';
+import type { CommandAttempt, CommandRecord, Teardown, UsedResources } from './command-entry.ts';
 
 /** An attempt's part of its teardown. Undefined if the line had no `destroy`. */
 export function teardownOf(attempt: CommandAttempt, origin: Teardown['origin']): Teardown | undefined {
@@ -10,15 +10,17 @@ export function teardownOf(attempt: CommandAttempt, origin: Teardown['origin']):
 }
 
 /** The teardowns of the attempts that have ended, in the order in which they run. Up to 0.2.0, `last` was the only record. */
-export function teardownsOf({ teardowns, last }: CommandEntry): readonly Teardown[] {
+export function teardownsOf({ teardowns, last }: CommandRecord): readonly Teardown[] {
   if (teardowns || !last) return teardowns ?? [];
   const teardown = teardownOf(last, 'succeeded');
   return listOf(teardown && { ...teardown, ...(last.outcome !== 'succeeded' && { unrecorded: [] }) });
 }
 
 /** Also includes that of an attempt whose end has not been recorded. */
-export const possibleTeardowns = (command: CommandEntry | undefined): Teardown[] =>
-  command ? [...teardownsOf(command), ...listOf(command.begun && teardownOf(command.begun, 'tried'))] : [];
+export const possibleTeardowns = (command: CommandRecord): Teardown[] => [
+  ...teardownsOf(command),
+  ...listOf(command.begun && teardownOf(command.begun, 'tried')),
+];
 
 const listOf = (one: Teardown | undefined): Teardown[] => (one ? [one] : []);
 

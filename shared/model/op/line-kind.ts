@@ -42,16 +42,35 @@ interface LineTraits {
   readonly runsFiles: boolean;
   /** It manages something that can be read again. Otherwise the ledger only records that it happened. */
   readonly hasTarget: boolean;
+  /** A tool plans and applies it as a whole. It has one entry, and its changes are parts of that. */
+  readonly isWhole: boolean;
+  /** Its op reads and writes each object, so that scopes can share one, and a rollback or undo can revert it. */
+  readonly hasObjects: boolean;
+  /** It is a program that can change anything, and Lockkeeper cannot tell what it did. */
+  readonly isOpaque: boolean;
+  /** A person does it, and Lockkeeper writes nothing. */
+  readonly isByHand: boolean;
   /** What a line that is new to the ledger will do. Undefined if its target may exist already. */
   readonly firstAction: RuleAction | undefined;
 }
 
-const lineTraits: Readonly<Record<LineKindName, LineTraits>> = {
-  resource: { runsFiles: false, hasTarget: true, firstAction: 'create' },
-  action: { runsFiles: false, hasTarget: false, firstAction: 'run' },
-  manual: { runsFiles: false, hasTarget: false, firstAction: 'todo' },
-  command: { runsFiles: true, hasTarget: false, firstAction: 'run' },
-  stack: { runsFiles: true, hasTarget: true, firstAction: undefined },
+const none = {
+  runsFiles: false,
+  hasTarget: false,
+  isWhole: false,
+  hasObjects: false,
+  isOpaque: false,
+  isByHand: false,
 };
 
-export const lineTraitsOf = (op: KindMembers): LineTraits => lineTraits[classify(op).kind];
+const lineTraits: Readonly<Record<LineKindName, LineTraits>> = {
+  resource: { ...none, hasTarget: true, hasObjects: true, firstAction: 'create' },
+  action: { ...none, firstAction: 'run' },
+  manual: { ...none, isByHand: true, firstAction: 'todo' },
+  command: { ...none, runsFiles: true, isOpaque: true, firstAction: 'run' },
+  stack: { ...none, runsFiles: true, hasTarget: true, isWhole: true, firstAction: undefined },
+};
+
+export const traitsOfKind = ({ kind }: { readonly kind: LineKindName }): LineTraits => lineTraits[kind];
+
+export const lineTraitsOf = (op: KindMembers): LineTraits => traitsOfKind(classify(op));

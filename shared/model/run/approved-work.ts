@@ -2,7 +2,8 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { isWrite } from '../approval/effect.ts';
-import type { LineSpec, RunLine } from './run-line.ts';
+import type { LineSpec } from './line-spec.ts';
+import type { RunLine } from './run-line.ts';
 
 export const hasApprovedWrites = ({ approved }: Pick<LineSpec, 'approved'>): boolean =>
   approved?.some(isWrite) === true;

@@ -1,8 +1,8 @@
 import type { Advice } from '../../errors/advice.ts';
+import type { LineResult } from './line-result.ts';
 import type { LineStatus } from './report.ts';
 import type { Run } from './run.ts';
 import { isRemoval } from './run-kind.ts';
-import type { LineResult } from './run-line.ts';
 
 /** Statuses of lines that may have written to a provider. */
 const touched: ReadonlySet<LineStatus> = new Set([

@@ -5,12 +5,14 @@ import type { RunLine } from './run-line.ts';
 const output = (name: string) => ({ object: name, key: 'key', sha256: name });
 
 test('a line that an earlier release stored has the output of its result', () => {
-  expect(jobOutputsOf({ result: { command: { toolOutput: output('run') } } } as RunLine)).toEqual([output('run')]);
+  expect(jobOutputsOf({ result: { kind: 'command', record: { toolOutput: output('run') } } } as RunLine)).toEqual([
+    output('run'),
+  ]);
 });
 
 test('a failed apply stays before its rollback', () => {
   const line: Partial<RunLine> = { jobOutputs: ['apply', 'restore'].map(output) };
-  const applied = { stack: { toolOutput: output('apply') } };
+  const applied = { kind: 'stack', record: { toolOutput: output('apply') } };
   expect(jobOutputsOf({ ...line, applied } as RunLine)).toEqual(line.jobOutputs);
 });
 

@@ -1,5 +1,6 @@
 import type { ResourceProgress } from '../iac/job-progress.ts';
-import { type RunLine, usesToolJob } from './run-line.ts';
+import { usesToolJob } from './line-spec.ts';
+import type { RunLine } from './run-line.ts';
 
 /** A stack or command that has no result yet. Holds no output, so every reader of the run may see it. */
 export interface RunningLine {

@@ -1,20 +1,28 @@
 import type { Advice } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { codec } from '../../json/codec.ts';
+import { codec, type Stored, unionCodec } from '../../json/codec.ts';
 import type { Item, Key } from '../../ports/table.ts';
 import { assertReadableItem, damagedProblem } from '../../table/damaged.ts';
 import { usesChartSyntax } from '../config/literal-keys.ts';
-import type { LineResult, LineSpec, RunLine } from './run-line.ts';
+import type { LineResult } from './line-result.ts';
+import type { LineSpec } from './line-spec.ts';
+import type { RunLine } from './run-line.ts';
 import { isRunLine } from './run-line-shape.ts';
 
-const specCodec = codec<LineSpec>({ stack: codec({ observed: 'seen' }) });
+const specCodec = unionCodec<LineSpec>(
+  { member: 'settings', kinds: ['stack', 'command'], otherwise: 'inline' },
+  codec<Stored>({ stack: codec({ observed: 'seen' }) }),
+);
 
-const resultCodec = codec<LineResult>({
-  unchangedEffects: 'seen',
-  planStale: 'moved',
-  stack: codec({ observed: 'seen', toolOutput: 'words' }),
-  command: codec({ toolOutput: 'words' }),
-});
+const resultCodec = unionCodec<LineResult>(
+  { member: 'record', kinds: ['stack', 'command'] },
+  codec<Stored>({
+    unchangedEffects: 'seen',
+    planStale: 'moved',
+    stack: codec({ observed: 'seen', toolOutput: 'words' }),
+    command: codec({ toolOutput: 'words' }),
+  }),
+);
 
 export const runLineCodec = codec<RunLine>({ spec: specCodec, result: resultCodec, applied: resultCodec });
 
@@ -29,8 +37,8 @@ export const wideLineFormat = 2;
 const chartLineFormat = 3;
 
 /** Overrides the other formats of a line's item. */
-export const chartFormatOf = ({ stack, params }: LineSpec): { format?: number } =>
-  stack && usesChartSyntax(params) ? { format: chartLineFormat } : {};
+export const chartFormatOf = ({ kind, params }: LineSpec): { format?: number } =>
+  kind === 'stack' && usesChartSyntax(params) ? { format: chartLineFormat } : {};
 
 export function parseRunLine(item: Item): RunLine {
   assertReadableItem(item, `Item ${item.pk} ${item.sk}`, chartLineFormat, isRunLine, cannotContinueAdvice);
@@ -45,3 +53,7 @@ const cannotContinueAdvice: Advice = [
 /** For an item that belongs to one run. */
 export const damagedRunItem = ({ pk, sk }: Key): LockkeeperError =>
   new LockkeeperError(damagedProblem(`Item ${pk} ${sk}`, cannotContinueAdvice));
+
+/** An older version would take effects in the bucket for none, and plan a stack without its `setup`. */
+export const wideFormatOf = ({ kind, approvedDetail, params }: LineSpec): { format?: number } =>
+  approvedDetail || (kind === 'stack' && params['setup'] !== undefined) ? { format: wideLineFormat } : {};

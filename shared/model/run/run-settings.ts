@@ -3,11 +3,11 @@ import type { AwsRoles } from '../config/aws-roles.ts';
 import type { NotifyTopic } from '../config/notify.ts';
 import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
 import type { WindowsByEnvironment } from '../config/release-window.ts';
+import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { StayingLine } from './rollback.ts';
-import type { EncryptedArtifact } from './run-line.ts';
 import type { Coverage } from './selection.ts';
 
 /** What policy, the plan file and the ledger said when the round was prepared. Empty until then. */

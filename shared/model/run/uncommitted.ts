@@ -1,6 +1,7 @@
 import { detailsOf } from '../../errors/details.ts';
 import { isWrite } from '../approval/effect.ts';
-import type { LineSpec, RunLine } from './run-line.ts';
+import type { LineSpec } from './line-spec.ts';
+import type { RunLine } from './run-line.ts';
 
 /** Identifies the files outside its commit that a line of a protected local run would use. Undefined if there are none. */
 export const uncommittedDigest = ({ warnings = [] }: LineSpec): string | undefined =>

@@ -21,7 +21,7 @@ import { rowAddressOf } from './record-run.ts';
 
 const effects = [{ address: 'migrate', action: 'run', paths: [], waitsFor: [] }] as const;
 const result = { effects, notes: { [migrationsNote]: '1_a.sql was edited.' } };
-const lines = [{ spec: { id: 'migrate' }, result }] as unknown as RunLine[];
+const lines = [{ spec: { kind: 'inline', id: 'migrate' }, result }] as unknown as RunLine[];
 
 test.each([
   ['apply', 'older', 0],

@@ -2,6 +2,7 @@ import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
+import { isAppliedWhole } from '../../model/run/line-spec.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
 import { overwritesOf } from '../../model/run/overwrites.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
@@ -36,10 +37,11 @@ export async function recordPlanOnDashboard(
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
   const source = { run: run.id, commit: run.commit, asOf: { fence, at: run.request.startedAt } };
   if (isDashboardRun(run)) return recordOpenRun(ports, run, 'asking');
-  const native = lines.filter(({ spec }) => spec.stack === undefined);
+  const native = lines.filter(({ spec }) => !isAppliedWhole(spec));
   await putPlanned(ports, run, rowAddressOf(run), native, source);
   for (const line of lines)
-    if (line.spec.stack) await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);
+    if (isAppliedWhole(line.spec))
+      await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);
 }
 
 async function putPlanned(
@@ -105,9 +107,11 @@ function listOf(lines: readonly RunLine[]): Pick<Pending, 'counts' | 'changes' |
     (result?.changes ?? []).filter(({ kind }) => kind !== 'unchanged').map((change) => ({ line: spec.id, change })),
   );
   const effects = lines.flatMap(({ spec, result }) =>
-    counted(spec.stack !== undefined, (result?.effects ?? []).filter(isWrite), result?.changes ?? []),
+    counted(isAppliedWhole(spec), (result?.effects ?? []).filter(isWrite), result?.changes ?? []),
   );
-  const { listed, more } = truncateChanges(lines.some(({ spec }) => spec.stack) ? groupPending(changes) : changes);
+  const { listed, more } = truncateChanges(
+    lines.some(({ spec }) => isAppliedWhole(spec)) ? groupPending(changes) : changes,
+  );
   return { counts: countByKind(effects.map(countedAs)), changes: listed, ...more };
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { entryCodec } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -12,8 +13,8 @@ it.each([
   ['only adopted a matching resource', [{ createdBy: 'adopted', run: 'last' }], 'last'],
   ['wrote nothing after two others', [created, { ...created, updatedBy: 'second' }], 'last'],
 ])('names the only writer, or else the last run, if that run %s', (_case, entries, expected) => {
-  const ledger = { lastRun: 'last', entries } as unknown as LedgerLine;
-  const [run, line] = [{ id: 'scan' } as Run, { spec: { id: 'a' } } as RunLine];
+  const ledger = { lastRun: 'last', entries: entries.map(entryCodec.decode) } as unknown as LedgerLine;
+  const [run, line] = [{ id: 'scan' } as Run, { spec: { kind: 'inline', id: 'a' } } as RunLine];
 
   expect(buildLineFinding({ run, line, known: undefined, ledger }).lastRun).toBe(expected);
 });

@@ -1,5 +1,6 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { isAppliedWhole } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { scannedEditsOf } from '../../model/scan/scanned-edits.ts';
@@ -64,7 +65,7 @@ const withoutPending = ({ pending: _pending, ...resource }: KnownResource): Know
 
 /** Uses the line's spec to recognize a stack, because a failed scan may have no result. */
 const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'stack'> => {
-  if (!spec.stack) return {};
+  if (!isAppliedWhole(spec)) return {};
   const stackScan = result?.scanned?.stack;
   return { stack: stackScan ? { toolScan: stackScan } : {} };
 };

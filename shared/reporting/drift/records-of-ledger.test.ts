@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import { recordsOfLedger } from './records-of-ledger.ts';
 
-const entry = (key: string, more: Partial<Entry> = {}): Entry => ({
+const entry = (key: string, more: Partial<ResourceEntry> = {}): Entry => ({
+  kind: 'resource',
   adapter: 'vercel',
   op: 'env',
   opVersion: 1,

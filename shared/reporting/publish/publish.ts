@@ -1,5 +1,6 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import type { CheckWait } from '../../model/run/check-wait.ts';
+import { isOpaqueLine } from '../../model/run/line-spec.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
@@ -195,7 +196,7 @@ export async function publishLockWaits(
     .slice(0, 20)
     .map((text) => `${prose(text)}\n`);
   const note = shorten([{ head: '', items, tail: '', left: String, rank: 0 }], MAX_CHECK_TEXT_BYTES).text;
-  const isLocked = lines.some(({ spec, lockWait }) => lockWait?.holder !== undefined && !spec.command);
+  const isLocked = lines.some(({ spec, lockWait }) => lockWait?.holder !== undefined && !isOpaqueLine(spec));
   const title = isLocked ? 'Waiting for a state lock' : 'Waiting for a removal';
   const start = inProgress(run);
   const working = progress

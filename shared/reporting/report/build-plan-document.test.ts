@@ -5,9 +5,10 @@ import { plannedIn } from '../../../test/support/harness/rounds.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import type { Run } from '../../model/run/run.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { buildPlanDocument } from './build-plan-document.ts';
 
 const run = decodeRun({
@@ -76,6 +77,7 @@ function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
       of(['MODE', 'PLAN', 'KEY']).map((key) => [key, key === 'PLAN' ? 'literal' : { keep: true }]),
     );
     const spec = {
+      kind: 'inline',
       id: name,
       order,
       adapter: 'x',

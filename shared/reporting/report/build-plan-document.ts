@@ -10,11 +10,12 @@ import {
 } from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import { purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
-import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { isGuardWarning } from '../../policy/guards/doubt.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';

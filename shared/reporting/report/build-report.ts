@@ -7,6 +7,9 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledAdvice } from '../../model/run/cancelled-hint.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
+import { isAppliedWhole } from '../../model/run/line-spec.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { overwritesOf } from '../../model/run/overwrites.ts';
 import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose.ts';
@@ -14,7 +17,7 @@ import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/r
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
-import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import { supersededAdvice } from '../../model/run/superseded-hint.ts';
@@ -41,7 +44,7 @@ export function mergedResult(line: RunLine): LineResult {
   const untouched = 'unrestored' in notes && !reverted;
   // A line reads as unchanged when an earlier attempt or round made its changes.
   const wrote = before.status === 'applied' || (before.status === 'unchanged' && reverted);
-  const canRevert = (before.stack ?? before.command) === undefined || 'restored' in notes;
+  const canRevert = before.record === undefined || 'restored' in notes;
   const undone = now.status === 'rolled_back' && wrote && canRevert && !untouched;
   return { ...before, status: undone ? 'rolled_back' : before.status, notes, ...left };
 }
@@ -196,7 +199,7 @@ const failureOfLine = (run: Run, { status, lines }: ReportInput): Problem | unde
 
 /** The next step after an error whose code alone does not tell it. */
 function adviceOfRun(run: Run, reason: Problem, results: readonly LineResult[], { stays, lines }: ReportInput): Advice {
-  const hasOnlyStacks = lines.every(({ spec }) => spec.stack !== undefined);
+  const hasOnlyStacks = lines.every(({ spec }) => isAppliedWhole(spec));
   if (reason.code === 'CANCELLED') return cancelledAdvice(run, results, stays, hasOnlyStacks);
   return reason.code === 'SUPERSEDED' ? supersededAdvice(run, reason) : [];
 }

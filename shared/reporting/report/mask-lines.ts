@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withoutSecretNames } from '../../engine/inspect/effects.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import { kindPartOf } from '../../model/run/line-result.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
 import type { Redactor } from '../../redact/redactor.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
@@ -95,15 +97,24 @@ function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult 
  * Masks a result except for its outputs, effects and object keys. Effects hold only names and fingerprints and are compared exactly, so a
  * secret that happens to be `create` must not alter them.
  */
-export function maskedResult(
-  ports: Pick<Ports, 'redactor'>,
-  { outputs, problem, effects, unchangedEffects, scanned, stack, detail, carried, ...rest }: LineResult,
-): LineResult {
+export function maskedResult(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult {
+  const {
+    outputs,
+    problem,
+    effects,
+    unchangedEffects,
+    scanned,
+    kind: _kind,
+    record: _record,
+    detail,
+    carried,
+    ...rest
+  } = result;
   const named = {
     ...(effects ? { effects } : {}),
     ...(unchangedEffects ? { unchangedEffects } : {}),
     ...(scanned ? { scanned: maskScan(ports, scanned) } : {}),
-    ...(stack ? { stack } : {}),
+    ...kindPartOf(result),
     ...(detail ? { detail } : {}),
     ...(carried ? { carried } : {}),
   };

@@ -1,5 +1,7 @@
 /** Finds the line that has an orphaned stack's name under another backend or cluster address. Pure. */
+
 import { matchesStackKey, stackKey } from '../../model/iac/tool-work.ts';
+import { isStackEntry, stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 
@@ -15,17 +17,17 @@ export function findNamesake(
   ledger: readonly LedgerLine[],
   lines: readonly RunLine[],
 ): Namesake | undefined {
-  if (!orphan.stack) return undefined;
-  const { backend: _backend, ...root } = orphan.stack.root;
+  if (!isStackEntry(orphan)) return undefined;
+  const { backend: _backend, ...root } = orphan.record.root;
   const base = stackKey(root);
-  const location = root.name === undefined ? undefined : orphan.stack.observed?.location;
+  const location = root.name === undefined ? undefined : orphan.record.observed?.location;
   const planned = lines.flatMap(({ spec, result }) =>
-    result?.stack ? [{ ...result.stack, line: spec.id, adapter: spec.adapter }] : [],
+    result?.kind === 'stack' ? [{ ...result.record, line: spec.id, adapter: spec.adapter }] : [],
   );
   const recorded = ledger.flatMap(({ line, entries }) =>
-    entries
+    stackEntriesIn({ entries })
       .filter((entry) => !entry.orphan)
-      .map(({ adapter, key, stack }) => ({ line, adapter, key, observed: stack?.observed })),
+      .map(({ adapter, key, record }) => ({ line, adapter, key, observed: record.observed })),
   );
   const found = [...planned, ...recorded]
     .filter(({ adapter, key }) => adapter === orphan.adapter && key !== orphan.key && matchesStackKey(key, base))

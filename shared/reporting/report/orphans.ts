@@ -1,12 +1,14 @@
 import { type Declaration, declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
 import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
-import { lacksUndo } from '../../model/ledger/action-entry.ts';
-import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { orphanedDependants } from '../../model/kinds/orphaned-dependants.ts';
+import type { Successors } from '../../model/kinds/successor.ts';
+import { successorsIn } from '../../model/kinds/successor.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
-import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
+import { declaredKeysOf, formerKeyOf } from '../../model/run/line-result.ts';
+import { isOpaqueLine } from '../../model/run/line-spec.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -89,8 +91,8 @@ export function findOrphans(
 const linesText = (ids: readonly string[]): string => `${ids.length > 1 ? 'lines' : 'line'} ${listed(ids, 'and')}`;
 
 /** No plan declares inherited teardowns. They become an orphan together with the entry that they wait for. */
-function awaitsHeir({ command }: Entry, ledger: readonly LedgerLine[], planned: ReadonlyMap<string, RunLine>): boolean {
-  const heir = command?.inherited?.heir;
+function awaitsHeir(entry: Entry, ledger: readonly LedgerLine[], planned: ReadonlyMap<string, RunLine>): boolean {
+  const heir = describeEntry(entry).awaits;
   return (
     heir !== undefined &&
     ledger.some(
@@ -141,9 +143,7 @@ function wantedBy({ spec, applied, result }: RunLine): string[] | undefined {
   const last = applied ?? result;
   if (!last || !observed.has(last.status)) return undefined;
   const account = last.account ?? spec.account ?? {};
-  // The ledger records a stack as one entry, not its individual resources.
-  const keys = last.stack ? [last.stack.key] : last.changes.map(({ key }) => key);
-  if (last.command?.formerKey !== undefined) keys.push(last.command.formerKey);
+  const keys = declaredKeysOf(last).concat(formerKeyOf(last) ?? []);
   return keys.map((key) => identityHash({ adapter: spec.adapter, account, key }));
 }
 
@@ -174,16 +174,10 @@ function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<str
 export const orphaned = (entry: Entry): Entry[] =>
   (entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }];
 
-const isFinal = (entry: Entry): boolean =>
-  isOneTimeEntry(entry) &&
-  entry.manual?.undo === undefined &&
-  entry.action?.undo === undefined &&
-  !lacksUndo(entry.action) &&
-  !hasDestroyCommand(entry) &&
-  !recordsDatabase(entry);
-
-/** A line with `once` or `migrations` may come back, and its database still has what it ran. */
-const recordsDatabase = ({ command }: Entry): boolean => (command?.begun ?? command?.last)?.addresses !== undefined;
+function isFinal(entry: Entry): boolean {
+  const { removal, remembersDatabase } = describeEntry(entry);
+  return removal === 'nothing' && !remembersDatabase;
+}
 
 interface OrphanContext {
   readonly ledger: readonly LedgerLine[];
@@ -213,12 +207,13 @@ export function orphanDrift(
     };
   }
   const successor = isRecorded ? declared.possible(entry) : undefined;
+  const { isInCluster, remembersDatabase, removal } = describeEntry(entry);
   // The prune of a release leaves the objects that another line has taken.
-  const other = isRecorded && entry.stack?.root.name === undefined ? declared.unknown(entry, line) : undefined;
-  const isOnlyRecord = recordsDatabase(entry) && !hasDestroyCommand(entry);
+  const other = isRecorded && !isInCluster ? declared.unknown(entry, line) : undefined;
+  const isOnlyRecord = remembersDatabase && removal === 'nothing';
   // A prune keeps the record while a line that failed may be its new name.
   const mustWait =
-    isOnlyRecord && lines.some(({ spec, applied, result }) => spec.command && (applied ?? result)?.problem);
+    isOnlyRecord && lines.some(({ spec, applied, result }) => isOpaqueLine(spec) && (applied ?? result)?.problem);
   const order =
     isRecorded && !mustWait ? beforePrune(ledger, line) : { when: `After ${mustWait ? 'a successful' : 'the'} apply` };
   const to = isOnlyRecord ? 'forget what it has run, unless the line will come back' : 'remove it';

@@ -34,7 +34,7 @@ const planWith = (...policies: string[]): StackPlan => ({
 function runOf(plan: StackPlan) {
   const results = [
     { scanned: scannedStack(identity, plan, []), drift: stackDrift(spec, 'iam', plan) },
-    { stack: { parts: facts?.parts } },
+    { kind: 'stack', record: { parts: facts?.parts } },
   ];
   const lines = results.map((result) => ({ spec, result }) as unknown as RunLine);
   return {

@@ -1,11 +1,13 @@
 /** The ledger lacks the parts of a root that was last applied by hand or by an earlier version. A run that has read that root knows them. */
+
 import { setPartsApart } from '../../drift/format/set-apart.ts';
+import { stackJobOf } from '../../model/kinds/stack.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 
 /** The ids of the parts that the lines' stacks manage on resources of other stacks. */
 export const partsOfRun = (lines: readonly RunLine[]): ReadonlySet<string> =>
-  new Set(lines.flatMap(({ result, applied }) => [result, applied].flatMap((one) => one?.stack?.parts ?? [])));
+  new Set(lines.flatMap(({ result, applied }) => [result, applied].flatMap((ended) => stackJobOf(ended)?.parts ?? [])));
 
 /** Sets those parts apart in the results of a scan. */
 export function withPartsOfScan(lines: readonly RunLine[]): readonly RunLine[] {

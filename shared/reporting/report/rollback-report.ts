@@ -6,12 +6,14 @@ import { isWrite } from '../../model/approval/effect.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import { isOpaqueLine, usesToolJob } from '../../model/run/line-spec.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import { type LineResult, type RunLine, stayOf } from '../../model/run/run-line.ts';
+import { type RunLine, stayOf } from '../../model/run/run-line.ts';
 import { rollbackStep } from '../../model/run/run-steps.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { isProblemOf } from '../../render/text/outcome.ts';
@@ -82,10 +84,12 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
       .flatMap((id) => byId.get(id) ?? [])
       .filter(goesBack)
       .map((one) => one.spec.id);
-    const usedBy = (spec.command || spec.stack ? lines : [])
+    const usedBy = (usesToolJob(spec) ? lines : [])
       .filter(
         (one) =>
-          one.spec.command && goesBack(one) && reachable(one.spec.needs, (id) => byId.get(id)?.spec.needs).has(spec.id),
+          isOpaqueLine(one.spec) &&
+          goesBack(one) &&
+          reachable(one.spec.needs, (id) => byId.get(id)?.spec.needs).has(spec.id),
       )
       .map((one) => one.spec.id);
     return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }), ...(usedBy.length > 0 && { usedBy }) }];

@@ -1,5 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import { reachable } from '../../model/config/reachable.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 
@@ -47,7 +48,7 @@ export const liveDependants = (ledger: readonly LedgerLine[], needed: string): s
   ledger
     .filter(
       ({ needs, entries }) =>
-        needs.includes(needed) && entries.some(({ orphan, command }) => !orphan && !command?.inherited),
+        needs.includes(needed) && entries.some((entry) => !entry.orphan && describeEntry(entry).awaits === undefined),
     )
     .map(({ line }) => line);
 

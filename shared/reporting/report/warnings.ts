@@ -1,8 +1,10 @@
 import { toolOutputStep } from '../../engine/stacks/diagnostics.ts';
 import type { Problem } from '../../errors/error.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import { wholeKeyOf } from '../../model/run/line-result.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 
 type FinishedLine = RunLine & { readonly result: LineResult };
 
@@ -51,10 +53,10 @@ function notFoundWarnings({ spec, result }: FinishedLine): Problem[] {
 
 function toolDifferedWarnings({ run, spec, result }: FinishedLine): Problem[] {
   const differs = result.notes?.['differs'];
-  if (differs === undefined || result.stack === undefined) return [];
+  if (differs === undefined || wholeKeyOf(result) === undefined) return [];
   const message = `Line ${spec.id}: the tool reported changes that differ from the approved plan: ${differs}.`;
   return [{ code: 'TOOL_DIFFERED', message, next: [toolOutputStep(run, spec.id)] }];
 }
 
 const toolWarnings = ({ spec, result }: FinishedLine): Problem[] =>
-  (result.stack?.warnings ?? []).map(({ code, message }) => ({ code, message: `Line ${spec.id}: ${message}` }));
+  (result.record?.warnings ?? []).map(({ code, message }) => ({ code, message: `Line ${spec.id}: ${message}` }));

@@ -1,7 +1,7 @@
 /** Which keys the stored state was written with. */
 
 import { isUnreadable, problemOf } from '../../errors/error.ts';
-import { commandCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
+import { entryKindOf } from '../../model/kinds/entry-kinds.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Item, Key, Table } from '../../ports/table.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
@@ -35,7 +35,7 @@ export function keysNeededBy(ledger: readonly Pick<LedgerLine, 'entries'>[]): Ke
     sealing: [
       ...new Set(
         entries
-          .flatMap(ciphertextsOf)
+          .flatMap((entry) => entryKindOf(entry).neededCiphertexts(entry))
           .flatMap((sealed) => (sealed === undefined ? [] : (encryptionKeyIdOf(sealed) ?? []))),
       ),
     ],
@@ -54,11 +54,6 @@ function fingerprintsOf({
   if (nowKept) return [];
   return [fingerprint, expectedFingerprint, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
 }
-
-const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack, command }: Entry): (string | undefined)[] => [
-  ...[original, previous, previous?.earlier, copy, onceOutputs, stack, stack?.before].map((holder) => holder?.sealed),
-  ...commandCiphertexts(command ?? {}),
-];
 
 export async function listScopes(table: Table, repositories: readonly string[]): Promise<ScopeAddress[]> {
   const heads = await Promise.all([...new Set(repositories)].map((partition) => listHeads(table, partition)));

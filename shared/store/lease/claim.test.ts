@@ -14,6 +14,7 @@ const here = 'repo#main#preview#pr-7';
 const there = 'repo#main#preview#pr-8';
 const thing: Identity = { adapter: 'example', account: { place: 'here' }, key: 'thing:x' };
 const entry: Entry = {
+  kind: 'resource',
   ...thing,
   op: 'things',
   opVersion: 1,

@@ -2,6 +2,7 @@
 
 import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Table } from '../../ports/table.ts';
 import { inBatches } from '../../table/in-batches.ts';
@@ -27,7 +28,7 @@ export async function readHolding(table: Table, run: Run, identity: Identity): P
   const owned = ownedEntry(holders[0]?.entry, claim);
   const [protection] = holders
     // A user without an entry is gone, except that a derived use of a stack never has one.
-    .filter(({ holder, entry }) => holder === claim || entry || owned?.stack)
+    .filter(({ holder, entry }) => holder === claim || entry || (owned && traitsOfKind(owned).isWhole))
     .flatMap(({ holder, ledger }) => {
       const how = protectionOf(run, holder, ledger);
       return how ? `${holder === claim ? 'belongs to' : 'is used by'} ${holderLabel(holder, run)}, which ${how}` : [];

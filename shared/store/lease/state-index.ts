@@ -7,8 +7,11 @@ import { together } from '../../async/together.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { isDistinctive, shortDigest } from '../../model/iac/state-facts.ts';
-import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { type KnownState, knownState } from '../../model/ledger/stack-entry.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Key } from '../../ports/table.ts';
@@ -25,7 +28,7 @@ import type { LeasePorts } from './lease.ts';
 export interface StateHolder {
   readonly scope: string;
   readonly line: string;
-  readonly entry: Entry;
+  readonly entry: StackEntry;
 }
 
 const indexKey = (...parts: readonly string[]): Key => ({ pk: `STATE#${shortDigest(parts)}`, sk: 'STATE' });
@@ -88,7 +91,8 @@ async function saveListing(
 export async function readHolder(ports: LeasePorts, identity: Identity): Promise<StateHolder | undefined> {
   const claim = await readClaim(ports, identity);
   const entry = claim && entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity);
-  return claim && entry && { scope: claim.scope, line: claim.line, entry };
+  // Only stacks are listed, or asked for.
+  return claim && entry && { scope: claim.scope, line: claim.line, entry: entry as StackEntry };
 }
 
 async function holdersExcept(ports: LeasePorts, stacks: readonly Identity[], own: Identity): Promise<StateHolder[]> {
@@ -163,6 +167,17 @@ export async function wasDeleted(ports: Writer, state: KnownState, scope: string
   return listings.some(({ deleted }) => deleted === nameOf(state));
 }
 
+/** Lists each stack of a scope's ledger under its recorded state. */
+export async function listRecordedStacks(
+  ports: LeasePorts,
+  scope: string,
+  ledger: readonly LedgerLine[],
+  identityOf: (entry: StackEntry) => Identity = (entry) => entry,
+): Promise<void> {
+  for (const entry of ledger.flatMap(stackEntriesIn))
+    await listStack(ports, stateKeys(knownState(entry.record), scope), identityOf(entry));
+}
+
 /** Lists the stacks that earlier versions recorded, once per repository. Needs the `repo` index. */
 export async function listEarlierStacks(ports: LeasePorts, repository: string): Promise<void> {
   const done = indexKey('listed', repository);
@@ -170,8 +185,7 @@ export async function listEarlierStacks(ports: LeasePorts, repository: string): 
   const heads = await listHeads(ports.table, repository);
   await inBatches(heads, async ({ address }) => {
     const scope = scopeKey(address as ScopeAddress);
-    for (const entry of (await readLedger(ports.table, scope)).flatMap(({ entries }) => entries))
-      if (entry.stack) await listStack(ports, stateKeys(knownState(entry.stack), scope), entry);
+    await listRecordedStacks(ports, scope, await readLedger(ports.table, scope));
   });
   await write(ports, done, { put: { stacks: [] } }, absent);
 }

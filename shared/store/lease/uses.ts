@@ -81,7 +81,7 @@ export async function isBeingWritten({ table, clock, timing }: LeasePorts, { wri
 }
 
 /** The part of an owner's entry that the next owner needs. The rest describes the former owner's runs and plan. */
-export function handedEntry(entry: Entry): Entry {
+export function handedEntry<E extends Entry>(entry: E): E {
   const {
     orphan: _orphan,
     previous: _previous,
@@ -93,7 +93,7 @@ export function handedEntry(entry: Entry): Entry {
     use: _use,
     ...handed
   } = entry;
-  return handed;
+  return handed as E;
 }
 
 /**

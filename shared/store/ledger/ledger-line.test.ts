@@ -18,6 +18,7 @@ import {
 const scope = 'repo#main#preview#pr-7';
 const lease = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
 const entryOf = (key: string, label = key): Entry => ({
+  kind: 'resource',
   adapter: 'example',
   op: 'things',
   opVersion: 1,

@@ -1,7 +1,8 @@
 /** Whether a command ran in a rollback before one of its dependencies went back. The ledger tells across stages and runs. */
 
-import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
-import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { entriesOfKind } from '../../model/ledger/entry.ts';
 import { writerOf } from './written-by.ts';
 
 export const writersOf = (line: LedgerLine | undefined): string =>
@@ -17,7 +18,7 @@ export const isWrittenSince = ({ inRollback }: CommandAttempt, dependency: Ledge
 
 /** The ids of those command lines. */
 export function commandsRunFirst(ledger: readonly LedgerLine[]): string[] {
-  const ranFirst = ({ command: { last } = {} }: Entry): boolean =>
-    last?.outcome === 'succeeded' && ledger.some((other) => isWrittenSince(last, other));
-  return ledger.filter(({ entries }) => entries.some((one) => !isOrphan(one) && ranFirst(one))).map(({ line }) => line);
+  const ranFirst = ({ orphan, record: { last } }: CommandEntry): boolean =>
+    !orphan && last?.outcome === 'succeeded' && ledger.some((other) => isWrittenSince(last, other));
+  return ledger.filter((line) => entriesOfKind('command', line).some(ranFirst)).map(({ line }) => line);
 }

@@ -1,3 +1,4 @@
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 
 /** Whether the run created the resource or was the last to update it. */
@@ -15,8 +16,10 @@ export const undoneBy = (run: string, ledger: readonly LedgerLine[]): string[] =
     undoOutcome?.run === run ? [...undoOutcome.destroyed, ...(undoOutcome.restored ?? [])] : [],
   );
 
-const hasRunIn = (run: string, { command }: Entry): boolean =>
-  command?.last?.run === run && command.last.outcome === 'succeeded';
+function hasRunIn(run: string, entry: Entry): boolean {
+  const { lastAttempt } = describeEntry(entry);
+  return lastAttempt?.run === run && lastAttempt.hasSucceeded === true;
+}
 
 /** Like {@link writtenBy}, with the commands that it ran, grouped by line. Omits lines with no such resources. */
 export function writtenByLine(run: string, ledger: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
@@ -28,10 +31,11 @@ export function writtenByLine(run: string, ledger: readonly LedgerLine[]): Reado
 }
 
 /** The run that last wrote the entry's resource. A resource that was adopted because it already matched has none. */
-export const writerOf = ({ command, action, manual, updatedBy, createdBy, run, use }: Entry): string | undefined =>
-  use
-    ? undefined
-    : (command?.last?.run ?? action?.run ?? updatedBy ?? (manual || createdBy === 'lockkeeper' ? run : undefined));
+export function writerOf(entry: Entry): string | undefined {
+  const { updatedBy, createdBy, run, use } = entry;
+  if (use) return undefined;
+  return describeEntry(entry).lastAttempt?.run ?? updatedBy ?? (createdBy === 'lockkeeper' ? run : undefined);
+}
 
 /**
  * The run that last wrote one of the line's resources. `lastRun` may only have marked an orphan or adopted a matching resource, but it

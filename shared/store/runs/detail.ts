@@ -7,7 +7,7 @@ import { codedError, problemOf } from '../../errors/error.ts';
 import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
 import { storeUserReadableObject } from '../../iac/jobs/stored-object.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { DetailRef } from '../../model/run/run-line.ts';
+import type { DetailRef } from '../../model/run/job-record.ts';
 import type { Objects } from '../../ports/objects.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 

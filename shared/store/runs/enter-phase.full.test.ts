@@ -100,6 +100,7 @@ test('a step writes no items if its claim could expire first (P1.2)', async () =
   const lines = [
     {
       spec: {
+        kind: 'inline' as const,
         id: 'l0',
         order: 0,
         adapter: 'example',

@@ -2,11 +2,13 @@ import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import { outputsSoFar } from '../../model/run/job-outputs.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
-import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
-import { chartFormatOf, runLineCodec, wideLineFormat } from '../../model/run/run-line-codec.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import { chartFormatOf, runLineCodec, wideFormatOf } from '../../model/run/run-line-codec.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -118,10 +120,7 @@ async function putLine(
   // mutation-point: phase.line-exists
   if (known?.round === round && known.phase === phase) return;
   const spec = await detachApproved(ports, run.id, whole);
-  // An older version would plan a stack without its `setup`.
-  const format = (spec.approvedDetail || (spec.stack && spec.params['setup'] !== undefined)) && {
-    format: wideLineFormat,
-  };
+  const format = { ...wideFormatOf(spec), ...chartFormatOf(spec) };
   const scope = phase === 'applying' && appliesPlan(run.kind) && !run.settings.gated ? { scope: runScope(run) } : {};
   if (!known) {
     const line = runLineCodec.encode({
@@ -133,7 +132,7 @@ async function putLine(
       until: 0,
       ...(result && { result }),
     });
-    await write(ports, key, { put: { format: 1, ...format, ...chartFormatOf(spec), ...line, ttl, ...scope } }, absent);
+    await write(ports, key, { put: { format: 1, ...format, ...line, ttl, ...scope } }, absent);
     return;
   }
   const applied =
@@ -160,7 +159,6 @@ async function putLine(
       ...runLineCodec.encode({ spec, round, phase, until: 0, ...scope, ...applied, ...(result && { result }) }),
       ...(jobOutputs.length > 0 && runLineCodec.encode({ jobOutputs })),
       ...format,
-      ...chartFormatOf(spec),
     },
     remove,
   };

@@ -7,7 +7,11 @@ import { codedError, type Problem } from '../../errors/error.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
-import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
+import { wholeKeyOf } from '../../model/run/line-result.ts';
+import type { LineSpec } from '../../model/run/line-spec.ts';
+import { isAppliedWhole } from '../../model/run/line-spec.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { storedLineSize } from '../../model/run/run-line-codec.ts';
 import { maxLineBytes } from '../ledger/ledger-line.ts';
 import { type DetailPorts, readDetail, storeDetail } from './detail.ts';
@@ -27,7 +31,7 @@ export async function detachResult(
   { run, spec }: RunLine,
   result: LineResult,
 ): Promise<LineResult> {
-  if (!result.stack || result.detail || storedLineSize(spec, result) <= maxLineBytes) return result;
+  if (wholeKeyOf(result) === undefined || result.detail || storedLineSize(spec, result) <= maxLineBytes) return result;
   const { changes, effects, unchangedEffects, drift, scanned, notes, ...rest } = result;
   const detail = await storeDetail(ports, run, { changes, effects, unchangedEffects, drift, scanned, notes });
   const sample = leadingItems(changes, sampleBytes);
@@ -78,8 +82,8 @@ const runTooLarge = ({ id }: LineSpec): Problem => ({
  * @throws LockkeeperError STORE_UNREACHABLE
  */
 export async function detachApproved(ports: DetailPorts, run: string, spec: LineSpec): Promise<LineSpec> {
-  const { approved, stack } = spec;
-  if (!approved || !stack || Buffer.byteLength(JSON.stringify(spec)) <= maxSpecBytes) return spec;
+  const { approved } = spec;
+  if (!approved || !isAppliedWhole(spec) || Buffer.byteLength(JSON.stringify(spec)) <= maxSpecBytes) return spec;
   const approvedDetail = await storeDetail(ports, run, approved);
   return { ...spec, approved: approved.filter(({ action }) => action === 'run'), approvedDetail };
 }

@@ -15,7 +15,7 @@ export async function recordPlanDiffs(
 ): Promise<void> {
   const ttl = runTtl(ports.clock.now());
   for (const { spec, result } of lines) {
-    const diff = result?.stack?.diff;
+    const diff = result?.record?.diff;
     if (diff) await write(ports, planDiffKey(digest, spec.id), { put: { format: 1, diff, ttl } }, always);
   }
 }

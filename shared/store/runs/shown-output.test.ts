@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
+import { commandJobOf } from '../../model/kinds/command.ts';
 import { readShownOutputs } from './shown-output.ts';
 
 test('a command’s output is left out if its stored copy was altered', async () => {
@@ -9,7 +10,7 @@ test('a command’s output is left out if its stored copy was altered', async ()
   const shown = async () => readShownOutputs(harness.world(), await harness.report(id));
   expect(await shown()).toMatchObject([{ line: 'seed' }]);
   const { result, applied } = (await harness.lines(id))['seed'] ?? {};
-  const stored = result?.command?.shownOutput ?? applied?.command?.shownOutput;
+  const stored = commandJobOf(result)?.shownOutput ?? commandJobOf(applied)?.shownOutput;
   harness.bucket.plant(stored?.object ?? '', 'altered');
   expect(await shown()).toEqual([]);
 });

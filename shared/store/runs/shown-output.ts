@@ -1,8 +1,10 @@
 /** The end of a failed command's output that the policy shows. It is stored with the run's details, so its readers need no access to tool output. */
+
 import { hasCode } from '../../errors/error.ts';
 import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
 import { type ObjectStorePorts, storeUserReadableObject } from '../../iac/jobs/stored-object.ts';
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
+import { commandJobOf } from '../../model/kinds/command.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { detailPrefix } from './detail.ts';
@@ -31,7 +33,7 @@ export async function readShownOutputs(
   if (failed.length === 0) return [];
   const ends: OutputEnd[] = [];
   for (const { spec, result, applied } of await readIntactLines(table, report.run)) {
-    const reference = result?.command?.shownOutput ?? applied?.command?.shownOutput;
+    const reference = commandJobOf(result)?.shownOutput ?? commandJobOf(applied)?.shownOutput;
     const text = reference && failed.includes(spec.id) && (await readText(objects, reference));
     if (text) ends.push({ line: spec.id, rows: text.split('\n') });
   }

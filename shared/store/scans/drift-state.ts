@@ -1,6 +1,6 @@
 import { codec } from '../../json/codec.ts';
 import { leadingItems } from '../../json/leading-items.ts';
-import type { DetailRef } from '../../model/run/run-line.ts';
+import type { DetailRef } from '../../model/run/job-record.ts';
 import type { ScannedEdits } from '../../model/scan/scanned-edits.ts';
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
 import { absent, always, equal } from '../../ports/condition.ts';

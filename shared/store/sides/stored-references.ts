@@ -2,13 +2,15 @@
  * Reads the fields through which stored records refer to objects. Only Lockkeeper writes these fields, whereas a pull
  * request chooses the parameters, outputs and messages beside them. A record that cannot be decoded refers to nothing.
  */
+
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { effectsKey } from '../../model/approval/effects-document.ts';
 import { type PlanDocument, planFileKey, planFormat, planKey } from '../../model/approval/plan-document.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { asStackSpec, stackJobOf } from '../../model/kinds/stack.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
@@ -30,8 +32,7 @@ const present = (keys: Keys): string[] => keys.filter((key) => typeof key === 's
 /** A checkbox's digest is that of its effects or of a plan document. */
 const ofCheckbox = (digest: string | undefined): Keys => (digest ? [effectsKey(digest), planKey(digest)] : []);
 
-const ofLedgerLine = ({ entries }: LedgerLine): Keys =>
-  entries.flatMap(({ command }) => possibleTeardowns(command)).map(({ checkout }) => checkout?.object);
+const ofLedgerLine = ({ entries }: LedgerLine): Keys => entries.flatMap((entry) => describeEntry(entry).objects ?? []);
 
 function ofRun(run: Run): Keys {
   const { plan, request, approval } = run;
@@ -46,7 +47,7 @@ function ofRun(run: Run): Keys {
 }
 
 const ofRunLine = ({ spec, result, applied }: RunLine): Keys =>
-  [spec, result, applied].map((part) => part?.stack?.saved?.object);
+  [asStackSpec(spec)?.settings, stackJobOf(result), stackJobOf(applied)].map((part) => part?.saved?.object);
 
 /** By `<partition>/<sort key>`. */
 const itemReaders: Readonly<Record<string, (item: Item) => Keys>> = {

@@ -7,6 +7,7 @@ import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import type { Overwrite } from '../../model/approval/overwrite.ts';
 import { type PlanDocument, type PlannedLine, wouldWrite } from '../../model/approval/plan-document.ts';
+import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isDashboardRun, type Run, type RunWithRequest, reconciles } from '../../model/run/run.ts';
@@ -64,7 +65,7 @@ export async function consultNewerScans(
 /** Whether an earlier round has applied the line's saved plan. */
 function isApplied(run: Run, { id, effects }: PlannedLine, ledger: readonly LedgerLine[]): boolean {
   const [saved, own] = [savedPlanOf(effects), ledger.find(({ line }) => line === id)];
-  return saved !== undefined && (own?.entries ?? []).some((one) => planAppliedBy(run.id, own, one) === saved.sha256);
+  return saved !== undefined && stackEntriesIn(own).some((entry) => planAppliedBy(run.id, own, entry) === saved.sha256);
 }
 
 interface FoundEdit {

@@ -5,6 +5,7 @@ import { storeTerms } from '../../approvals/plan-terms.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { wouldWrite } from '../../model/approval/plan-document.ts';
 import type { PullRequestReview } from '../../model/approval/review.ts';
+import { asStackSpec } from '../../model/kinds/stack.ts';
 import { plannedBranch, selectionOf } from '../../model/run/purpose.ts';
 import { isSkippedStack, type RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -100,7 +101,8 @@ function findGaps(report: RunReport, lines: readonly RunLine[]): string[] {
   return gaps.length === 0 && report.status !== 'complete' ? ['The plan failed.'] : gaps;
 }
 
-function gapOf({ spec: { id, stack }, result }: RunLine): string | undefined {
+function gapOf({ spec, result }: RunLine): string | undefined {
+  const [{ id }, stack] = [spec, asStackSpec(spec)?.settings];
   const deferred = result?.notes?.['planned after merge'];
   if (deferred !== undefined) return `Line ${id} is planned only after the merge: ${deferred}.`;
   if (!result || result.problem || result.status === 'skipped') return `Line ${id} could not be planned.`;

@@ -1,5 +1,6 @@
 import { emptyResult } from '../../engine/values/job-outcomes.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { kindPartOf } from '../../model/run/line-result.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -21,9 +22,15 @@ export async function saveBlockedLines(
   checked: readonly RunLine[],
 ): Promise<void> {
   const blocked = checked.filter(({ result }, at) => result?.status !== planned[at]?.result?.status);
-  await inBatches(blocked, ({ run, spec, round, phase, result: { problem, names, stack } = {} }) => {
+  await inBatches(blocked, ({ run, spec, round, phase, result: found }) => {
+    const { problem, names } = found ?? {};
     // Without its changes, which may be too many for the item.
-    const result = { ...emptyResult, status: 'blocked', ...definedFields({ problem, names, stack }) } as const;
+    const result = {
+      ...emptyResult,
+      status: 'blocked',
+      ...definedFields({ problem, names }),
+      ...kindPartOf(found ?? {}),
+    } as const;
     const set = runLineCodec.encode({ result });
     return write(ports, lineKey(run, spec.id), { set }, all(equal('round', round), equal('phase', phase)));
   });

@@ -1,8 +1,10 @@
 import { ownerText } from '../../engine/inspect/ownership-conflict.ts';
-import { rehomeEntry } from '../../lifecycle/transfer/rehome-entry.ts';
+import { jsonEquals } from '../../json/json-value.ts';
+import { identityIn, rehomeEntry } from '../../lifecycle/transfer/rehome-entry.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import { type Entry, entryOf, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import { absent, all, type Condition, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Key } from '../../ports/table.ts';
@@ -69,7 +71,7 @@ export async function previewLineRecovery(
 /** A receipt from before `state copy` names its stacks by the repository's former id. */
 const entriesIn = ({ keys: { sealing } }: Ports, { repository }: ScopeAddress, { entries }: LedgerLine): Entry[] =>
   entries.map((entry) =>
-    entry.stack && entry.account['repository'] !== repository
+    !jsonEquals(identityIn(repository, entry).account, entry.account)
       ? rehomeEntry(entry, repository, sealing, sealing)
       : entry,
   );
@@ -125,7 +127,7 @@ async function isUse(
   line: LedgerLine,
 ): Promise<boolean> {
   if (entry.use || isUser(claim, { scope, line: line.line })) return true;
-  if (!claim || entry.stack || claim.scope === scope) return false;
+  if (!claim || !traitsOfKind(entry).hasObjects || claim.scope === scope) return false;
   const owner = await readLedgerLine(table, claim.scope, claim.line);
   return entryOf(owner, entry) !== undefined && rankOf(claim.scope, owner) < rankOf(scope, line);
 }

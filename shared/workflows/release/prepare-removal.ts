@@ -5,17 +5,16 @@ import { restoredByUndo } from '../../engine/restore/selection.ts';
 import { problemOf } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
-import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
+import { prepareRemovalJobs, transferRemovedWork } from '../../lifecycle/prepare/prepare-removal-jobs.ts';
 import { refuseOutOfOrder } from '../../lifecycle/prepare/prune-order.ts';
 import { signingRolesOfRemoval } from '../../lifecycle/prepare/signing-roles.ts';
 import { refuseStillDeclared } from '../../lifecycle/prepare/still-declared.ts';
 import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
 import { moveSelected } from '../../lifecycle/transfer/between-plans.ts';
-import { findHeirs } from '../../lifecycle/transfer/find-heirs.ts';
-import { passTeardowns, withPassedTeardowns } from '../../lifecycle/transfer/pass-teardowns.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
@@ -60,10 +59,11 @@ export function selectForRemoval(
 
 /** The named line, and the inherited teardowns that wait for it. They are pruned, forgotten or moved with it. */
 function withWaitingTeardowns(ledger: readonly LedgerLine[], only: string): LedgerLine[] {
-  const heirs = new Set(ledger.find(({ line }) => line === only)?.entries.map(({ sequence }) => sequence));
+  const heirs = new Set<string | undefined>(
+    ledger.find(({ line }) => line === only)?.entries.map(({ sequence }) => sequence),
+  );
   return ledger.filter(
-    ({ line, entries }) =>
-      line === only || entries.some(({ command }) => command?.inherited && heirs.has(command.inherited.heir)),
+    ({ line, entries }) => line === only || entries.some((entry) => heirs.has(describeEntry(entry).awaits)),
   );
 }
 
@@ -92,8 +92,8 @@ export async function planRemoval(
   const entries = selected.flatMap((line) => line.entries);
   const gate = await approvalSettings(ports, policy, protects, run);
   const removal = await removalLines(ports, changedRun(run, { settings: gate }), ledger, selected, { policy });
-  const passing = keepsResources(run) ? [] : await findHeirs(ports, run, selected);
-  const lines = withPassedTeardowns(run, removal.lines, passing).map(({ spec }) => ({ spec, after: [] }));
+  const withTransfers = await transferRemovedWork('planTransfer', ports, run, selected);
+  const lines = (withTransfers?.(removal.lines) ?? removal.lines).map(({ spec }) => ({ spec, after: [] }));
   const authors = await commitAuthorsOf(ports, run).catch(unlessCommitGone);
   const approval = {
     ...barredApprovers(ports, run, gate, authors ?? []),
@@ -130,12 +130,12 @@ async function removalLines(
       after,
     }));
   if (keepsResources(run)) return { lines: withApproval(destroyLines(selected, () => true)), sources: {} };
-  const stacks = await stacksOfRemoval(ports, run, selected, policy);
+  const jobs = await prepareRemovalJobs(ports, run, selected, policy);
   // The redeploy of what an earlier round restored needs credentials too.
   const entries = [...selected, ...ledger.filter((line) => hasRestored(run, line))].flatMap((line) => line.entries);
-  await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
-  const lines = refuseOutOfOrder(run, await stacks.give(withApproval(destroyLines(selected))), ledger);
-  const sources = { ...stacks.sources, ...(await signingRolesOfRemoval(ports, run, ledger, policy)) };
+  await storeRemovalSecrets(ports, run, ledger, entries, jobs.secrets);
+  const lines = refuseOutOfOrder(run, await jobs.configure(withApproval(destroyLines(selected))), ledger);
+  const sources = { ...jobs.settings, ...(await signingRolesOfRemoval(ports, run, ledger, policy)) };
   return { lines: await refuseStillDeclared(ports, run, lines, selected), sources };
 }
 
@@ -165,10 +165,10 @@ export async function startRemoval(
 ): Promise<boolean> {
   const selected = selectForRemoval(initial, ledger);
   const run = hasPurpose(initial, 'move') ? await moveSelected(ports, initial, selected) : initial;
-  const passed = run && (keepsResources(run) ? [] : await passTeardowns(ports, run, selected));
-  if (!run || !passed) return false;
+  const withTransfers = run && (await transferRemovedWork('transfer', ports, run, selected));
+  if (!run || !withTransfers) return false;
   const removal = await removalLines(ports, run, ledger, selected, { approved });
-  const jobs = withRestoreRedeploys(run, withPassedTeardowns(run, removal.lines, passed), ledger, restoredByUndo(run));
+  const jobs = withRestoreRedeploys(run, withTransfers(removal.lines), ledger, restoredByUndo(run));
   const change = { settings: { ...removal.sources, ...(await mergeState(ports, run, selected)) } };
   const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change, fence });
   const detail = `${selected.flatMap((line) => line.entries).length} resources`;

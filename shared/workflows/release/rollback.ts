@@ -4,6 +4,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { runningToolJobs } from '../../lifecycle/finish/finalize.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { withJobSettingsOf } from '../../model/run/line-spec.ts';
 import { continuesOnFailure } from '../../model/run/on-failure.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { hasCrashed, isCancelled, type Run } from '../../model/run/run.ts';
@@ -53,8 +54,10 @@ export async function rollBack(
     updated(entry) && !due.has(deploymentOf(entry, entry.previous?.redeploy));
   const restoring = new Set(written.filter(({ entries }) => entries.some(released)).map(({ line }) => line));
   const inPlanOrder = lines.map((line) => {
-    const { order, stack } = specs.get(line.spec.id) ?? line.spec;
-    return { ...line, spec: { ...line.spec, order, ...(stack && restoring.has(line.spec.id) && { stack }) } };
+    const ran = specs.get(line.spec.id) ?? line.spec;
+    // A release goes back in a job, which needs the settings of its apply.
+    const spec = restoring.has(ran.id) ? withJobSettingsOf(ran, line.spec) : line.spec;
+    return { ...line, spec: { ...spec, order: ran.order } };
   });
   const entered = await enterPhase(ports, run, {
     phase: 'rolling-back',

@@ -4,6 +4,7 @@ import { loadMaskedLines } from '../../lifecycle/finish/finalize.ts';
 import { sortEffects } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import { wholeKeyOf } from '../../model/run/line-result.ts';
 import { scanOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -116,7 +117,7 @@ async function buildFindings(
     ? []
     : unmatchedResourceNames(
         scannedLines.map(({ spec, result }) =>
-          rulesWithResources(spec.ignores ?? [], result?.scanned, result?.stack?.key),
+          rulesWithResources(spec.ignores ?? [], result?.scanned, wholeKeyOf(result)),
         ),
       );
   const outside = orphanDrift.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');

@@ -2,11 +2,11 @@ import { expect } from 'vitest';
 import { canaries, isPausedOrDone } from '../../../functions/demo/harness/harness.ts';
 import { everyItem, everyVersion } from '../../../functions/demo/harness/stored.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
-import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
+import { entriesOfItem } from '../../support/invariants/entries.ts';
 import { withoutUses } from '../../support/invariants/uses.ts';
 import type { EmulatorHarness } from './harness.ts';
 
@@ -61,7 +61,7 @@ export async function expectIdleInvariants(harness: EmulatorHarness): Promise<vo
   const items = await everyItem(harness);
   const runs = items.filter((item) => item['item'] === 'run').map(decodeRun);
   const done = new Set(runs.filter((run) => run.phase === 'done').map((run) => `RUN#${run.id}`));
-  const entriesOf = (item: Item) => item['entries'] as Entry[];
+  const entriesOf = (item: Item) => entriesOfItem(item);
   const ledger = items.filter((item) => item.sk.startsWith('LEDGER#'));
   expect({
     heldLeases: items.filter(

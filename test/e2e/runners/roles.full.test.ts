@@ -260,7 +260,7 @@ describe('the two roles', () => {
       previews.clock,
     );
     const holders = await readStateHolders({ table } as never, keys, { ...identity, key: 'copy' });
-    expect(holders).toMatchObject([{ scope, line, entry: { stack: { observed: seen } } }]);
+    expect(holders).toMatchObject([{ scope, line, entry: { record: { observed: seen } } }]);
     expect(JSON.stringify(await previews.query('SELECT * FROM lockkeeper.production_ownership'))).not.toContain(
       'canary',
     );

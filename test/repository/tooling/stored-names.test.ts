@@ -23,7 +23,7 @@ const formats = [
 const exceptions: Readonly<Record<string, readonly string[]>> = {
   // `ManualOp.seen` is part of the adapter API.
   'shared/adapters/manual/step.ts': ['seen'],
-  'shared/engine/apply/manual-step.ts': ['seen'],
+  'shared/engine/manual/manual-step.ts': ['seen'],
   'shared/model/op/kinds.ts': ['seen'],
   // A released error code.
   'shared/errors/codes.ts': ['QUESTION_UNKNOWN'],

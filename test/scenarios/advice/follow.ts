@@ -1,10 +1,12 @@
 /** Does what a suggestion says, from another branch, and checks that this makes progress without loss. */
+
 import { type Entry, isOneTimeEntry } from '../../../shared/model/ledger/entry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { kindOf } from '../../../shared/model/run/run.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { scopePartition } from '../../../shared/table/keys.ts';
+import { entriesOfItem } from '../../support/invariants/entries.ts';
 import type { ScenarioFixture } from '../fixture.ts';
 import { snapshot } from '../invariants.ts';
 import { type Observed, observeStep, takeBaseline } from '../observed.ts';
@@ -199,7 +201,7 @@ const entriesOf = ({ house }: ScenarioFixture): Recorded[] =>
     .items()
     .filter(({ sk }) => sk.startsWith('LEDGER#'))
     .flatMap(({ pk, line, entries }) =>
-      (entries as Entry[]).map((entry) => ({ ...entry, line: String(line), partition: pk })),
+      entriesOfItem({ entries }).map((entry) => ({ ...entry, line: String(line), partition: pk })),
     )
     .filter((entry) => !isOneTimeEntry(entry));
 

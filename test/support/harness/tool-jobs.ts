@@ -5,7 +5,7 @@ import { stackResult } from '../../../shared/iac/jobs/outcome-codec.ts';
 import { advanceToolJob, type ToolJobProgress } from '../../../shared/iac/jobs/tool-job.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import type { LedgerLine } from '../../../shared/model/ledger/entry.ts';
-import type { LineSpec } from '../../../shared/model/run/run-line.ts';
+import type { LineSpec } from '../../../shared/model/run/line-spec.ts';
 import { ResponseLost } from '../../../shared/ports/table.ts';
 import { enterLease, grantLease, readLease, releaseLease } from '../../../shared/store/lease/lease.ts';
 import { createLedgerLine, readLedgerLine, saveLedgerLine } from '../../../shared/store/ledger/ledger-line.ts';
@@ -126,7 +126,7 @@ export function createToolJobFixture(): ToolJobFixture {
       run,
       round,
       phase: 'applying' as const,
-      spec: { id: 'vpc', order: 0 } as LineSpec,
+      spec: { kind: 'stack', id: 'vpc', order: 0 } as LineSpec,
       attempt: 1,
       until: 0,
     };

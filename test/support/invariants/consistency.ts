@@ -2,6 +2,7 @@ import { type Entry, isOneTimeEntry } from '../../../shared/model/ledger/entry.t
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { Harness } from '../harness/harness.ts';
+import { entriesOfItem } from './entries.ts';
 import { brokenReceipts } from './receipts.ts';
 import { decryptableRunItems } from './run-secrets.ts';
 import { withoutUses } from './uses.ts';
@@ -27,7 +28,7 @@ export function consistencyViolations(harness: Harness, foreign: readonly string
     if (entry.createdBy === 'intent') wrong.push(`${owner} still has an intent for ${entry.key}`);
   }
   // Stacks and list items do not live at the example provider.
-  const things = entries.filter(({ entry }) => entry.stack === undefined && entry.key.startsWith('thing:'));
+  const things = entries.filter(({ entry }) => entry.kind !== 'stack' && entry.key.startsWith('thing:'));
   const known = new Set(
     things
       .filter(({ entry }) => entry.createdBy !== 'intent')
@@ -45,9 +46,7 @@ export function consistencyViolations(harness: Harness, foreign: readonly string
 export function abandonedClaims(harness: Harness): string[] {
   const items = harness.memory.items();
   const held = new Set(
-    items
-      .filter((item) => item.sk.startsWith('LEDGER#'))
-      .flatMap((item) => (item['entries'] as Entry[]).map(identityHash)),
+    items.filter((item) => item.sk.startsWith('LEDGER#')).flatMap((item) => entriesOfItem(item).map(identityHash)),
   );
   return items
     .filter((item) => item.pk.startsWith('CLAIM#') && !held.has(item.pk.slice('CLAIM#'.length)))

@@ -1,13 +1,13 @@
-import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Harness } from '../harness/harness.ts';
+import { entriesOfItem } from './entries.ts';
 
 /** The owners that have both the claim and an entry, as `scope line`. */
 function ownersOf(harness: Harness, name: string): string[] {
   const items = harness.memory.items();
   const entries = items
     .filter((item) => item.sk.startsWith('LEDGER#'))
-    .flatMap((item) => (item['entries'] as Entry[]).map((entry) => ({ item, entry })));
+    .flatMap((item) => entriesOfItem(item).map((entry) => ({ item, entry })));
   const owning = entries.filter(({ item, entry }) => {
     const claim = items.find((one) => one.pk === `CLAIM#${identityHash(entry)}`);
     return entry.key === `thing:${name}` && `SCOPE#${claim?.['scope']}` === item.pk && claim?.['line'] === item['line'];

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { inStack } from '../../../../shared/engine/stacks/effects.ts';
+import { describeEntry } from '../../../../shared/model/kinds/entry-kinds.ts';
 import { type Entry, isIntent } from '../../../../shared/model/ledger/entry.ts';
+import { traitsOfKind } from '../../../../shared/model/op/line-kind.ts';
 import type { LineReport } from '../../../../shared/model/run/report.ts';
 import { changeTypeOf } from '../../../../shared/render/text/planned-changes.ts';
 import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
@@ -64,7 +66,7 @@ function reportedChanges({ id: line, status, changes }: LineReport, { notUndone 
 function partialStackChanges({ lines, ledger }: Receipt): Change[] {
   const badge: Badge = { text: 'changed in a failed run', tone: 'warn' };
   return lines.flatMap(({ id: line, notes: { done } = {} }) => {
-    const entry = done && ledger.find((one) => one.line === line)?.entries.find(({ stack }) => stack);
+    const entry = done && ledger.find((one) => one.line === line)?.entries.find((held) => traitsOfKind(held).isWhole);
     if (!entry) return [];
     // A quoted instance key can contain the separator.
     const addresses = done.replace(/ and \d+ more$/, '').match(/(?:"(?:\\.|[^"\\])*"|[^,])+/g) ?? [];
@@ -85,16 +87,19 @@ function ledgerChanges(before: Snapshot, after: Snapshot, receipt: Receipt): Cha
     const isEarlier =
       earlierPlans &&
       after.has(id) &&
-      !lines.get(line)?.changes.some(({ key, kind }) => kind !== 'unchanged' && (entry.stack || key === entry.key));
+      !lines
+        .get(line)
+        ?.changes.some(({ key, kind }) => kind !== 'unchanged' && (traitsOfKind(entry).isWhole || key === entry.key));
     return badge ? [[id, { line, label, badge, fields: [], ...(isEarlier && { earlierPlans }) }]] : [];
   });
 }
 
 function writeBadge(before: Entry | undefined, after: Entry, { run, restores }: Receipt): Badge | undefined {
   if (before && before.id === after.id) {
-    const content = ({ fingerprint, wrote, stack }: Entry): unknown[] => [fingerprint, wrote, stack?.state];
+    const content = (entry: Entry): unknown[] => [entry.fingerprint, entry.wrote, describeEntry(entry).stateVersion];
     const isWritten =
-      (restores || after.updatedBy === run || after.stack) && !isDeepStrictEqual(content(before), content(after));
+      (restores || after.updatedBy === run || traitsOfKind(after).isWhole) &&
+      !isDeepStrictEqual(content(before), content(after));
     return isWritten ? { text: restores ? 'restore' : 'update', tone: 'warn' } : undefined;
   }
   if (after.use) return { text: 'use', tone: 'info' };

@@ -17,7 +17,7 @@ export function inconsistencies(stage: Observations): string[] {
     .flatMap((item) =>
       // A command has no resource that could be claimed.
       withoutUses(items, item)
-        .filter(({ command }) => command === undefined)
+        .filter(({ kind }) => kind !== 'command')
         .map((entry) => ({
           entry,
           owner: `${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`,

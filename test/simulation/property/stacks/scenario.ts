@@ -6,6 +6,7 @@
 
 import { mailboxKey } from '../../../../shared/iac/jobs/mailbox.ts';
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
+import { stackEntriesIn } from '../../../../shared/model/kinds/stack.ts';
 import { readLease } from '../../../../shared/store/lease/lease.ts';
 import { readLedgerLine } from '../../../../shared/store/ledger/ledger-line.ts';
 import type { PortFault } from '../../../support/faults/injector.ts';
@@ -228,7 +229,7 @@ async function end(state: ScenarioState): Promise<void> {
   const ledger = await readLedgerLine(harness.memory.table, scope, 'net');
   if (ledger?.external?.ended === undefined) broken.push('P9: a record is open when idle');
   if (ledger?.left) broken.push(`P9: no outcome was reported for ${ledger.left.token}`);
-  if (ledger?.entries[0]?.stack?.state?.serial !== self.state().serial)
+  if (stackEntriesIn(ledger)[0]?.record.state?.serial !== self.state().serial)
     broken.push('the ledger does not know the state that the last apply left');
   await close(state);
 }

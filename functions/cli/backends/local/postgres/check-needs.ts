@@ -2,8 +2,8 @@
 
 import { advised } from '../../../../../shared/errors/advice.ts';
 import { type Problem, problemOf } from '../../../../../shared/errors/error.ts';
+import { policySecretsFor } from '../../../../../shared/lifecycle/kinds/controller-kinds.ts';
 import { endsTheRun, loadPlan } from '../../../../../shared/lifecycle/prepare/load-plan.ts';
-import { stackSecrets } from '../../../../../shared/lifecycle/prepare/prepare-stacks.ts';
 import { selectLines } from '../../../../../shared/lifecycle/prepare/select-lines.ts';
 import { signingRoles } from '../../../../../shared/lifecycle/prepare/signing-roles.ts';
 import { credentialVariables } from '../../../../../shared/lifecycle/prepare/store-secrets.ts';
@@ -15,7 +15,6 @@ import type { Run } from '../../../../../shared/model/run/run.ts';
 import { runScope } from '../../../../../shared/model/run/run-scope.ts';
 import { stepScope } from '../../../../../shared/model/run/run-steps.ts';
 import { environmentPolicy } from '../../../../../shared/policy/policy.ts';
-import { isStack } from '../../../../../shared/runtime/line-call.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { parseReference } from '../../../../../shared/secrets/reference.ts';
 import { readLedger } from '../../../../../shared/store/ledger/ledger-line.ts';
@@ -42,7 +41,7 @@ export async function loadCheck(ports: Ports, check: Run): Promise<CheckPlan | s
 
 /** The variables that the check reads and this job lacks. Without them it would fail, and hold the next environment. */
 export function missingVariables(ports: Ports, check: Run, { policy, lines }: CheckPlan): string[] {
-  const ofStacks = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, check) : [];
+  const ofStacks = policySecretsFor(ports, policy, check, lines);
   const ofSecrets = [...lines.flatMap(({ secrets }) => secrets), ...ofStacks]
     .map(parseReference)
     .flatMap((reference) => (reference?.scheme === 'env' ? reference.name : []));

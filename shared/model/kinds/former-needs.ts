@@ -4,7 +4,8 @@
  */
 
 import { reachable } from '../config/reachable.ts';
-import type { LedgerLine } from './entry.ts';
+import type { LedgerLine } from '../ledger/entry.ts';
+import { describeEntry } from './entry-kinds.ts';
 
 /** Dependencies by line. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
@@ -72,7 +73,7 @@ export function needsAfterRemoval(ledger: readonly LedgerLine[]): Needs {
 
 /** Whether the line may still use its old dependencies: a failed run left a `destroy` command to run, or a redeploy is due. */
 const lags = ({ entries }: LedgerLine): boolean =>
-  entries.some(({ command, redeployDue }) => redeployDue !== undefined || (command?.teardowns?.length ?? 0) > 1);
+  entries.some((entry) => entry.redeployDue !== undefined || describeEntry(entry).hasLeftovers);
 
 /** An entry keeps its `sequence` when its line is renamed. */
 function movesBetween(before: readonly LedgerLine[], after: readonly LedgerLine[]): { from: string; to: string }[] {

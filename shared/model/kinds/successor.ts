@@ -2,10 +2,11 @@
 
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { jsonEquals } from '../../json/json-value.ts';
+import { type Entry, isIntent, type LedgerLine } from '../ledger/entry.ts';
 import type { StoredRequest } from '../op/kinds.ts';
+import { traitsOfKind } from '../op/line-kind.ts';
 import type { Aliases, OpRegistry } from '../op/op.ts';
-import { undoRequestsOf } from './action-entry.ts';
-import { type Entry, isIntent, isOneTimeEntry, type LedgerLine } from './entry.ts';
+import { describeEntry } from './entry-kinds.ts';
 
 export interface Successor {
   readonly line: string;
@@ -39,10 +40,10 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
   const declared = ledger.flatMap(({ line, entries }) =>
     entries
       .filter((entry) => !entry.orphan && !isIntent(entry))
-      .map((entry) => ({ line, ...named(entry, [undefined, ...undoRequestsOf(entry.action)]) })),
+      .map((entry) => ({ line, ...named(entry, [undefined, ...(describeEntry(entry).undoRequests ?? [])]) })),
   );
   const aliased = declared.filter(({ aliases }) => aliases);
-  const stacks = declared.filter(({ entry }) => entry.stack);
+  const stacks = declared.filter(({ entry }) => traitsOfKind(entry).isWhole);
   const byLine = Map.groupBy(declared, ({ line }) => line);
   return {
     certain(orphan, undo) {
@@ -50,15 +51,18 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
       return ours.aliases && aliased.find((theirs) => isSame(ours, theirs));
     },
     possible(orphan) {
-      if (isIntent(orphan) || orphan.stack || (isOneTimeEntry(orphan) && !orphan.action?.undo)) return undefined;
-      const ours = named(orphan, orphan.action ? undoRequestsOf(orphan.action) : [undefined]);
+      const requests = traitsOfKind(orphan).hasObjects ? [undefined] : (describeEntry(orphan).undoRequests ?? []);
+      if (isIntent(orphan) || requests.length === 0) return undefined;
+      const ours = named(orphan, requests);
       return (ours.aliases ? declared : aliased).find((theirs) => isSame(ours, theirs) || mayBeSame(ours, theirs));
     },
-    unknown({ adapter, stack, manual, command, sequence }, line) {
+    unknown(orphan, line) {
+      const { isWhole, isOpaque, isByHand } = traitsOfKind(orphan);
+      if (isByHand) return undefined;
       const mayImport = ({ entry }: Successor): boolean =>
-        !stack && (entry.createdBy === 'adopted' || (command !== undefined && entry.sequence > sequence));
+        !isWhole && (entry.createdBy === 'adopted' || (isOpaque && entry.sequence > orphan.sequence));
       const [inLine] = byLine.get(line) ?? [];
-      return manual ? undefined : inLine && inLine.entry.adapter !== adapter ? inLine : stacks.find(mayImport);
+      return inLine && inLine.entry.adapter !== orphan.adapter ? inLine : stacks.find(mayImport);
     },
   };
 }
@@ -70,9 +74,11 @@ const isSame = (a: Named, b: Named): boolean =>
 
 /** If the newer of the two is a resource that Lockkeeper created, it is another object. After a revert, the newer one is the orphan. */
 function mayBeSame(a: Named, b: Named): boolean {
-  const { action, createdBy } = a.entry.sequence > b.entry.sequence ? a.entry : b.entry;
+  const newer = a.entry.sequence > b.entry.sequence ? a.entry : b.entry;
   const isLikely = overlap(a.aliases?.likely, b.aliases?.likely);
-  return action ? isLikely : createdBy === 'adopted' && (isLikely || overlap(idsOf(a), idsOf(b)));
+  return describeEntry(newer).undoRequests
+    ? isLikely
+    : newer.createdBy === 'adopted' && (isLikely || overlap(idsOf(a), idsOf(b)));
 }
 
 const idsOf = ({ entry: { id, key }, aliases }: Named): readonly string[] =>

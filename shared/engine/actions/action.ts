@@ -3,32 +3,32 @@ import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
-import { type ActionEntry, undoRequestsOf } from '../../model/ledger/action-entry.ts';
+import type { ActionEntry } from '../../model/ledger/action-entry.ts';
+import { type ActionRecord, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { FailedCheck } from '../../model/op/failed-check.ts';
 import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
 import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { findOneTimeEntry, oneTimeFields, recordOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import { emptyReading } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
-import { findOneTimeEntry } from './manual-step.ts';
-import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
 import { afterEdit, afterRequest, droppedNote, type OwedUndos, withoutUndo } from './owed-undos.ts';
 
 /** The state of a one-time action, taken from the ledger without calling the provider. */
 export interface ActionEvaluation {
   readonly change: ResourceChange;
   readonly identity: Identity;
-  readonly entry: Entry | undefined;
+  readonly entry: ActionEntry | undefined;
   readonly from?: LedgerLine;
   /** Fingerprint of the current trigger. */
   readonly trigger: Fingerprint;
@@ -49,14 +49,14 @@ export async function evaluateAction(job: InspectContext, action: ActionOp): Pro
   const operation = action.operation?.(params, call.provider);
   const change = hideSecrets(job, operation ? { ...bare, hash: sha256(`${bare.hash} ${operation}`) } : bare);
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
-  const found = await findOneTimeEntry(job, identity);
+  const found = await findOneTimeEntry('action', job, identity);
   const trigger = fingerprint(ports.keys.fingerprint, change.hash as string);
-  const isRepeated = job.line.spec.verifies === true && found.entry?.action?.run !== job.run.id;
+  const isRepeated = job.line.spec.verifies === true && found.entry?.record.run !== job.run.id;
   const sent =
     !isRepeated &&
     found.entry?.fingerprint !== undefined &&
     compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
-  const outputs = (sent && found.entry?.action?.outputs) || {};
+  const outputs = (sent && found.entry?.record.outputs) || {};
   const undo = action.undo(params, outputs);
   return { change, identity, ...found, trigger, outputs, undo, is: sent ? 'sent' : 'due' };
 }
@@ -125,7 +125,7 @@ function owedAfterRequest(
   evaluation: ActionEvaluation,
   undo: StoredRequest | 'unbuilt' | undefined,
 ): OwedUndos {
-  const before = evaluation.entry?.action ?? {};
+  const before = evaluation.entry?.record ?? {};
   if (!hasUndo(job)) return withoutUndo(before);
   if (undo !== 'unbuilt') refuseSecretUndo(job, undo);
   return afterRequest(before, fingerprint(job.ports.keys.fingerprint, idempotencyKey(job, evaluation)), undo);
@@ -150,17 +150,18 @@ async function recordAttempt(job: ApplyContext, action: ActionOp, evaluation: Ac
   const { from: _moved, ...inThisLine } = evaluation;
   const own = evaluation.entry;
   const before = own && !job.ledger.entries.includes(own) ? [...job.ledger.entries, own] : job.ledger.entries;
-  if (!hasUndo(job) && !before.some((entry) => entry.action && entry.fingerprint)) return { job, evaluation };
+  if (!hasUndo(job) && !before.some((entry) => entry.kind === 'action' && entry.fingerprint))
+    return { job, evaluation };
   const owed = owedAfterRequest(job, evaluation, action.undo(job.params, {}) ?? 'unbuilt');
   const untriggered = { ...job, ledger: { ...job.ledger, entries: job.ledger.entries.map(withoutTrigger) } };
   job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
-  const ledger = await save(untriggered, unfinished(evaluation), own?.action ?? { run: job.run.id }, owed);
+  const ledger = await save(untriggered, unfinished(evaluation), own?.record ?? { run: job.run.id }, owed);
   return { job: { ...job, ledger }, evaluation: inThisLine, ifRefused: before };
 }
 
 function withoutTrigger(entry: Entry): Entry {
   const { fingerprint: _trigger, ...rest } = entry;
-  return entry.action ? rest : entry;
+  return entry.kind === 'action' ? rest : entry;
 }
 
 const unfinished = (evaluation: ActionEvaluation): Parameters<typeof save>[1] => ({
@@ -175,7 +176,7 @@ async function send({ job, evaluation, ifRefused }: Attempt, action: ActionOp): 
   } catch (thrown) {
     if (thrown instanceof FailedCheck) {
       const undo = action.undo(job.params, withoutSecrets(job, thrown.outputs)) ?? 'unbuilt';
-      const ran = { ...evaluation.entry?.action, run: job.run.id };
+      const ran = { ...evaluation.entry?.record, run: job.run.id };
       await save(job, unfinished(evaluation), ran, owedAfterRequest(job, evaluation, undo));
     } else if (ifRefused && !mayHaveRun(thrown))
       await saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, { entries: ifRefused });
@@ -194,20 +195,20 @@ function mayHaveRun(thrown: unknown): boolean {
  * value, or an apply after a destroy, gets a new key. 40 hex digits fit the length limits of provider APIs.
  */
 function idempotencyKey({ scope, line, ledger }: ApplyContext, { entry, identity, change }: ActionEvaluation): string {
-  const parts = [scope, line.spec.id, identity.key, change.hash, entry?.action?.at ?? '', ledger.born ?? ''];
+  const parts = [scope, line.spec.id, identity.key, change.hash, entry?.record.at ?? '', ledger.born ?? ''];
   return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
 }
 
 /** Idempotency key for one of an action's undo requests. Stable until the entry is removed. A single one has the key that 0.2.0 gave it. */
-export function undoIdempotencyKey(scope: string, { key, action }: Entry, request: StoredRequest): string {
-  const parts = ['undo', scope, key, action?.at ?? '', ...(action?.earlier ? [request] : [])];
+export function undoIdempotencyKey(scope: string, { key, record }: ActionEntry, request: StoredRequest): string {
+  const parts = ['undo', scope, key, record.at ?? '', ...(record.earlier ? [request] : [])];
   return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
 }
 
 /** Rewrites the entry of an already sent action only if its undo requests, owning line or fingerprint key changed. */
 async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Promise<OwedUndos> {
   const { entry, from, trigger, undo } = evaluation;
-  const ran = entry?.action as ActionEntry;
+  const ran = entry?.record as ActionRecord;
   const owed = hasUndo(job) ? afterEdit(ran, undo) : withoutUndo(ran);
   const same =
     entry?.fingerprint &&
@@ -223,7 +224,7 @@ async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Pr
 async function save(
   job: ApplyContext,
   evaluation: Omit<ActionEvaluation, 'trigger'> & { readonly trigger: Fingerprint | undefined },
-  ran: Pick<ActionEntry, 'at' | 'run'>,
+  ran: Pick<ActionRecord, 'at' | 'run'>,
   { undos }: OwedUndos,
 ): Promise<LedgerLine> {
   const { ports, scope, lease, run } = job;
@@ -235,7 +236,8 @@ async function save(
     ...(Object.keys(outputs).length > 0 && { outputs }),
   };
   const { label } = change;
-  const updated = buildOneTimeEntry(job, { identity, label, fingerprint: trigger, before: entry, action });
+  const fields = oneTimeFields(job, { identity, label, fingerprint: trigger, before: entry });
+  const updated: ActionEntry = { ...fields, kind: 'action', record: action };
   return recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
 }
 

@@ -1,16 +1,16 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { ManualEntry, ManualRecord } from '../../model/ledger/manual-entry.ts';
 import type { ManualOp } from '../../model/op/kinds.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { oneTimeFields, recordOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { compareKnown } from '../values/compare-known.ts';
-import { evaluateStep, pendingStep, type StepEvaluation, todoOf } from './manual-step.ts';
-import { buildOneTimeEntry, recordOneTimeEntry, withOtherShown } from './one-time-entry.ts';
+import { evaluateStep, pendingStep, type StepEvaluation, todoOf, withOtherShown } from './manual-step.ts';
 
 /** `moved`: the step's current instructions were not approved. */
 export type StepOutcome = LineResult | 'moved';
@@ -38,7 +38,7 @@ export async function applyStep(job: ApplyContext, manual: ManualOp): Promise<St
 
 async function markOtherShown(job: ApplyContext): Promise<void> {
   const { ports, scope, lease, run, guard, ledger: line } = job;
-  const entries = line.entries.map(withOtherShown);
+  const entries = line.entries.map((entry) => (entry.kind === 'manual' ? withOtherShown(entry) : entry));
   if (entries.every((entry, at) => entry === line.entries[at])) return;
   guard.beforeWrite(ports.timing.storeTimeout);
   await saveLedgerLine(ports, scope, lease, run.id, line, { entries });
@@ -87,7 +87,7 @@ async function record(
 
 /** Quotes the `undo` text that a new confirmation replaces, because what the user did the first time may still need undoing. */
 function droppedUndo(job: ApplyContext, { entry, step }: StepEvaluation): Readonly<Record<string, string>> {
-  const earlier = entry?.manual?.undo;
+  const earlier = entry?.record.undo;
   if (earlier === undefined || earlier === undoOf(job, step.undo)) return {};
   return {
     undo: `A removal no longer shows the earlier undo. Follow it now if it is still needed: ${earlier.slice(0, 500)}`,
@@ -97,7 +97,7 @@ function droppedUndo(job: ApplyContext, { entry, step }: StepEvaluation): Readon
 /** Rewrites a completed step's entry only if its undo instructions, owning line or fingerprint key changed. */
 async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Promise<StepRecord> {
   const { entry, from, step, shown } = evaluation;
-  const manual = entry?.manual as NonNullable<Entry['manual']>;
+  const manual = entry?.record as ManualRecord;
   const same = compareKnown(entry?.fingerprint, shown) === 'same' && undoOf(job, step.undo) === manual.undo;
   const warnedIn = manual.otherShown && (manual.otherShown.warnedIn ?? job.run.id);
   if (!same || entry?.orphan || from || warnedIn !== manual.otherShown?.warnedIn)
@@ -112,14 +112,15 @@ async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Prom
 async function save(
   job: ApplyContext,
   evaluation: StepEvaluation,
-  completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at' | 'otherShown'>,
+  completion: Pick<ManualRecord, 'how' | 'by' | 'at' | 'otherShown'>,
 ): Promise<void> {
   const { ports, scope, lease, run, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
   const { how, at, by, otherShown } = completion;
   const manual = { title: step.title, how, at, ...definedFields({ by, undo, otherShown }) };
-  const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: shown, before: entry, manual });
+  const fields = oneTimeFields(job, { identity, label: change.label, fingerprint: shown, before: entry });
+  const updated: ManualEntry = { ...fields, kind: 'manual', record: manual };
   guard.beforeWrite(ports.timing.storeTimeout * (from ? 2 : 1));
   await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
 }

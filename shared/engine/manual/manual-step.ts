@@ -3,20 +3,19 @@ import { type Step as AdviceStep, advised } from '../../errors/advice.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { ManualEntry } from '../../model/ledger/manual-entry.ts';
 import type { ManualOp, Step } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
+import type { LineResult } from '../../model/run/line-result.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult } from '../../model/run/run-line.ts';
 import { stepScope } from '../../model/run/run-steps.ts';
-import { isOutsideSelection } from '../../model/run/selection.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
-import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { isUnused, type Override, readOverride } from '../../store/overrides/override.ts';
-import { readRunLine } from '../../store/runs/run-store.ts';
+import { findOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { emptyReading } from '../inspect/context.ts';
 
@@ -24,7 +23,7 @@ export interface StepEvaluation {
   readonly step: Step;
   readonly change: ResourceChange;
   readonly identity: Identity;
-  readonly entry: Entry | undefined;
+  readonly entry: ManualEntry | undefined;
   /** The removed line that holds the entry, if this line was renamed. */
   readonly from?: LedgerLine;
   /** Fingerprint of the current title and instructions. */
@@ -54,13 +53,13 @@ export async function evaluateStep(job: InspectContext, manual: ManualOp): Promi
   refuseSecrets(ports, step);
   const [change] = op.diff(params, emptyReading(op), call.context) as [ResourceChange];
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
-  const found = await findOneTimeEntry(job, identity);
+  const found = await findOneTimeEntry('manual', job, identity);
   const shown = fingerprintOfStep(ports, 'do', step.title, step.instructions);
   const confirmation = await readConfirmation(ports, scope, job.run.id, line.spec.id);
   const observable = manual.seen !== undefined;
   const known = { step, change, identity, ...found, shown, observable, ...(confirmation && { confirmation }) };
   const recorded = isRecorded(ports, found.entry, shown, confirmation) ? found.entry : undefined;
-  if (recorded?.manual?.how === 'confirmed') return { ...known, is: 'recorded' };
+  if (recorded?.record.how === 'confirmed') return { ...known, is: 'recorded' };
   if (confirmsText(confirmation, shown)) return { ...known, is: 'confirmed' };
   const isDone = await manual.seen?.(params, call);
   const todo = { ...known, observable: isDone !== undefined };
@@ -72,12 +71,12 @@ export async function evaluateStep(job: InspectContext, manual: ManualOp): Promi
 /** Whether these exact instructions were completed and not undone. An abandoned removal can leave an undo confirmation behind. */
 function isRecorded(
   ports: Pick<WorkerPorts, 'keys'>,
-  entry: Entry | undefined,
+  entry: ManualEntry | undefined,
   shown: Fingerprint,
   confirmation: Override | undefined,
 ): boolean {
   if (!entry?.fingerprint || compareFingerprints(entry.fingerprint, shown) === 'different') return false;
-  const { title = '', undo } = entry.manual ?? {};
+  const { title, undo } = entry.record;
   return undo === undefined || !confirmsText(confirmation, fingerprintOfStep(ports, 'undo', title, undo));
 }
 
@@ -103,30 +102,6 @@ function refuseSecrets({ redactor }: Pick<WorkerPorts, 'redactor'>, { title, ins
     message:
       'The title, instructions or `undo` of a manual step contain a secret. Remove the secret: this text is shown to users.',
   });
-}
-
-/**
- * Finds the entry of a manual step or one-time action in this line or, after a rename, in a removed line (P4). These entries have no claim. If
- * a crash left the entry in both lines, `from` is returned so that the caller finishes the move.
- */
-export async function findOneTimeEntry(
-  { ports, run, scope, ledger }: InspectContext,
-  identity: Identity,
-): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
-  const wanted = identityHash(identity);
-  const entryOf = (line: LedgerLine | undefined) => line?.entries.find((entry) => identityHash(entry) === wanted);
-  const isInRemovedLine = async (from: LedgerLine) =>
-    entryOf(from) !== undefined &&
-    !isOutsideSelection(run.settings.coverage, from.line) &&
-    (await readRunLine(ports.table, run.id, from.line))?.round !== run.round;
-  const own = entryOf(ledger);
-  if (own) {
-    const from = own.takenFrom === undefined ? undefined : await readLedgerLine(ports.table, scope, own.takenFrom);
-    return from && (await isInRemovedLine(from)) ? { entry: own, from } : { entry: own };
-  }
-  for (const from of await readLedger(ports.table, scope))
-    if (await isInRemovedLine(from)) return { entry: entryOf(from), from };
-  return { entry: undefined };
 }
 
 function undoneStepDrift({ op, line }: InspectContext, { key, label }: ResourceChange): DriftItem {
@@ -157,3 +132,10 @@ export const pendingStep = (line: string, run: Run, { title, action }: ManualTod
       : `Line ${line} is waiting for the manual step "${title}".`,
   ...advised({ ...confirmStep(line, run), first: 'follow the instructions', note: 'The run continues automatically.' }),
 });
+
+/** A user may follow other instructions, or the undo, without confirming them. An apply of the confirmed step must then warn. */
+export function withOtherShown(entry: ManualEntry): ManualEntry {
+  const { record } = entry;
+  const isMarked = record.otherShown !== undefined && record.otherShown.warnedIn === undefined;
+  return record.how !== 'confirmed' || isMarked ? entry : { ...entry, record: { ...record, otherShown: {} } };
+}

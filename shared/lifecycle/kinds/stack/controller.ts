@@ -1,0 +1,77 @@
+import { kubeconfigSecret } from '../../../engine/stacks/inputs.ts';
+import { watchStack } from '../../../engine/stacks/stack-files.ts';
+import { advised } from '../../../errors/advice.ts';
+import { definedFields } from '../../../json/defined-fields.ts';
+import { stackEntriesIn } from '../../../model/kinds/stack.ts';
+import type { LedgerLine } from '../../../model/ledger/entry.ts';
+import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
+import { asKind } from '../../../model/op/line-kind.ts';
+import { isSecretAllowed } from '../../../policy/authorize-lines.ts';
+import { policyOf } from '../../../policy/policy.ts';
+import { isStack, opOf } from '../../../runtime/line-call.ts';
+import { releasesOfRemoval, withScopeReleases } from '../../prepare/scope-releases.ts';
+import type { ControllerKind, RemovalContext, RemovalNeeds } from '../controller-kind.ts';
+import { withoutPreparation } from '../controller-kind.ts';
+import { stackLinks } from './links.ts';
+import { stackSecrets, withStackSettings, withStacks } from './settings.ts';
+
+export const stackController: ControllerKind = {
+  ...withoutPreparation,
+  policySecrets: stackSecrets,
+  async configure({ ports, run, loaded, predecessor }, lines) {
+    const links = stackLinks(ports, loaded.lines);
+    const configured = await withStacks(ports, run, lines, loaded.policy, (spec) => isStack(ports, spec));
+    const linked = configured.map(({ spec, after }) => ({
+      spec: spec.kind === 'stack' ? { ...spec, ...definedFields({ links: links.get(spec.id) }) } : spec,
+      after,
+    }));
+    return withScopeReleases(ports, run, linked, loaded, predecessor);
+  },
+  watchFiles:
+    ({ ports }, open) =>
+    (spec) => {
+      const setting = spec.params['when_changed'];
+      if (spec.kind !== 'stack' || (setting !== true && !Array.isArray(setting))) return spec;
+      const watched = watchStack(open(), asKind('stack', opOf(ports, spec)).stack, spec);
+      return { ...spec, settings: { ...spec.settings, watched } };
+    },
+  prepareRemoval,
+  refuseRecreate: (line) => ({
+    code: 'USAGE',
+    message: `Line ${line.line} is a stack and cannot be recreated by Lockkeeper.`,
+    ...advised(
+      stackEntriesIn(line).some(({ record }) => record.root.name !== undefined)
+        ? 'Delete its objects or uninstall it by hand. The next apply creates them again.'
+        : {
+            verb: 'apply',
+            flags: { only: line.line, replace: { blank: 'address' } },
+            to: 'replace one of its resources',
+          },
+    ),
+  }),
+};
+
+/** An adopted stack is never destroyed. */
+const createdStacks = (line: LedgerLine): StackEntry[] =>
+  stackEntriesIn(line).filter(({ createdBy }) => createdBy !== 'adopted');
+
+async function prepareRemoval({ ports, run, selected, readPolicy }: RemovalContext): Promise<RemovalNeeds | undefined> {
+  const holding = new Set(selected.filter((line) => stackEntriesIn(line).length > 0).map(({ line }) => line));
+  if (holding.size === 0) return undefined;
+  const policy = (await readPolicy()) ?? policyOf();
+  const entries = selected.flatMap(createdStacks);
+  const kubeconfigs = entries.flatMap((entry) => kubeconfigSecret(ports, entry) ?? []);
+  const releases = await releasesOfRemoval(ports, run, entries);
+  return {
+    secrets: [
+      ...stackSecrets(policy, run),
+      ...kubeconfigs.filter((address) => isSecretAllowed(policy, run.environment, address)),
+    ],
+    commitsOf: (line) => createdStacks(line).map(({ record }) => record.commit),
+    otherCommits: releases.releasesAt === undefined ? [] : [releases.releasesAt],
+    async configure(lines) {
+      const configured = await withStacks(ports, run, lines, policy, ({ id }) => holding.has(id));
+      return configured.map((line) => withStackSettings(line, releases));
+    },
+  };
+}

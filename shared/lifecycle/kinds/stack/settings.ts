@@ -1,0 +1,118 @@
+import { together } from '../../../async/together.ts';
+import { savedPlanOf } from '../../../engine/stacks/effects.ts';
+import { targetingOf } from '../../../engine/stacks/targeting.ts';
+import { backendId, splitInitArgs } from '../../../iac/terraform/backend.ts';
+import { definedFields } from '../../../json/defined-fields.ts';
+import type { Policy } from '../../../model/config/policy.ts';
+import { asStackSpec, stackJobOf } from '../../../model/kinds/stack.ts';
+import { stackOpOf } from '../../../model/op/line-kind.ts';
+import type { LineSpec } from '../../../model/run/line-spec.ts';
+import { traitsOf } from '../../../model/run/purpose-traits.ts';
+import { notSavedNote } from '../../../model/run/report.ts';
+import type { Run } from '../../../model/run/run.ts';
+import type { StackSettings } from '../../../model/run/stack-job.ts';
+import { secretsIn } from '../../../plan/references.ts';
+import { inexactInputs } from '../../../policy/after-merge.ts';
+import { environmentPolicy, isProtected } from '../../../policy/policy.ts';
+import type { Ports } from '../../../runtime/ports.ts';
+import type { LeasePorts } from '../../../store/lease/lease.ts';
+import { listEarlierStacks } from '../../../store/lease/state-index.ts';
+import type { PhaseLine } from '../../../store/runs/phase.ts';
+import { readRunLines } from '../../../store/runs/run-store.ts';
+import { clusterLimits } from '../../prepare/cluster-limits.ts';
+
+/** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
+function stackSettings(policy: Policy, run: Pick<Run, 'environment' | 'request'>): StackSettings {
+  const { stacks, drift, readSecrets = {} } = environmentPolicy(policy, run.environment);
+  const { env = {}, secrets = {}, planRole, applyRole, image, size, timeLimitMs = defaultTimeLimitMs } = stacks ?? {};
+  return {
+    env,
+    ...policyBackends(policy),
+    // Unmerged code gets only stand-ins, which `storeReadCredentials` stores under the real secret's address.
+    secrets: traitsOf(run).hasReadOnlyAccess
+      ? Object.fromEntries(Object.entries(secrets).filter(([, address]) => readSecrets[address] !== undefined))
+      : secrets,
+    ...(stacks?.clouds && { clouds: stacks.clouds }),
+    ...definedFields({ planRole, applyRole, image, size }),
+    ...(Object.values(policy.environments).some(({ conftest }) => conftest) && { keepsJson: true }),
+    timeLimitMs,
+    show: drift.show ?? [],
+  };
+}
+
+function policyBackends({ environments }: Policy): Pick<StackSettings, 'backends'> {
+  const ids = Object.entries(environments).map(
+    ([name, { stacks }]) => [name, backendId(splitInitArgs(stacks?.env['TF_CLI_ARGS_init'] ?? '').config)] as const,
+  );
+  return ids.some(([, id]) => id !== undefined)
+    ? { backends: Object.fromEntries(ids.map(([name, id]) => [name, id ?? 'default'])) }
+    : {};
+}
+
+const defaultTimeLimitMs = 3_600_000;
+
+/** Addresses of the secrets that an environment's tools are given. */
+export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'request'>): readonly string[] =>
+  Object.values(stackSettings(policy, run).secrets);
+
+/**
+ * Adds tool settings and the approved saved plan to stack lines. Each phase carries the saved plan over from the previous one, so a recheck's
+ * plan replaces it only if that plan is approved.
+ */
+export async function withStacks(
+  ports: Pick<Ports, 'registry'> & LeasePorts,
+  run: Run,
+  lines: readonly PhaseLine[],
+  policy: Policy,
+  isStackLine: (spec: LineSpec) => boolean,
+): Promise<PhaseLine[]> {
+  if (!lines.some(({ spec }) => isStackLine(spec))) return [...lines];
+  // A single stack has nobody to share with, and its own build ends sooner.
+  const sharesBuilds =
+    environmentPolicy(policy, run.environment).stacks?.shareBuilds !== false &&
+    lines.filter(({ spec }) => isStackLine(spec)).length > 1;
+  const settings = {
+    ...stackSettings(policy, run),
+    ...(sharesBuilds && { sharesBuilds }),
+    ...(isProtected(policy, run.environment) && ({ isProtected: true } as const)),
+  };
+  const [earlier] = await together([readRunLines(ports.table, run.id), listEarlierStacks(ports, run.repository.id)]);
+  const isInCluster = ({ adapter, op }: LineSpec): boolean =>
+    stackOpOf(ports.registry.find(adapter, op))?.inCluster === true;
+  const inCluster = lines.some(({ spec }) => isInCluster(spec)) && {
+    ...(!environmentPolicy(policy, run.environment).drift.hidesWorkloads && ({ showsWorkloads: true } as const)),
+    limits: await clusterLimits(ports.table, policy, run),
+  };
+  const before = new Map(earlier.map((line) => [line.spec.id, line]));
+  return lines.map(({ spec, after }): PhaseLine => {
+    if (!isStackLine(spec)) return { spec, after };
+    const wanted = spec.approved && savedPlanOf(spec.approved)?.sha256;
+    const last = before.get(spec.id);
+    const [planned, given] = [stackJobOf(last?.result), asStackSpec(last?.spec)?.settings];
+    const saved = [planned?.saved, given?.saved].find(
+      (plan) => plan && (wanted === undefined || plan.sha256 === wanted),
+    );
+    const observed = spec.approved && (last?.result ? planned : given)?.observed;
+    const notSaved = spec.approved && last?.result?.notes?.[notSavedNote];
+    const targeting = targetingOf(run, spec.id, last);
+    const inexact = traitsOf(run).hasReadOnlyAccess
+      ? inexactInputs(policy, run.environment, secretsIn(spec.params))
+      : [];
+    return {
+      spec: {
+        ...spec,
+        kind: 'stack',
+        settings: {
+          ...settings,
+          ...(inexact.length > 0 && { inexact }),
+          ...(isInCluster(spec) && inCluster),
+          ...definedFields({ saved, observed, notSaved, targeting, rollsBack: spec.rollsBack }),
+        },
+      },
+      after,
+    };
+  });
+}
+
+export const withStackSettings = (line: PhaseLine, more: Partial<StackSettings>): PhaseLine =>
+  line.spec.kind === 'stack' ? { ...line, spec: { ...line.spec, settings: { ...line.spec.settings, ...more } } } : line;
