@@ -3,7 +3,7 @@ import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { type BundledFile, bundledFiles } from './bundled-packages.ts';
 
 const options = {
-  absWorkingDir: join(import.meta.dirname, '../functions/cli/ui/web'),
+  absWorkingDir: join(import.meta.dirname, '../functions/web-app/browser'),
   entryPoints: ['index.html', 'icon.svg', 'app.tsx', 'app.css'],
   loader: { '.html': 'copy', '.svg': 'copy' },
   bundle: true,

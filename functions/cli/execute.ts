@@ -1,4 +1,6 @@
 import { pluginsVariable } from '../../shared/input/plugins-variable.ts';
+import { readerOf } from '../queries/reader.ts';
+import { type CommandResult, reportsOf } from '../queries/result.ts';
 import type { Backend } from './backends/backend.ts';
 import { checkTarget } from './backends/check-target.ts';
 import { currentCommand } from './backends/current-command.ts';
@@ -15,8 +17,6 @@ import type { CommandHandler } from './commands/command.ts';
 import type { Context, FrontEndContext } from './model/context.ts';
 import type { Input, Invocation, Selector, Target } from './model/input.ts';
 import { isReadingCommand } from './model/read-only.ts';
-import { type CommandResult, reportsOf } from './model/result.ts';
-import { readerOf } from './output/reader.ts';
 import { markSimulated, simulatedNothing } from './output/simulated.ts';
 import { withWaitingRuns } from './output/waiting-runs.ts';
 import { jobCommitNote, selectorsFor, unusedSelectorNote } from './selectors/check.ts';

@@ -8,12 +8,12 @@ import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';
+import { readerOf } from '../queries/reader.ts';
+import type { CommandResult, Screen } from '../queries/result.ts';
 import { parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
 import { execute } from './execute.ts';
 import type { Invocation } from './model/input.ts';
-import type { CommandResult, Screen } from './model/result.ts';
-import { readerOf } from './output/reader.ts';
 
 interface Typed {
   readonly exit: number;

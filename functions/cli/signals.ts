@@ -1,4 +1,4 @@
-import { interruptedExit } from './model/interrupted.ts';
+import { interruptedExit } from '../queries/interrupted.ts';
 import type { Console } from './output/console.ts';
 
 /** One Ctrl-C can arrive twice, from the terminal and from the launcher. Signals this close together count as one. */

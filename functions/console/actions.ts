@@ -4,9 +4,9 @@ import { codedError, usageError } from '../../shared/errors/error.ts';
 import { shortDigest } from '../../shared/render/text/approval-text.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
-import type { HostedActions } from '../cli/ui/model/hosted.ts';
-import type { Actions } from '../cli/ui/model/views.ts';
-import { findRelease, fullDigest, required } from '../cli/ui/routes.ts';
+import type { HostedActions } from '../web-app/model/hosted.ts';
+import type { Actions } from '../web-app/model/views.ts';
+import { findRelease, fullDigest, required } from '../web-app/routes.ts';
 import type { Access } from './viewer.ts';
 
 /** @param reason the request's body. */

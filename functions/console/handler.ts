@@ -4,11 +4,11 @@ import { type Environment, secretCacheKey, secretsManager } from '../../shared/p
 import { systemClock } from '../../shared/platform/clock.ts';
 import { GITHUB_API_URL } from '../../shared/platform/github/code-host.ts';
 import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
-import { createSummaryCache } from '../cli/ui/queries/summary-cache.ts';
 import { allowList } from '../runtime/allow-list.ts';
 import { type Logging, lambdaHandler } from '../runtime/chain.ts';
 import { createBasePorts, createObjects } from '../runtime/ports.ts';
 import { requireVariable } from '../runtime/variable.ts';
+import { createSummaryCache } from '../web-app/views/summary-cache.ts';
 import { loadAssets } from './assets.ts';
 import { createExpiring } from './expiring.ts';
 import type { ConsolePorts } from './ports.ts';

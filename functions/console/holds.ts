@@ -2,8 +2,8 @@ import { spellStatus } from '../../shared/advice/status.ts';
 import { readStatus } from '../../shared/reporting/status/read-status.ts';
 import { inBatches } from '../../shared/table/in-batches.ts';
 import { listed } from '../../shared/text/quoted.ts';
-import { readerOf } from '../cli/output/reader.ts';
-import type { HeldEnvironment } from '../cli/ui/model/hosted.ts';
+import { readerOf } from '../queries/reader.ts';
+import type { HeldEnvironment } from '../web-app/model/hosted.ts';
 import { holdRefusal } from './offers.ts';
 import type { Access } from './viewer.ts';
 

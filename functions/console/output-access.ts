@@ -13,7 +13,7 @@ import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import { readIntactRun, readRunLine } from '../../shared/store/runs/run-store.ts';
-import { loadRunReport } from '../cli/runs/run-report.ts';
+import { loadRunReport } from '../queries/run-report.ts';
 import { Refusal } from './refusal.ts';
 import { requireScanAccess } from './scan-access.ts';
 import type { Access } from './viewer.ts';

@@ -1,10 +1,10 @@
 import type { GithubTransport } from '../../shared/platform/github/send.ts';
 import type { OauthClient } from '../../shared/platform/github/signed-in-user.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
-import type { Store } from '../cli/model/session.ts';
-import type { HintFlags } from '../cli/output/reader.ts';
-import type { SummaryCache } from '../cli/ui/queries/summary-cache.ts';
+import type { HintFlags } from '../queries/reader.ts';
+import type { Store } from '../queries/view.ts';
 import type { AllowList } from '../runtime/allow-list.ts';
+import type { SummaryCache } from '../web-app/views/summary-cache.ts';
 import type { Asset } from './assets.ts';
 import type { Expiring } from './expiring.ts';
 

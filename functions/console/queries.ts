@@ -1,4 +1,3 @@
-/** Who may call each query of a repository, and what they get. A query that has no row does not compile, and is not served. */
 import { hasCode } from '../../shared/errors/error.ts';
 import { hasPurpose } from '../../shared/model/run/purpose.ts';
 import { hasRequest } from '../../shared/model/run/run.ts';
@@ -6,9 +5,9 @@ import { githubSiteUrl } from '../../shared/platform/github/urls.ts';
 import { policyOf } from '../../shared/policy/policy.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';
-import type { HostedQueries } from '../cli/ui/model/hosted.ts';
-import type { ApprovalView, OverviewView, Queries, RunView } from '../cli/ui/model/views.ts';
-import { createQueries, required } from '../cli/ui/routes.ts';
+import type { HostedQueries } from '../web-app/model/hosted.ts';
+import type { ApprovalView, OverviewView, Queries, RunView } from '../web-app/model/views.ts';
+import { createQueries, required } from '../web-app/routes.ts';
 import { holdsView } from './holds.ts';
 import { decisionRefusals, holdRefusal, hotfixOffer } from './offers.ts';
 import { requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';

@@ -1,4 +1,4 @@
-import type { ProblemView } from '../cli/ui/model/views.ts';
+import type { ProblemView } from '../web-app/model/views.ts';
 
 /** A request that the console itself turns down. It has no error code, because no command can meet it. */
 export class Refusal extends Error {

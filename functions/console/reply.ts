@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import type { APIGatewayProxyStructuredResultV2 } from 'aws-lambda';
 import { anyReader } from '../../shared/advice/reader.ts';
 import { say } from '../../shared/advice/sentences.ts';
-import { securityHeaders } from '../cli/ui/responses.ts';
+import { securityHeaders } from '../web-app/responses.ts';
 
 export interface Reply {
   readonly status: number;

@@ -3,7 +3,7 @@
 import { hasPurpose } from '../../shared/model/run/purpose.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
-import type { RunView } from '../cli/ui/model/views.ts';
+import type { RunView } from '../web-app/model/views.ts';
 import { Refusal } from './refusal.ts';
 import type { Access } from './viewer.ts';
 

@@ -4,7 +4,7 @@ import { problemOf } from '../../shared/errors/error.ts';
 import { githubSend } from '../../shared/platform/github/send.ts';
 import { readUser, revokeToken } from '../../shared/platform/github/signed-in-user.ts';
 import { githubSiteUrl, isLoopback } from '../../shared/platform/github/urls.ts';
-import type { SignedOutReason } from '../cli/ui/model/hosted.ts';
+import type { SignedOutReason } from '../web-app/model/hosted.ts';
 import { type Cookies, type Session, sessionCookie, signInCookie } from './cookies.ts';
 import type { ConsolePorts, SignInSecrets } from './ports.ts';
 import { type Reply, redirect } from './reply.ts';

@@ -6,8 +6,8 @@ import { sha256 } from '../../shared/json/sha256.ts';
 import { maskUrlPasswords } from '../../shared/redact/url-passwords.ts';
 import { consoleRequestIdOf, deliveryKey } from '../../shared/table/keys.ts';
 import { epochSeconds, isoTime } from '../../shared/time/timestamps.ts';
-import type { Actions } from '../cli/ui/model/views.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
+import type { Actions } from '../web-app/model/views.ts';
 import { Refusal } from './refusal.ts';
 import type { Access } from './viewer.ts';
 

@@ -8,9 +8,9 @@ import { anyCheckout, sendCommand, waitForRunId } from '../cli/backends/remote/c
 import { decideThroughApi } from '../cli/backends/remote/decisions.ts';
 import { findRepository } from '../cli/backends/remote/installation.ts';
 import { recordOrFindDecision } from '../cli/commands/decide.ts';
-import { loadRunReport } from '../cli/runs/run-report.ts';
-import { createRoutes } from '../cli/ui/routes.ts';
 import { startUiServer, type UiServer } from '../cli/ui/server.ts';
+import { loadRunReport } from '../queries/run-report.ts';
+import { createRoutes } from '../web-app/routes.ts';
 import { installationFor } from './actions/approvals.ts';
 import { fileOnMain } from './actions/production.ts';
 import { type DemoContext, untilIdle } from './context/context.ts';

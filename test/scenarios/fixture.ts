@@ -1,8 +1,8 @@
 /** State shared by the steps of one scenario. */
 import { stringify } from 'yaml';
 import type { Invocation } from '../../functions/cli/model/input.ts';
-import type { CommandResult } from '../../functions/cli/model/result.ts';
-import type { HintFlags } from '../../functions/cli/output/reader.ts';
+import type { HintFlags } from '../../functions/queries/reader.ts';
+import type { CommandResult } from '../../functions/queries/result.ts';
 import type { Webhook } from '../../infra/simulator/github/webhook.ts';
 import type { EditName } from '../../infra/simulator/registry/edits.ts';
 import { demo } from '../../infra/simulator/seed.ts';

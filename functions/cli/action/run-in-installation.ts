@@ -1,9 +1,9 @@
 import { systemClock } from '../../../shared/platform/clock.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { createRemoteBackend } from '../backends/remote/backend.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
 import { execute } from '../execute.ts';
 import type { Context } from '../model/context.ts';
-import type { CommandResult } from '../model/result.ts';
 import { followProxyVariables } from '../proxy.ts';
 import { type Inputs, inputError, type Step } from './inputs.ts';
 import { assumeRole, fetchIdToken } from './oidc.ts';

@@ -1,6 +1,6 @@
+import type { CommandResult } from '../../queries/result.ts';
 import { execute } from '../execute.ts';
 import type { Context } from '../model/context.ts';
-import type { CommandResult } from '../model/result.ts';
 import { redirectConsole } from '../output/redirect-console.ts';
 import { followProxyVariables } from '../proxy.ts';
 import { gitAccess } from './git-access.ts';

@@ -1,9 +1,9 @@
 import type { Problem } from '../../../shared/errors/error.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import type { Store } from '../../queries/view.ts';
 import { remoteSession } from '../backends/remote/installation.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { Store } from '../model/session.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { awaitOutcome } from '../runs/outcome.ts';
 import { defaultWaitSeconds, followRun } from '../runs/poll-run.ts';

@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandContext } from '../commands/command.ts';
 import { receiptCommand } from '../commands/receipt.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult, Screen } from '../model/result.ts';
 import type { AuditRecord } from './record.ts';
 
 export interface Exported extends Pick<CommandResult, 'exit' | 'problem'> {

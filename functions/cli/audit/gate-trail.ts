@@ -14,7 +14,7 @@ import {
 } from '../../../shared/store/receipts/gate-event.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { freezeKey } from '../../../shared/table/keys.ts';
-import type { Store } from '../model/session.ts';
+import type { Store } from '../../queries/view.ts';
 import { isWithin, type Period } from './period.ts';
 import { bodiesOf, clockMarginMs } from './trail.ts';
 

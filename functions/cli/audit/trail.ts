@@ -10,7 +10,7 @@ import { latestKey, receiptKey } from '../../../shared/store/receipts/chain.ts';
 import { type AuditedReport, endedRunFolder } from '../../../shared/store/receipts/ended-run.ts';
 import { type ChainWalk, faultOfWalk, findEndFault, walkBack } from '../../../shared/store/receipts/verify-chain.ts';
 import type { ScopeAddress } from '../../../shared/table/keys.ts';
-import type { Store } from '../model/session.ts';
+import type { Store } from '../../queries/view.ts';
 import { addressOfPath, pathOfKey, type StoredScope, storedScopes } from '../queries/stored-scopes.ts';
 import { isWithin, type Period } from './period.ts';
 import { readReport } from './read-report.ts';

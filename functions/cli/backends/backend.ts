@@ -14,9 +14,10 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
+import type { State, Store } from '../../queries/view.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import { type Invocation, type RunCommand, type Selector, worksFromLedger } from '../model/input.ts';
-import type { SoakEnds, Store, WaitingRun } from '../model/session.ts';
+import type { SoakEnds, WaitingRun } from '../model/session.ts';
 import type { RunOutcome } from '../runs/outcome.ts';
 
 /**
@@ -61,11 +62,6 @@ export interface PlanChoice {
   readonly ledger: string;
   /** The lines that have resources. */
   readonly lines: readonly string[];
-}
-
-export interface State {
-  readonly store: Store;
-  readonly repository: Repository;
 }
 
 export interface Writer extends State {

@@ -3,7 +3,7 @@
 import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { defaultPlanName, defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { stepScope } from '../../../shared/model/run/run-steps.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
@@ -11,13 +11,12 @@ import { receiversOf } from '../../../shared/policy/notify.ts';
 import { type FailedJob, notifyJobFailed } from '../../../shared/reporting/publish/job-failed.ts';
 import { loadNotifyPolicy } from '../../../shared/reporting/publish/notify-policy.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { resolveCheckout, resolveRelease } from '../checkout/release.ts';
 import { jobUser } from '../ci/job-user.ts';
-import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import { Interrupted } from '../model/interrupted.ts';
 import type { Backend } from './backend.ts';
 
 interface Job {

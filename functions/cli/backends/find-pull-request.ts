@@ -3,12 +3,13 @@ import { say } from '../../../shared/advice/sentences.ts';
 import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
+import type { State } from '../../queries/view.ts';
 import { branchPullRequests } from '../checkout/branch-pull-requests.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { type ResolvedScope, resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import { type Selector, worksFromLedger } from '../model/input.ts';
-import type { Backend, State } from './backend.ts';
+import type { Backend } from './backend.ts';
 
 /** `release`: plans or applies, which takes over the branch's resources. `existing`: acts on what was applied. */
 type Purpose = 'release' | 'existing';

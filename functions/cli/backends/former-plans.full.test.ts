@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CommandResult, Screen } from '../model/result.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 import { localProject, planOf, policyOf } from './local/project.fixture.ts';
 
 const screen: Screen = { paint: (_tone, text) => text, colour: false, width: 100 };

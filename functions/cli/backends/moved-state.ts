@@ -1,8 +1,8 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Table } from '../../../shared/ports/table.ts';
 import { readMoveMark, stateMoved } from '../../../shared/store/moves/move-mark.ts';
+import type { Store } from '../../queries/view.ts';
 import type { Context, Reporter } from '../model/context.ts';
-import type { Store } from '../model/session.ts';
 
 /** The console reads again every few seconds. */
 const informed = new WeakSet<Reporter>();

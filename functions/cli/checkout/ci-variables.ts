@@ -1,10 +1,10 @@
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { decodeText } from '../../../shared/input/decode.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
+import { hostedAddress } from '../../../shared/platform/git/remote-address.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { type Facts, withoutEmpty } from './facts.ts';
 import { normalizeFacts, parsePullRequest } from './ref-forms.ts';
-import { hostedAddress } from './repository.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,12 +1,8 @@
-import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import { describeCommits } from '../../../shared/platform/git/describe-commits.ts';
 import { summaryOf } from '../../../shared/render/text/commit-text.ts';
+import type { CommitSources, DescribeCommits } from '../../queries/commit-sources.ts';
 import type { Context } from '../model/context.ts';
-
-/** By full hash. Leaves out the commits that the clone lacks. */
-export type DescribeCommits = (commits: readonly string[]) => Promise<ReadonlyMap<string, CommitSummary>>;
-
-export const withoutClone: DescribeCommits = async () => new Map();
+import { mergedPullRequests } from './merged-pull-requests.ts';
 
 /** Reads the clone without fetching. A host's merge commit is described by its pull request's title and last author. */
 export const commitsInClone =
@@ -18,3 +14,8 @@ export const commitsInClone =
         summaryOf(commit, (text) => redactor.mask(text)),
       ]),
     );
+
+export const commitSources = (context: Context): Required<CommitSources> => ({
+  describe: commitsInClone(context),
+  pullRequests: (repository) => mergedPullRequests(context, repository),
+});

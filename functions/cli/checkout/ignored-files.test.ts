@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Problem } from '../../../shared/errors/error.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { localProject, planOf } from '../backends/local/project.fixture.ts';
-import type { CommandResult } from '../model/result.ts';
 
 type Files = Readonly<Record<string, string>>;
 

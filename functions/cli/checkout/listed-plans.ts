@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
-import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { defaultPlanName, defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { PlanSource } from '../../../shared/model/run/plan-source.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
@@ -12,7 +12,6 @@ import { policyFile, policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
 import { policySchema } from '../../../shared/policy/schema/file.ts';
 import { readYaml } from '../../../shared/yaml/read.ts';
-import { defaultPlanName } from '../model/chosen-plan.ts';
 import { fileAt } from './git.ts';
 import type { Checkout } from './release.ts';
 

@@ -1,11 +1,11 @@
 import { usageError } from '../../../shared/errors/error.ts';
+import { hostedAddress, remoteAddress } from '../../../shared/platform/git/remote-address.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import { localGit, remoteUrls } from './local-git.ts';
 import { parsePullRequest, withoutQuery } from './ref-forms.ts';
 import { isRelatedRepository } from './related-repository.ts';
-import { hostedAddress, remoteAddress } from './repository.ts';
 
 /** Leaves out the host, which may be an SSH alias, and the `repos` in Bitbucket Data Center's web addresses. */
 const ownerAndName = (url: string): string | undefined =>

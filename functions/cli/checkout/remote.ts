@@ -1,9 +1,9 @@
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
+import { remoteAddress } from '../../../shared/platform/git/remote-address.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
 import { fileAt, git, gitFetch, isShallow } from './git.ts';
-import { remoteAddress } from './repository.ts';
 
 /** A checkout's GitHub repository. */
 export interface Remote {

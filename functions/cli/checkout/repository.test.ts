@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { localRepository, remoteAddress } from './repository.ts';
+import { remoteAddress } from '../../../shared/platform/git/remote-address.ts';
+import { localRepository } from './repository.ts';
 
 it.each([
   'git@github.com:acme/storefront.git',

@@ -3,10 +3,10 @@ import type { LineReport, RunReport } from '../../../shared/model/run/report.ts'
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { type JobApi, jobToken, startJobApi } from '../../../test/support/ci/github-job-api.ts';
 import { reportOf } from '../../../test/support/reports/report.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { cloned } from '../checkout/clone.fixture.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { failureResult } from '../output/failure-result.ts';
 import { runResult } from '../output/run-result.ts';
 import { type CommentOutcome, commentResult } from './comment-result.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
 import { commitFiles, git, scratchFolder } from '../../../test/support/tools/git/repository.ts';
-import { readerOf } from '../output/reader.ts';
+import { readerOf } from '../../queries/reader.ts';
 import { withSharing } from './host-form.ts';
 import { githubPath, gitlabPath } from './workflow-names.ts';
 

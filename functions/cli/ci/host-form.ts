@@ -1,11 +1,11 @@
 /** Where the reader of a job's log, annotation or comment can run an advised command without the state's secrets. */
 
 import type { CiForm } from '../../../shared/advice/reader.ts';
+import type { HintFlags } from '../../queries/reader.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
 import { fileAt } from '../checkout/git.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
-import type { HintFlags } from '../output/reader.ts';
 import { sharingOf } from './shared-job.ts';
 import { commandVariable, githubJobId, githubPath, gitlabJobId, gitlabPath } from './workflow-names.ts';
 

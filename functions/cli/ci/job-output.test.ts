@@ -7,10 +7,10 @@ import type { LineReport, RunReport } from '../../../shared/model/run/report.ts'
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { reportOf } from '../../../test/support/reports/report.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { runResult } from '../output/run-result.ts';
 import { withJobOutput } from './job-output.ts';
 

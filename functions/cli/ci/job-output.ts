@@ -6,13 +6,13 @@ import { problemSentences, spellProblem } from '../../../shared/advice/problem.t
 import { problemOf, usageError } from '../../../shared/errors/error.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import { Interrupted } from '../model/interrupted.ts';
-import type { CommandResult } from '../model/result.ts';
 import { failureResult } from '../output/failure-result.ts';
 import { maxSummaryLength, resultMarkdown } from '../output/markdown.ts';
-import { readerOf } from '../output/reader.ts';
 import { commentResult } from './comment-result.ts';
 
 /**

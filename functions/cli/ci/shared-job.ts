@@ -1,8 +1,8 @@
+import type { HintFlags } from '../../queries/reader.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
-import type { HintFlags } from '../output/reader.ts';
 
 /** Where a command runs whose state is in PostgreSQL. Undefined for any other state. */
 export function sharingOf(target: Target, environment: Context['environment']): HintFlags['sharing'] {

@@ -16,16 +16,16 @@ import { forgetPreview, listPreviews, savePreview } from '../../../shared/store/
 import { createRun } from '../../../shared/store/runs/create-run.ts';
 import { saveRun } from '../../../shared/store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
+import { Interrupted, throwIfInterrupted } from '../../queries/interrupted.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
 import { inheritedRefusal } from '../backends/local/identity/inherited-previews.ts';
 import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { takeOverScope } from '../backends/local/postgres/take-over.ts';
 import { runAuthor } from '../backends/local/writer.ts';
-import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
 import type { Note } from '../model/note.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { problemOfReport } from '../output/exit-code.ts';
 import { followRun, listActiveRuns, type PollOptions } from '../runs/poll-run.ts';
-import { loadRunReport } from '../runs/run-report.ts';
 import { type KeepReason, type Removal, type RemovalReason, type Review, reviewScope } from './review-scope.ts';
 
 export interface CleanUp extends Review {

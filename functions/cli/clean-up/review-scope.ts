@@ -18,9 +18,9 @@ import { listPreviews, type PreviewRecord, type StoredPreview } from '../../../s
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
 import { formatUtc } from '../../../shared/time/timestamps.ts';
+import type { Store } from '../../queries/view.ts';
 import { fetchedTip } from '../backends/local/workers/runner-host.ts';
 import type { Checkout } from '../checkout/release.ts';
-import type { Store } from '../model/session.ts';
 
 export interface Review extends Checkout {
   readonly ports: Store & { readonly codeHost: CodeHost };

@@ -18,13 +18,13 @@ import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { assertLineExists } from '../../../shared/store/overrides/line-command.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { pushAbsorbBranch } from '../checkout/absorb-branch.ts';
 import { fetchPlanFile, namedCommit } from '../checkout/named-commit.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';
 import type { Input, Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, readerOf } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 

@@ -3,14 +3,14 @@ import { codedError, hasCode, usageError, withAdvice } from '../../../shared/err
 import type { Person } from '../../../shared/model/approval/decision.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findPendingApproval } from '../../../shared/store/approvals/find-request.ts';
-import type { ApprovalRef, State } from '../backends/backend.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import type { State, Store } from '../../queries/view.ts';
+import type { ApprovalRef } from '../backends/backend.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import { approvingUser, assertJobMayApprove, jobUser } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { Store } from '../model/session.ts';
 
 /** Call it before the state is opened. @throws LockkeeperError NOT_AN_APPROVER */
 export async function checkJob(verdict: VerdictCommand, { environment, cwd }: Context): Promise<void> {

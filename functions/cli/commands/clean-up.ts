@@ -12,6 +12,8 @@ import { pullRequestOfScope } from '../../../shared/store/previews/in-the-way.ts
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import type { Store } from '../../queries/view.ts';
 import { locateState } from '../backends/local/locate-state.ts';
 import { connectState } from '../backends/local/postgres/open.ts';
 import { checkRole } from '../backends/local/postgres/role.ts';
@@ -28,8 +30,7 @@ import { searchProviders } from '../clean-up/search-providers.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { noteFor } from '../model/note.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { RecoverableSession, SoakEnds, Store } from '../model/session.ts';
+import type { RecoverableSession, SoakEnds } from '../model/session.ts';
 import { findingsText } from '../output/problem-text.ts';
 import { defaultWaitSeconds } from '../runs/poll-run.ts';
 

@@ -1,8 +1,8 @@
+import type { CommandResult } from '../../queries/result.ts';
+import type { View } from '../../queries/view.ts';
 import type { Backend } from '../backends/backend.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { View } from '../queries/view.ts';
 
 export interface CommandContext extends Context {
   readonly backend: Backend;

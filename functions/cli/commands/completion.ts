@@ -1,6 +1,6 @@
+import type { CommandResult } from '../../queries/result.ts';
 import { completionScripts } from '../completion/scripts.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 export function completionCommand({ shell }: Input<'shell'>): CommandResult {
   const script = completionScripts[shell];

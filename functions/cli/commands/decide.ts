@@ -15,12 +15,12 @@ import {
   type PreviousDecision,
 } from '../../../shared/store/approvals/find-request.ts';
 import { liveCommitsOf, readIntactHead } from '../../../shared/store/ledger/head.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import { asSuccess, type CommandResult } from '../../queries/result.ts';
+import type { Store } from '../../queries/view.ts';
 import type { RecordDecision } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
-import { asSuccess, type CommandResult } from '../model/result.ts';
-import type { Store } from '../model/session.ts';
-import { type HintFlags, readerOf } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { mismatchNote } from '../selectors/filter.ts';
 import { resolveFilter } from '../selectors/resolve.ts';

@@ -8,6 +8,8 @@ import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { resolveProjectFolder } from '../checkout/project-folder.ts';
 import { resolveCheckout } from '../checkout/release.ts';
@@ -19,8 +21,6 @@ import { readTypedCommand } from '../dispatch/typed-command.ts';
 import type { FrontEndContext } from '../model/context.ts';
 import type { Input, Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
-import type { CommandResult } from '../model/result.ts';
-import { readerOf } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 
 type DispatchInput = Input<'typed', 'reviewed'>;

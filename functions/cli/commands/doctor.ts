@@ -1,4 +1,5 @@
 import { usageError } from '../../../shared/errors/error.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { installationReader } from '../backends/remote/remedies.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
@@ -16,7 +17,6 @@ import { checkStateSetting } from '../doctor/state-setting.ts';
 import { hasGithubWorkflow } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 const stateNotChecked = warning(
   'state database',

@@ -19,7 +19,8 @@ import { limitHeapGrowth } from '../../../shared/platform/limit-heap.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { capturedOutput } from '../drift/captured-output.ts';
+import { capturedOutput } from '../../queries/captured-output.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { fingerprintHint, hasPathOnlyDrift, memberKey } from '../drift/fingerprints.ts';
 import { checkOutputFlags } from '../drift/output-flags.ts';
 import { type DriftOutcome, driftResult } from '../drift/result.ts';
@@ -27,7 +28,6 @@ import { graphOf } from '../drift/tool/tool-read.ts';
 import { isKnownEnvironment, visibleAttributes } from '../drift/visible-attributes.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput, Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 /**
  * Converts another tool's output to a drift document, offline. Unparseable input becomes the document's error, with exit code 1.

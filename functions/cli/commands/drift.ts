@@ -1,5 +1,8 @@
 import { failedRead, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { problemOf, usageError } from '../../../shared/errors/error.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { ScanRequest } from '../backends/backend.ts';
 import { findPullRequest, namesScope } from '../backends/find-pull-request.ts';
 import { declaredEnvironments, readPlanFile } from '../checkout/plan-file.ts';
@@ -17,9 +20,6 @@ import { isStackLine, withClusterLineAsResource } from '../drift/tool/stack-line
 import { visibleAttributes } from '../drift/visible-attributes.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
-import { Interrupted } from '../model/interrupted.ts';
-import type { CommandResult } from '../model/result.ts';
-import { readerOf } from '../output/reader.ts';
 import type { CommandContext } from './command.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { plain } from '../../../shared/render/text/escape.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Backend } from '../backends/backend.ts';
 import type { Selector } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 /** Runs a command for each plan in turn. The result is that of the first one to fail, else of the first, with all of them under `plans`. */
 export async function forEachPlan<I extends Selector>(

@@ -10,11 +10,11 @@ import { isPluginsVariable } from '../../../shared/input/plugins-variable.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { createOneTimeKey } from '../../../shared/secrets/one-time-key.ts';
 import { type ExecLogEntry, readExecLog, readValues } from '../../../shared/store/runs/exec-outputs.ts';
+import { throwIfInterrupted } from '../../queries/interrupted.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Backend } from '../backends/backend.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import { throwIfInterrupted } from '../model/interrupted.ts';
-import type { CommandResult } from '../model/result.ts';
 import { runResult } from '../output/run-result.ts';
 import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
 

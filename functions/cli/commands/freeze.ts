@@ -7,10 +7,10 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { maxFreezeDays, readFreeze } from '../../../shared/store/freezes/freeze.ts';
 import { parseUntil } from '../../../shared/store/overrides/until.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { type HintFlags, readerOf } from '../output/reader.ts';
 import type { CommandHandler } from './command.ts';
 
 /** `freeze` and `unfreeze`. */

@@ -1,11 +1,12 @@
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import type { CommandResult } from '../model/result.ts';
-import { historyText, historyTitle, missingCommitNotes } from '../output/history-text.ts';
-import { selectEnvironments } from '../queries/environments.ts';
+import type { CommitSources } from '../../queries/commit-sources.ts';
+import { selectEnvironments } from '../../queries/environments.ts';
+import { historyText, historyTitle, missingCommitNotes } from '../../queries/history-text.ts';
+import { readHistories } from '../../queries/release-history.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import type { View } from '../../queries/view.ts';
 import { hiddenNotes } from '../queries/hidden-environments.ts';
-import { type CommitSources, readHistories } from '../queries/release-history.ts';
-import type { View } from '../queries/view.ts';
 
 /** `status --history`. @throws LockkeeperError USAGE if the plan or `--env` selects nothing. */
 export async function history(

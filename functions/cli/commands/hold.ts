@@ -2,12 +2,12 @@ import type { HoldAnswer } from '../../../events/hold-command.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import type { HintFlags } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { HoldChange } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { HintFlags } from '../output/reader.ts';
 import type { CommandHandler } from './command.ts';
 
 type HoldInput = Input<'env', 'reason'>;

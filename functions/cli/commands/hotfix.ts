@@ -1,7 +1,7 @@
 import { findRun } from '../../../shared/store/runs/find-run.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
 import type { Input } from '../model/input.ts';
 import { runResult } from '../output/run-result.ts';
-import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RUN_OVER, NOT_AN_APPROVER */

@@ -4,13 +4,13 @@ import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { assertNotMoved } from '../../../shared/store/moves/move-mark.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { dueCandidate } from '../backends/local/soak/last-check.ts';
 import { resolveRelease } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
-import { readerOf } from '../output/reader.ts';
 import { checkRelease } from '../queries/missed-release.ts';
 import type { CommandContext } from './command.ts';
 

@@ -1,6 +1,8 @@
 import { say } from '../../../shared/advice/sentences.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { KeyStore } from '../keys/key-store.ts';
 import {
@@ -15,8 +17,6 @@ import {
 import { surveyKeys } from '../keys/survey.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { readerOf } from '../output/reader.ts';
 
 /** `other` is the action. */
 type KeysInput = Input<never, 'other' | 'yes' | 'output'> & { readonly force?: boolean };

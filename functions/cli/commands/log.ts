@@ -9,10 +9,10 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { readStaleRecords } from '../../../shared/store/approvals/stale-plans.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../shared/store/runs/run-log.ts';
+import { readerOfRun } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import type { View } from '../../queries/view.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { readerOfRun } from '../output/reader.ts';
-import type { View } from '../queries/view.ts';
 import { readCommand } from './command.ts';
 import { listedRun, runRows } from './runs.ts';
 

@@ -1,9 +1,9 @@
 import { usageError } from '../../../shared/errors/error.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { serveMcp } from '../mcp/server.ts';
 import { stdioTransport } from '../mcp/stdio.ts';
 import type { FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 /** Serves MCP on the process's stdin and stdout until the client disconnects. @throws LockkeeperError USAGE */
 export async function mcpCommand(input: Input<never, 'json'>, context: FrontEndContext): Promise<CommandResult> {

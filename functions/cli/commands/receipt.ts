@@ -6,13 +6,12 @@ import { validateStoredReport } from '../../../shared/render/text/validate-repor
 import { readReceiptKey } from '../../../shared/store/ledger/head.ts';
 import { type Chain, verifyChain } from '../../../shared/store/receipts/verify-chain.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
+import type { Store, View } from '../../queries/view.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { Store } from '../model/session.ts';
-import { type HintFlags, readerOf } from '../output/reader.ts';
-import type { View } from '../queries/view.ts';
-import { loadRunReport } from '../runs/run-report.ts';
 import { type CommandHandler, readCommand } from './command.ts';
 import { forEachPlan, plansToRead } from './each-plan.ts';
 

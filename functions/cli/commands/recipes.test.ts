@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import type { Problem } from '../../../shared/errors/error.ts';
+import type { Screen } from '../../queries/result.ts';
 import type { Selector } from '../model/input.ts';
-import type { Screen } from '../model/result.ts';
 import { recipesCommand } from './recipes.ts';
 import { validate } from './validate.ts';
 

@@ -10,10 +10,10 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { wrap } from '../../../shared/render/text/wrap.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { readRecipeFolder } from '../checkout/recipe-files.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 
 /** `file` is set for a repository's own recipe. */

@@ -9,13 +9,13 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { occupiedScopes } from '../../../shared/store/repositories/repository-scopes.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
+import type { Store } from '../../queries/view.ts';
 import type { Retirement } from '../backends/backend.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { Store } from '../model/session.ts';
 import { exitOfReport, problemOfReport } from '../output/exit-code.ts';
-import { readerOf } from '../output/reader.ts';
-import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 type RetireInput = Input<'repository', 'forget' | 'yes'>;

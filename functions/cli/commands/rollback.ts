@@ -2,11 +2,11 @@ import { parseRollbackFlags, type RollbackFlags } from '../../../events/rollback
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { readerOf } from '../../queries/reader.ts';
 import type { RollbackStart } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
-import { readerOf } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 

@@ -2,14 +2,14 @@ import { hasPurpose } from '../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
+import type { HintFlags } from '../../queries/reader.ts';
+import { asSuccess, type CommandResult } from '../../queries/result.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
 import type { RunAction } from '../backends/backend.ts';
 import { isSharedJob } from '../ci/shared-job.ts';
 import type { Input } from '../model/input.ts';
-import { asSuccess, type CommandResult } from '../model/result.ts';
-import type { HintFlags } from '../output/reader.ts';
 import { runResult } from '../output/run-result.ts';
 import { planFacts } from '../runs/outcome.ts';
-import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 /** `retry`, `cancel` and `undo`. @throws LockkeeperError NOT_FOUND, USAGE, RUN_NOT_OVER, RUN_OVER, NOT_AN_APPROVER */

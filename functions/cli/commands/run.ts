@@ -2,6 +2,7 @@ import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
+import { readerOf } from '../../queries/reader.ts';
 import type { PlanChoice } from '../backends/backend.ts';
 import { namesScope } from '../backends/find-pull-request.ts';
 import {
@@ -14,7 +15,6 @@ import {
   selectionOptions,
   worksFromLedger,
 } from '../model/input.ts';
-import { readerOf } from '../output/reader.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import { leftByDestroy } from '../queries/left-by-destroy.ts';
 import type { CommandHandler } from './command.ts';

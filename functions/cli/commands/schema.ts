@@ -1,9 +1,9 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { planJsonSchema } from '../../../shared/plan/json-schema.ts';
 import { policyJsonSchema } from '../../../shared/policy/json-schema.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { schemaText } from '../init/schema-link.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 export function schemaCommand({ schemaOf }: Input<never, 'schemaOf'>): CommandResult {
   const schema = schemaOf === 'policy' ? policyJsonSchema() : planJsonSchema(registry);

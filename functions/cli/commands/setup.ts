@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { say } from '../../../shared/advice/sentences.ts';
 import { usageError } from '../../../shared/errors/error.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
 import { installationReader } from '../backends/remote/remedies.ts';
 import type { Context } from '../model/context.ts';
-import type { CommandResult } from '../model/result.ts';
 import { createPrompt } from '../output/prompt.ts';
 import { readNeededSecrets } from '../secrets/needed-secrets.ts';
 import { removeInstallation } from '../setup/remove/remove.ts';

@@ -10,12 +10,12 @@ import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { lockFolder, unlockFolder } from '../backends/local/state/folder-lock.ts';
 import { findStateFolder } from '../backends/local/state/state-folder.ts';
 import { cloudFile } from '../backends/local/workers/fake-cloud.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 /** Local runs use git as the code host, so only the edits of providers with an adapter can affect them. */
 const names = (Object.keys(edits) as EditName[]).filter((edit) =>

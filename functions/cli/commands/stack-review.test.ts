@@ -24,12 +24,12 @@ import {
 } from '../../../test/support/harness/stacks.ts';
 import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandName } from '../command-table.ts';
 import { commandTable } from '../command-table.ts';
 import type { Invocation } from '../model/input.ts';
-import { Interrupted } from '../model/interrupted.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { pollRun } from '../runs/poll-run.ts';
 import type { CommandContext, CommandHandler } from './command.ts';

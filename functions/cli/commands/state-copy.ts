@@ -1,13 +1,13 @@
 import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { alwaysProtected, isProtected } from '../../../shared/policy/policy.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { knownPolicy, knownPolicyProblems } from '../checkout/known-policy.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import { stateHome } from '../checkout/state-home.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { abortCopy } from '../state-copy/abort-copy.ts';
 import { copyState, sameStore } from '../state-copy/copy-state.ts';
 import { parsePlace, withPlace } from '../state-copy/open-place.ts';

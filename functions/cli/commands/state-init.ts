@@ -6,6 +6,7 @@ import { sqlState } from '../../../shared/platform/postgres/failures.ts';
 import { installRoles } from '../../../shared/platform/postgres/roles/divide.ts';
 import { type PasswordTimes, readLogins, readPasswordTimes } from '../../../shared/platform/postgres/roles/logins.ts';
 import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { declareState } from '../checkout/declare-state.ts';
 import type { StateSecret } from '../checkout/state-secret.ts';
 import {
@@ -17,7 +18,6 @@ import {
 import type { CurrentSecrets } from '../doctor/secret-parts.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { createPrompt } from '../output/prompt.ts';
 import { readSuppliedSecrets } from '../setup/session/supplied-secrets.ts';
 import { assignEnvironments, protectionIn, readProject } from '../state-init/environments.ts';

@@ -1,5 +1,5 @@
+import { toolOutput } from '../../queries/tool-output.ts';
 import type { Input } from '../model/input.ts';
-import { toolOutput } from '../queries/tool-output.ts';
 import type { CommandHandler } from './command.ts';
 
 export const toolOutputCommand: CommandHandler<Input<'run' | 'other'>> = async (input, { backend }) => {

@@ -6,8 +6,8 @@ import { problemSentences } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { validate } from './validate.ts';
 
 const services = `version: 1

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { painter } from '../../../shared/render/terminal/paint.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { validate } from './validate.ts';
 
 const plan = `version: 1

@@ -21,6 +21,8 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listed } from '../../../shared/text/quoted.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { caFileWarnings } from '../checkout/ca-files.ts';
 import { guardWarnings } from '../checkout/guard-warnings.ts';
 import { ignoredFileWarnings } from '../checkout/ignored-files.ts';
@@ -32,9 +34,7 @@ import { placeholderRelease } from '../checkout/release.ts';
 import { booleanRuleWarnings, missingRegoWarnings, unmatchedPathWarnings } from '../checkout/unmatched-paths.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation, Selector } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
-import { readerOf } from '../output/reader.ts';
 
 export interface EnvironmentSummary {
   readonly name: string;

@@ -2,11 +2,11 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { shortDigest } from '../../../shared/render/text/approval-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import type { HintFlags } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import type { HintFlags } from '../output/reader.ts';
 import { runResult } from '../output/run-result.ts';
-import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 /** Withdraws the user's decision. The approval request stays open. @throws LockkeeperError USAGE, QUESTION_UNKNOWN, NOT_FOUND, TOO_LATE */

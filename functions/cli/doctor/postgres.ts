@@ -1,6 +1,7 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import { adviceOf, hasCode, problemOf } from '../../../shared/errors/error.ts';
 import { stepScope } from '../../../shared/model/run/run-steps.ts';
+import { remoteAddress } from '../../../shared/platform/git/remote-address.ts';
 import { parseAddress } from '../../../shared/platform/postgres/address.ts';
 import { probeWrites } from '../../../shared/platform/postgres/probe.ts';
 import { isProductionExposed } from '../../../shared/platform/postgres/roles/other-side.ts';
@@ -23,7 +24,6 @@ import { checkRole } from '../backends/local/postgres/role.ts';
 import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { localGit } from '../checkout/local-git.ts';
 import { resolveCheckout, withRepositoryId } from '../checkout/release.ts';
-import { remoteAddress } from '../checkout/repository.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';

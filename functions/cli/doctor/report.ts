@@ -2,7 +2,7 @@ import type { Reader } from '../../../shared/advice/reader.ts';
 import type { Code } from '../../../shared/errors/codes.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import type { CommandResult, Screen } from '../model/result.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 import { type Finding, type SpelledFinding, spellFinding } from './finding.ts';
 
 /**

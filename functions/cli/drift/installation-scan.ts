@@ -3,11 +3,11 @@
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
+import { readerOf } from '../../queries/reader.ts';
 import type { Backend } from '../backends/backend.ts';
 import { resolveCheckout, resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
-import { readerOf } from '../output/reader.ts';
 import { filterOf } from '../selectors/filter.ts';
 
 /** `--read state` reads the ledger of any scope. */

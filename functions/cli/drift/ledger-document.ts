@@ -3,8 +3,8 @@ import type { Plan } from '../../../shared/model/config/plan.ts';
 import { recordsOfLedger } from '../../../shared/reporting/drift/records-of-ledger.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
+import type { Store } from '../../queries/view.ts';
 import type { LocatedScope } from '../checkout/release.ts';
-import type { Store } from '../model/session.ts';
 import { filterRecords } from './filter-records.ts';
 import { assertKnownLine, type ReadRequest } from './read-request.ts';
 

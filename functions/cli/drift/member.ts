@@ -1,5 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { defaultPlanName } from '../../../shared/model/config/plan.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { listed, quoted } from '../../../shared/text/quoted.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
@@ -7,7 +8,6 @@ import { configuredPlans, isFile } from '../checkout/plan-name.ts';
 import { pathInRepository } from '../checkout/pushed.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import { findRemote } from '../checkout/remote.ts';
-import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';

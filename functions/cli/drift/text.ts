@@ -18,7 +18,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { showLiteral } from '../../../shared/render/text/literal.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import type { Screen } from '../model/result.ts';
+import type { Screen } from '../../queries/result.ts';
 
 const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Painter>[0], words: string]>> = {
   'in-sync': ['=', 'done', 'in sync'],

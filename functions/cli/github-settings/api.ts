@@ -2,12 +2,12 @@
 import { z } from 'zod';
 import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { hostedAddress } from '../../../shared/platform/git/remote-address.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import { type GhResult, ghResult } from '../checkout/gh.ts';
 import { localGit } from '../checkout/local-git.ts';
-import { hostedAddress } from '../checkout/repository.ts';
 import type { Context } from '../model/context.ts';
-import { Interrupted } from '../model/interrupted.ts';
 
 /** Paths start at the repository, or at the API's root if they begin with a slash. Methods throw CODE_HOST. */
 export interface SettingsApi {

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { type Files, git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import { parseCommandLine } from '../command-line.ts';
 import { initialize } from '../commands/init.ts';
-import type { CommandResult } from '../model/result.ts';
 
 export interface InitializedCi {
   readonly top: string;

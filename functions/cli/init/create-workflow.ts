@@ -11,11 +11,11 @@ import { createFile, replaceFile, writing } from '../../../shared/platform/write
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 import { declareState } from '../checkout/declare-state.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult, Screen } from '../model/result.ts';
 import { sourceIfUnedited, withChecksum } from './ci/checksum.ts';
 import { github } from './ci/github.ts';
 import { gitlab } from './ci/gitlab.ts';

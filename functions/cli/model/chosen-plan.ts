@@ -5,6 +5,3 @@ import type { Selector } from './input.ts';
 /** `--plan`, for a command that does not assume the default plan. */
 export const chosenPlan = ({ plan, planGiven }: Pick<Selector, 'plan' | 'planGiven'>): string | undefined =>
   planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;
-
-/** The plan name wherever lockkeeper.yaml gives none. */
-export const defaultPlanName = 'main';

@@ -1,8 +1,8 @@
 import type { Reader } from '../../../shared/advice/reader.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Input, Invocation } from './input.ts';
-import type { CommandResult } from './result.ts';
 
 export interface Progress {
   /** Reports the current step, such as "Applying", and a detail such as "2 of 5 lines". */

@@ -1,10 +1,7 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import type { Objects } from '../../../shared/ports/objects.ts';
-import type { BasePorts, Ports } from '../../../shared/runtime/ports.ts';
-
-/** The ports through which commands access state. */
-export type Store = BasePorts & { readonly objects: Objects };
+import type { Ports } from '../../../shared/runtime/ports.ts';
+import type { Store } from '../../queries/view.ts';
 
 /** Open state. `holds` is true if this process serves it, and false if another process or an installation does. */
 export interface Session {

@@ -3,8 +3,8 @@ import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import type { Screen } from '../../queries/result.ts';
 import type { Progress } from '../model/context.ts';
-import type { Screen } from '../model/result.ts';
 import { inertWriter } from './inert-text.ts';
 import { createProgress } from './progress.ts';
 

@@ -1,5 +1,5 @@
 import { commandOf } from '../../../shared/advice/command.ts';
-import { type HintFlags, readerOf } from './reader.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
 
 export interface DecisionCommands {
   readonly approve: string;

@@ -3,7 +3,7 @@ import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
 import { listedProblems } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
-import type { CommandResult } from '../model/result.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { documentCodec } from './document-codec.ts';
 
 /** The output of `--json`. `ok` is true exactly when the exit code is 0; otherwise `error` is set. */

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
-import { type HintFlags, readerOf } from './reader.ts';
 
 const param = { code: 'PARAM_INVALID', message: 'm' } as const;
 

@@ -17,7 +17,7 @@ import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { frozenProblem, soonerStep } from '../../../shared/store/freezes/active-freeze.ts';
 import { capitalize } from '../../../shared/text/quoted.ts';
-import { type HintFlags, readerOf } from './reader.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
 
 /** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
 export function exitOfReport(report: RunReport): number {

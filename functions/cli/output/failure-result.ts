@@ -1,6 +1,6 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { CommandResult } from '../model/result.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { errorText } from './problem-text.ts';
 
 /** The result of a command that threw, for front ends that report every outcome alike. */

@@ -10,9 +10,9 @@ import { painter } from '../../../shared/render/terminal/paint.ts';
 import { message, plain, preformatted } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { type Block, shorten } from '../../../shared/render/text/shorten.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { readerOf } from './reader.ts';
 
 export interface Findings {
   readonly errors: readonly Problem[];

@@ -1,9 +1,9 @@
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 import type { Console } from './console.ts';
 import { buildEnvelope } from './envelope.ts';
 import { errorText } from './problem-text.ts';
-import { type HintFlags, readerOf } from './reader.ts';
 
 /** Prints a command's result as text or as a JSON envelope. On a terminal, diagnostics come last so that they stay in view. */
 export function printResult(

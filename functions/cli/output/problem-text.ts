@@ -4,7 +4,7 @@ import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import type { Screen } from '../model/result.ts';
+import type { Screen } from '../../queries/result.ts';
 
 const maxHintLength = 2000;
 

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { expect, it, vi } from 'vitest';
-import { Interrupted } from '../model/interrupted.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import { createPrompt } from './prompt.ts';
 
 async function typeHidden(keys: string): Promise<object> {

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import type { Context } from '../model/context.ts';
-import { Interrupted } from '../model/interrupted.ts';
 
 /** Reads one line from the user. @throws Interrupted on Ctrl-C or Ctrl-D. */
 export type Prompt = (question: string, options?: { readonly hidden: boolean }) => Promise<string>;

@@ -12,11 +12,11 @@ import { problemText } from '../../../shared/render/terminal/terminal-problem.ts
 import { plain } from '../../../shared/render/text/escape.ts';
 import { waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import type { CommandResult, Screen } from '../model/result.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
 import { decisionCommands } from './decisions.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
-import { type HintFlags, readerOf } from './reader.ts';
 
 /** Converts a run's report to a command result. */
 export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {

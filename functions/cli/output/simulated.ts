@@ -1,5 +1,5 @@
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import type { CommandResult } from '../model/result.ts';
+import type { CommandResult } from '../../queries/result.ts';
 
 const notice = 'Simulated: no real provider was called.';
 

@@ -2,10 +2,10 @@ import { commandOf } from '../../../shared/advice/command.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
+import { type HintFlags, readerOf } from '../../queries/reader.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import type { Reporter } from '../model/context.ts';
-import type { CommandResult } from '../model/result.ts';
 import type { WaitingRun } from '../model/session.ts';
-import { type HintFlags, readerOf } from './reader.ts';
 
 const reasons: Readonly<Record<WaitingRun['reason'], string>> = {
   interrupted: 'was interrupted',

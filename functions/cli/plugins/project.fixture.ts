@@ -11,13 +11,13 @@ import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { pluginSchemes } from '../../../shared/secrets/reference.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { loadedPlugins } from '../backends/loaded-plugins.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandName } from '../command-table.ts';
 import { execute } from '../execute.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

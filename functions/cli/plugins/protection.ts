@@ -12,7 +12,8 @@ import { listPendingApprovals } from '../../../shared/store/approvals/find-reque
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
-import type { Backend, State } from '../backends/backend.ts';
+import type { State } from '../../queries/view.ts';
+import type { Backend } from '../backends/backend.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { type Checkout, placeholderRelease } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';

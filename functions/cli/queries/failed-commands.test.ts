@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
+import type { Screen } from '../../queries/result.ts';
 import type { Backend } from '../backends/backend.ts';
-import type { Screen } from '../model/result.ts';
 import { runResult } from '../output/run-result.ts';
 import { withFailedCommands } from './failed-commands.ts';
 

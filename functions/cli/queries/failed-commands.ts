@@ -3,12 +3,12 @@ import { storedToolOutput } from '../../../shared/model/run/run-line.ts';
 import { outputEnd, outputText } from '../../../shared/redact/output-end.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
 import { failedCommandsOf, type OutputEnd, readShownOutputs } from '../../../shared/store/runs/shown-output.ts';
+import { type CommandResult, reportsOf } from '../../queries/result.ts';
+import { readEncrypted } from '../../queries/tool-text.ts';
+import type { Store } from '../../queries/view.ts';
 import type { Backend } from '../backends/backend.ts';
 import { inCi } from '../checkout/ci-variables.ts';
 import type { Context } from '../model/context.ts';
-import { type CommandResult, reportsOf } from '../model/result.ts';
-import type { Store } from '../model/session.ts';
-import { readEncrypted } from '../output/tool-text.ts';
 
 /**
  * Adds the end of each failed command's output. Others read a CI job's log, so it gets only what the policy shows, and on stderr,

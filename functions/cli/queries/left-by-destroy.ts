@@ -6,10 +6,10 @@ import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
-import type { State } from '../backends/backend.ts';
+import { readerOf } from '../../queries/reader.ts';
+import type { State } from '../../queries/view.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Selector, Target } from '../model/input.ts';
-import { readerOf } from '../output/reader.ts';
 
 /** A local destroy names the other plans itself. */
 export async function leftByDestroy(

@@ -9,10 +9,10 @@ import { endedRunFolder } from '../../../shared/store/receipts/ended-run.ts';
 import { releasesSomething } from '../../../shared/store/receipts/releases.ts';
 import { recentRuns } from '../../../shared/store/runs/latest-runs.ts';
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
+import { parseReport } from '../../queries/run-report.ts';
+import type { Store } from '../../queries/view.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import { isReadingRun } from '../model/read-only.ts';
-import type { Store } from '../model/session.ts';
-import { parseReport } from '../runs/run-report.ts';
 
 /** `left`: it is not released, and a user has to decide. `why` completes a sentence. */
 export type ReleaseCheck = { readonly is: 'missed' } | { readonly is: 'planned' | 'left'; readonly why: string };

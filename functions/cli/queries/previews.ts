@@ -4,8 +4,8 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { previewText } from '../../../shared/render/text/preview-state.ts';
 import { readOccupancy, readPlaces, waitingScopes } from '../../../shared/store/previews/places.ts';
 import { listPreviews } from '../../../shared/store/previews/preview-record.ts';
+import type { Store } from '../../queries/view.ts';
 import type { LocatedScope } from '../checkout/release.ts';
-import type { Store } from '../model/session.ts';
 
 /** `position` counts from 1, among the pull requests that wait for a place. */
 export type PreviewStatus = PreviewState & { readonly position?: number };

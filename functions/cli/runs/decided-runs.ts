@@ -2,7 +2,7 @@ import { type Run, type RunWithRequest, requestKeyOf } from '../../../shared/mod
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
-import type { Store } from '../model/session.ts';
+import type { Store } from '../../queries/view.ts';
 
 /** For local runs, one decision is enough regardless of the policy. A plan that needs none counts as decided. */
 export async function hasDecision({ table }: Pick<Store, 'table'>, run: RunWithRequest): Promise<boolean> {

@@ -6,10 +6,11 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { isLive, type Lease, readIntactLease } from '../../../shared/store/lease/lease.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
+import { loadRunReport } from '../../queries/run-report.ts';
+import type { Store } from '../../queries/view.ts';
 import type { Invocation } from '../model/input.ts';
-import type { RecoverableSession, Store } from '../model/session.ts';
+import type { RecoverableSession } from '../model/session.ts';
 import { defaultWaitSeconds, type PollOptions } from './poll-run.ts';
-import { loadRunReport } from './run-report.ts';
 import { type EventWaitOptions, type EventWaitResult, waitForEvents } from './wait-for-events.ts';
 
 export interface RunOutcome {

@@ -16,10 +16,11 @@ import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { readIntactLines, readIntactRun, readRun } from '../../../shared/store/runs/run-store.ts';
+import { Interrupted, throwIfInterrupted } from '../../queries/interrupted.ts';
+import type { Store } from '../../queries/view.ts';
 import type { Progress } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
-import type { Place, RecoverableSession, Session, Store } from '../model/session.ts';
+import type { Place, RecoverableSession, Session } from '../model/session.ts';
 import { hasDecision } from './decided-runs.ts';
 
 export interface PollOptions {

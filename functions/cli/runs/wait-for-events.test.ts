@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
-import { Interrupted } from '../model/interrupted.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { type EventWaitOptions, waitForEvents } from './wait-for-events.ts';
 

@@ -4,7 +4,7 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
-import { Interrupted } from '../model/interrupted.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { followRun, type PollOptions } from './poll-run.ts';
 

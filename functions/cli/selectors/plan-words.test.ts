@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { commandOf } from '../../../shared/advice/command.ts';
+import { readerOf } from '../../queries/reader.ts';
 import { cloned } from '../checkout/clone.fixture.ts';
 import { resolveProjectFolder } from '../checkout/project-folder.ts';
 import { parseInvocation } from '../command-line.ts';
-import { readerOf } from '../output/reader.ts';
 import { withPlanWords } from './plan-words.ts';
 
 const plans = { main: '', platform: 'services/', billing: 'services/billing/' };

@@ -3,14 +3,13 @@
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
-import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { defaultPlanName, defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { planSpellings, planWithPath } from '../../../shared/plan/plan-path.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { fullSha } from '../checkout/local-git.ts';
 import { isFile, isPlanName, planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import { resolveCheckout } from '../checkout/release.ts';
-import { defaultPlanName } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector, Target } from '../model/input.ts';
 import type { Selectors } from './declarations.ts';

@@ -11,8 +11,8 @@ import { type MoveMark, stateMoved } from '../../../shared/store/moves/move-mark
 import { recordArrival } from '../../../shared/store/moves/state-elsewhere.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
+import { Interrupted } from '../../queries/interrupted.ts';
 import type { Context } from '../model/context.ts';
-import { Interrupted } from '../model/interrupted.ts';
 import { abortCopy } from './abort-copy.ts';
 import { carryKeys } from './carry-keys.ts';
 import { writeClaim } from './claims.ts';

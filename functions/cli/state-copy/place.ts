@@ -1,8 +1,8 @@
 import type { StateOptions } from '../../../shared/advice/reader.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Side } from '../../../shared/table/side.ts';
+import type { Store } from '../../queries/view.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
-import type { Store } from '../model/session.ts';
 
 /** A store, or one side of a PostgreSQL store that has roles. */
 export interface Part {

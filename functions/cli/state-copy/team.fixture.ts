@@ -3,13 +3,13 @@ import { anyReader } from '../../../shared/advice/reader.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
+import type { CommandResult } from '../../queries/result.ts';
 import { type Clone, cloned } from '../checkout/clone.fixture.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandName } from '../command-table.ts';
 import { execute } from '../execute.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

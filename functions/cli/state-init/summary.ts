@@ -9,10 +9,10 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 import { stateVariable } from '../checkout/state-variables.ts';
 import { type SpelledFinding, spellFinding } from '../doctor/finding.ts';
 import { findingRows } from '../doctor/report.ts';
-import type { CommandResult, Screen } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 import type { GithubOutcome } from './github-step.ts';
 

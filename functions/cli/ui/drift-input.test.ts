@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, expect, test } from 'vitest';
+import { parseDriftFile } from '../../web-app/views/drift-file.ts';
 import { openDriftInput } from './drift-input.ts';
-import { parseDriftFile } from './queries/drift-file.ts';
 
 const sample = (name: string): Buffer =>
   readFileSync(join(import.meta.dirname, '../../../test/upgrade/drift/0.1.0', name));

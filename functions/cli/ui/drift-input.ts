@@ -6,16 +6,10 @@ import { usageError } from '../../../shared/errors/error.ts';
 import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { DriftView } from '../../web-app/model/views.ts';
+import type { DriftInput } from '../../web-app/views/drift-file.ts';
+import { driftFileHint, parseDriftFile, parseUnfinishedDrift } from '../../web-app/views/drift-file.ts';
 import type { Context } from '../model/context.ts';
-import type { DriftView } from './model/views.ts';
-import { driftFileHint, parseDriftFile, parseUnfinishedDrift } from './queries/drift-file.ts';
-
-/** The drift document or stream named on the command line. */
-export interface DriftInput {
-  readonly name: string;
-  /** Parses what it holds now. @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
-  read(): Promise<DriftView>;
-}
 
 /** Opens a file, a named pipe, or stdin for `-`. A file is checked at once. @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
 export async function openDriftInput(

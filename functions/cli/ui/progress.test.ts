@@ -10,13 +10,12 @@ import { commandLine, createCommandHarness } from '../../../test/support/harness
 import { repository } from '../../../test/support/harness/harness.ts';
 import { otherSecret, type ReportingRun, reportingRun } from '../../../test/support/harness/progress.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
-import type { State } from '../backends/backend.ts';
+import { toolOutput } from '../../queries/tool-output.ts';
+import type { State, View } from '../../queries/view.ts';
+import { plainScreen } from '../../web-app/views/display.ts';
+import { runView } from '../../web-app/views/run.ts';
 import type { CommandContext } from '../commands/command.ts';
 import { toolOutputCommand } from '../commands/tool-output.ts';
-import { toolOutput } from '../queries/tool-output.ts';
-import type { View } from '../queries/view.ts';
-import { plainScreen } from './queries/display.ts';
-import { runView } from './queries/run.ts';
 
 const minute = 60_000;
 const resources = { done: 3, total: 12, active: 2, addresses: ['aws_db_instance.main'] };

@@ -16,8 +16,8 @@ import { createStackHarness, stackLine } from '../../../test/support/harness/sta
 import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import type { UiClient } from '../../../test/support/ui/client.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
-import { pullRequestUrl } from './queries/overview.ts';
-import { resourceHistories } from './queries/resource-history.ts';
+import { pullRequestUrl } from '../../web-app/views/overview.ts';
+import { resourceHistories } from '../../web-app/views/resource-history.ts';
 
 let harness: Harness;
 let ui: UiClient;

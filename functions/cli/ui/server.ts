@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { codedError, LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import { problemView } from './queries/display.ts';
-import { errorStatus, maskedJson, type Reply, securityHeaders } from './responses.ts';
-import type { Routes } from './routes.ts';
+import { errorStatus, maskedJson, type Reply, securityHeaders } from '../../web-app/responses.ts';
+import type { Routes } from '../../web-app/routes.ts';
+import { problemView } from '../../web-app/views/display.ts';
 
 export interface ServerOptions {
   readonly routes: Routes;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fromForm, templateText } from '../../plan/value-forms.ts';
 import { command, hasNoValue, name, variables } from '../params/command-params.ts';
 import { repositoryPath } from '../params/stack-params.ts';
 
@@ -51,6 +52,12 @@ const line = z.strictObject({
     .optional()
     .describe('The command is safe to run again after an interruption. Default: `false`, which waits for a person.'),
   destroy: command.optional().describe('Runs when the line is removed, after `setup`. It must be safe to repeat.'),
+  target: z
+    .union([z.string().min(1), templateText, fromForm], { error: 'expected a name, such as `shop-${ctx.slug}`' })
+    .optional()
+    .describe(
+      'The name of what `destroy` removes. It waits while another line of the environment has exactly this target. Default: inferred from `destroy` and its values.',
+    ),
   outputs: outputs
     .optional()
     .describe(
@@ -58,7 +65,13 @@ const line = z.strictObject({
     ),
 });
 
-export const params = line.superRefine(({ connects_to = [], env = {} }, context) => {
+export const params = line.superRefine(({ connects_to = [], env = {}, target, destroy }, context) => {
+  if (target !== undefined && destroy === undefined)
+    context.addIssue({
+      code: 'custom',
+      path: ['target'],
+      message: 'it names what `destroy` removes: add `destroy`, or remove `target`',
+    });
   const unset = [connects_to].flat().find((one) => !Object.hasOwn(env, one));
   if (unset !== undefined)
     context.addIssue({

@@ -15,6 +15,7 @@ changes:
 test.each([
   'run: [npm, run, migrate], path: apps/web, setup: npm ci, when_changed: [migrations, ../db/**/*.sql]',
   `run: 'echo "$A" $\${B}', env: { A: "\${ctx.git.branch}", B: "\${lines.db.branch_id}", C: 1 }`,
+  'run: a, destroy: b, target: "shop-${ctx.slug}-${lines.db.branch_id}"',
   'run: [sleep, 1], outputs: [id], repeatable: true, when_changed: []',
   'run: a, outputs: { id: {}, key: { sensitive: true } }, setup_env: { NPM_TOKEN: { secret: env://NPM_TOKEN } }',
 ])('accepts %s', (params) => {
@@ -43,6 +44,8 @@ test.each([
   ['run: a, env: { A: { keep: true } }', 'unknown key `keep`'],
   ['run: a, env: { API_TOKEN: abcdefgh12345 }', 'secret'],
   ['run: a, env: { A: b }, connects_to: [A, B]', 'B is not under `env`'],
+  ['run: a, target: shop', 'add `destroy`'],
+  ['run: a, destroy: b, target: ""', 'target'],
   ['run: a, when_changed: true', 'must be a list'],
   ['run: a, outputs: [a-b]', 'outputs'],
 ])('refuses %s', (params, text) => {

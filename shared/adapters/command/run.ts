@@ -27,7 +27,7 @@ export const run: Op<undefined> = {
   keyParams: [],
   effectForms: {
     addresses: ['command:*:*'],
-    paths: ['run', 'setup', 'destroy', 'path', 'env.*', 'setup_env.*', 'file *', 'all files'],
+    paths: ['run', 'setup', 'destroy', 'target', 'path', 'env.*', 'setup_env.*', 'file *', 'all files'],
   },
   valueParams: ['env.*'],
   defaults(given) {
@@ -47,6 +47,7 @@ export const run: Op<undefined> = {
       return text === undefined ? [] : [{ path: name, value: literalValue(text) }];
     });
     const [env, setupEnv] = [leaves({ env: given['env'] ?? {} }), leaves({ setup_env: given['setup_env'] ?? {} })];
+    const target = leaves(definedFields({ target: given['target'] }));
     const folder = path === '.' ? [] : [{ path: 'path', value: literalValue(path) }];
     const text = commandAt(given, 'run') ?? '';
     const sources = Object.fromEntries(env.map((one) => [one.path, sourceOf(one.value, context)]));
@@ -55,7 +56,9 @@ export const run: Op<undefined> = {
         key: `command:${path}:${sha256(canonicalJson([text, sources])).slice(0, 12)}`,
         kind: 'create',
         label: `command ${shortened(text)}${path === '.' ? '' : ` in ${path}`}`,
-        fields: [...folder, ...commands, ...setupEnv, ...env].map((one) => createdField(one.path, one.value)),
+        fields: [...folder, ...commands, ...target, ...setupEnv, ...env].map((one) =>
+          createdField(one.path, one.value),
+        ),
       },
     ];
   },

@@ -22,6 +22,7 @@ import type { CommandContext } from './context.ts';
 import { editedWarning, unseededWarning } from './edited-seed.ts';
 import type { CommandEvaluation } from './evaluate.ts';
 import { withFinding } from './history-finding.ts';
+import { targetPath } from './opened-teardown.ts';
 import { repeatedRun } from './repeated-run.ts';
 import { unseenWarnings } from './unseen-warnings.ts';
 
@@ -100,7 +101,7 @@ function fieldsOf({ change, inputs, last }: CommandEvaluation, forApproval: bool
   const params = change.fields.flatMap((field) => {
     if (!last) return [field];
     if (isSame(field.path, inputs, last)) return forApproval ? [{ ...field, before: { state: 'kept' as const } }] : [];
-    const isNew = field.path.startsWith('env.') && !last.env[field.path];
+    const isNew = isVariable(field.path) && !last.env[field.path];
     // The ledger keeps no earlier values.
     return [isNew ? field : { ...field, before: { state: 'unshown' as const } }];
   });
@@ -109,11 +110,14 @@ function fieldsOf({ change, inputs, last }: CommandEvaluation, forApproval: bool
   return [...params, ...changedFiles(inputs, last).slice(0, maxShownFiles), ...all];
 }
 
+/** The paths that have a fingerprint in `CommandInputs.env`. */
+const isVariable = (path: string): boolean => path.startsWith('env.') || path === targetPath;
+
 const digestOf = ({ tree, commit }: CommandInputs): string => tree ?? commit;
 
 /** `setup_env` is no input, so its earlier values are unknown. */
 const isSame = (path: string, now: CommandInputs, last: CommandInputs): boolean =>
-  path.startsWith('env.')
+  isVariable(path)
     ? compareKnown(last.env[path], now.env[path]) === 'same'
     : !path.startsWith('setup_env.') && now.definition === last.definition;
 

@@ -9,8 +9,10 @@ import { rankOf } from '../../store/lease/uses.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import type { ScriptReader } from './destroy-scripts.ts';
 import type { FoundCommand } from './entry.ts';
+import { inferred } from './inferred-target/infer.ts';
 import type { LiveEntry } from './neighbours.ts';
-import { compareWithCommand, namesResource, openTeardown } from './same-target.ts';
+import { openTeardown } from './opened-teardown.ts';
+import { compareWithCommand } from './target.ts';
 
 export interface ProviderSearch {
   readonly ports: WorkerPorts;
@@ -51,7 +53,8 @@ export async function findProvider(
     for (const one of peers) {
       const how = { isSameScope: isOwn(one), read, ownLabel: (awaited ?? entry).label };
       const likeness = one.entry.kind === 'command' && (await compareWithCommand(ports, ours, one.entry, how));
-      if (likeness ? likeness === 'same' : namesResource(ports, ours, one.entry)) return { provider: one, similar: [] };
+      if (likeness ? likeness === 'same' : inferred.namesResource(ports, ours, one.entry))
+        return { provider: one, similar: [] };
       if (likeness === 'similar' && one.scope === scope) similar.add(one.line);
     }
   }

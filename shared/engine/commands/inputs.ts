@@ -41,7 +41,7 @@ export interface CurrentInputs {
 export async function readInputs(job: CommandContext, command: CommandLine): Promise<CurrentInputs> {
   const { ports, run, line, op, params } = job;
   const { migrations, once } = command;
-  const env = leaves({ env: params['env'] ?? {} });
+  const env = leaves({ env: params['env'] ?? {}, ...definedFields({ target: params['target'] }) });
   const before = await linesBefore(job);
   const dependencies = await together(before.map((needed) => dependencyOf(job, needed)));
   const marks = dependencies.flatMap((one) => one.marks);

@@ -19,8 +19,9 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import { requireToolPorts } from '../stacks/job.ts';
-import { replacedVariables } from './target-variables.ts';
-import { type CommandValues, openValues, type SealedValues, sealValues } from './values.ts';
+import { targetPath } from './opened-teardown.ts';
+import { replacedVariables } from './target.ts';
+import { type CommandValues, isPartOf, isSameValues, openValues, type SealedValues, sealValues } from './values.ts';
 
 /** What a job found in `$LOCKKEEPER_OUTPUT`. Undefined if it gave no result. */
 export type Written = Readonly<Record<string, StackOutput>> | undefined;
@@ -136,8 +137,8 @@ function isRepeated(ports: WorkerPorts, teardown: Teardown, now: SealedValues): 
   const before = openValues(ports, teardown);
   if (!before) return teardown.origin === 'tried' || Object.keys(now.outputs).length > 0;
   // A run often fails on a wrong credential, and its `destroy` would fail on it for ever.
-  const replaced = Object.values(replacedVariables(teardown, before, now.variables));
-  if (replaced.some(({ sensitive }) => !sensitive)) return false;
+  const replaced = Object.entries(replacedVariables(teardown, before, now.variables));
+  if (replaced.some(([path, { sensitive }]) => !sensitive || path === targetPath)) return false;
   return teardown.origin === 'tried' || isPartOf(before.outputs, now.outputs);
 }
 
@@ -171,23 +172,20 @@ function corrected(ports: WorkerPorts, teardown: Teardown, { own, values }: Atte
   const before = openValues(ports, teardown);
   if (!before) return teardown;
   const { destroy, commit, checkout } = own;
+  // The new attempt's `target` need not name what this one made.
+  const { [targetPath]: _target, ...added } = values.variables;
   const sources = distinct([teardown, own].flatMap((one) => one.sources ?? []));
   const uses = distinct([teardown, own].flatMap(resourcesUsedBy));
   return sealValues(
     ports,
     { ...kept, destroy, commit, sources, uses, ...definedFields({ checkout }) },
-    { variables: { ...values.variables, ...before.variables }, outputs: before.outputs },
+    { variables: { ...added, ...before.variables }, outputs: before.outputs },
   );
 }
 
 const distinct = <T>(items: readonly T[]): T[] => [...new Map(items.map((one) => [canonicalJson(one), one])).values()];
 
 const outputsIn = (ports: WorkerPorts, teardown: Teardown): CommandValues => openValues(ports, teardown)?.outputs ?? {};
-
-const isPartOf = (part: CommandValues, whole: CommandValues): boolean =>
-  Object.entries(part).every(([name, { value }]) => whole[name]?.value === value);
-
-export const isSameValues = (a: CommandValues, b: CommandValues): boolean => isPartOf(a, b) && isPartOf(b, a);
 
 /** The teardowns share a ledger item with two attempts. */
 const [maxTeardowns, maxBytes] = [20, 110 * 1024];

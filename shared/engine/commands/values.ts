@@ -2,14 +2,17 @@
 
 import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { hashOfValue } from '../../model/op/value.ts';
 import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
+import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { recreateStep, reseedStep } from '../inspect/recreate-advice.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
@@ -32,12 +35,13 @@ export interface SealedValues {
   readonly outputs: CommandValues;
 }
 
-/** The known values of `env` and `setup_env`. `secret` is the address of one that is a whole secret. */
+/** The known values of `env`, `setup_env` and `target`. `secret` is the address of one that is a whole secret. */
 export const variablesOf = ({
   env = {},
   setup_env = {},
+  target,
 }: ResolvedParams): { path: string; secret: string | undefined; value: CommandValue }[] =>
-  leaves({ env, setup_env }).flatMap(({ path, value }) => {
+  leaves({ env, setup_env, ...definedFields({ target }) }).flatMap(({ path, value }) => {
     if (value.kind !== 'known') return [];
     const secret = !value.parts && value.ref?.includes('://') ? value.ref : undefined;
     return [{ path, secret, value: { value: String(value.value), sensitive: value.sensitive } }];
@@ -96,3 +100,18 @@ const whyMissing = ({ outputs }: CommandAttempt, name: string): string =>
   outputs && !Object.hasOwn(outputs, name)
     ? 'it was added to `outputs` after the command ran'
     : 'its run ended before it was recorded, its stored value is damaged, or the sealing key was lost';
+
+export const isPartOf = (part: CommandValues, whole: CommandValues): boolean =>
+  Object.entries(part).every(([name, { value }]) => whole[name]?.value === value);
+
+export const isSameValues = (a: CommandValues, b: CommandValues): boolean => isPartOf(a, b) && isPartOf(b, a);
+
+/** Whether one of the attempt's variables or outputs has this value. Its variables are known only by their fingerprints. */
+export function hasValue(ports: WorkerPorts, attempt: CommandAttempt | undefined, value: string): boolean {
+  if (!attempt) return false;
+  const wanted = fingerprint(ports.keys.fingerprint, hashOfValue(value));
+  return (
+    Object.values(openValues(ports, attempt)?.outputs ?? {}).some((output) => output.value === value) ||
+    Object.values(attempt.env).some((variable) => compareFingerprints(variable, wanted) === 'same')
+  );
+}

@@ -591,3 +591,91 @@ test('a destroy still runs before the database that a failed push moved its comm
   await close(1);
   expect(removals).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
 });
+
+describe('with `target`', () => {
+  const app = (target: unknown, env: object, more: object = {}): object =>
+    commandLine('app', { destroy: './remove "$REGION" "$BRANCH"', target, env, ...more });
+
+  test('previews that share an app keep it until the last one closes, whatever else `destroy` mentions', async () => {
+    const { push, close, removals } = open();
+    await push(1, [app('shop', { REGION: 'eu', BRANCH: 'one' })]);
+    await push(2, [app('shop', { REGION: 'eu', BRANCH: 'two' })]);
+    expect(JSON.stringify(await close(1))).toContain('line app of pr-2');
+    expect(removals).toEqual([]);
+    await close(2);
+    expect(removals.toSorted()).toEqual([
+      './remove "$REGION" "$BRANCH" REGION=eu BRANCH=one',
+      './remove "$REGION" "$BRANCH" REGION=eu BRANCH=two',
+    ]);
+  });
+
+  test.each([
+    ['shop-1', 'shop-2'],
+    ['shop', 'shop/eu'],
+    ['shop', 'Shop'],
+  ])('%s is removed while %s stays, although both have the same values', async (first, second) => {
+    const { push, close, removals } = open();
+    await push(1, [app(first, { REGION: 'eu', BRANCH: 'b' })]);
+    await push(2, [app(second, { REGION: 'eu', BRANCH: 'b' })]);
+    await close(1);
+    expect(removals).toEqual(['./remove "$REGION" "$BRANCH" REGION=eu BRANCH=b']);
+  });
+
+  test.each([
+    ['the closed one', 1],
+    ['the open one', 2],
+  ])('if only %s declares it, a variable with that value counts as the same target', async (_which, declaring) => {
+    const { push, close, removals } = open();
+    for (const pull of [1, 2])
+      await push(pull, [
+        app(pull === declaring ? 'shop' : undefined, {
+          REGION: `r${pull}`,
+          BRANCH: `b${pull}`,
+          ...(pull !== declaring && { APP: 'shop' }),
+        }),
+      ]);
+    await close(1);
+    expect(removals).toEqual([]);
+  });
+
+  test('if only one declares it, what would have waited still waits', async () => {
+    const { push, close, removals } = open();
+    await push(1, [app('app/shop', { REGION: 'eu', BRANCH: 'b' })]);
+    await push(2, [app(undefined, { REGION: 'eu', BRANCH: 'b' })]);
+    await close(1);
+    expect(removals).toEqual([]);
+  });
+
+  test('a new target runs the line again, and the report names only the old target as left', async () => {
+    const { push } = open();
+    await push(1, [app('shop-a', { REGION: 'eu', BRANCH: 'b' })]);
+    const edited = await push(1, [app('shop-a', { REGION: 'eu', BRANCH: 'c' })]);
+    expect(edited.lines[0]?.notes).not.toHaveProperty('teardown');
+    const moved = await push(1, [app('shop-b', { REGION: 'eu', BRANCH: 'c' })]);
+    expect(moved.lines[0]?.notes).toMatchObject({
+      because: expect.stringContaining('target changed'),
+      teardown: expect.stringContaining('target=shop-a'),
+    });
+  });
+
+  test('what a failed run made under another target is removed too, and under the same one only once', async () => {
+    const { harness, commands } = createCommandHarness();
+    const { push, close, removals } = open({ harness, commands });
+    commands.next = ['apply-failed', 'apply-failed'];
+    await push(1, [app('old', { REGION: 'eu', BRANCH: 'a' })]);
+    await push(1, [app('shop', { REGION: 'eu', BRANCH: 'b' })]);
+    await push(1, [app('shop', { REGION: 'eu', BRANCH: 'c' })]);
+    await close(1);
+    expect(removals.map((text) => text.slice(-1)).toSorted()).toEqual(['a', 'c']);
+  });
+
+  test('a target from a sensitive output is compared, and is neither stored nor shown', async () => {
+    const { harness, push, close, removals } = open();
+    const lines = (BRANCH: string) => [db(), app({ from: 'db.token' }, { REGION: 'eu', BRANCH })];
+    const reports = [await push(1, lines('a'))];
+    const stored = JSON.stringify(harness.memory.items());
+    reports.push(await close(1));
+    expect(removals).toHaveLength(1);
+    expect(stored + JSON.stringify(reports)).not.toContain('token-of-');
+  });
+});

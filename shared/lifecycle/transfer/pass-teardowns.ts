@@ -7,8 +7,8 @@
  * Of two scopes that leave together, the second therefore finds that the first is gone, and runs the teardowns of both.
  */
 
+import { isSameTeardown } from '../../engine/commands/opened-teardown.ts';
 import { notRunNote } from '../../engine/commands/remaining-user.ts';
-import { isSameTeardown } from '../../engine/commands/same-target.ts';
 import { recreateStep } from '../../engine/inspect/recreate-advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';

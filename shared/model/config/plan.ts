@@ -156,3 +156,6 @@ export interface ActiveLine {
 
 /** The default of `--plan`. */
 export const defaultPlanPath = 'release.plan.yaml';
+
+/** The plan name wherever lockkeeper.yaml gives none. */
+export const defaultPlanName = 'main';

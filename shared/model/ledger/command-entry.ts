@@ -17,6 +17,7 @@ export interface CommandInputs extends DatabaseMarks {
   readonly tree?: string;
   /** Digest of the line's `path`, commands and outputs. */
   readonly definition: string;
+  /** By parameter path: each variable of `env`, and `target`. */
   readonly env: Readonly<Record<string, Fingerprint>>;
   /** Digest of the files that `when_changed` lists. If absent, `commit` and `tree` are compared. */
   readonly watched?: string;

@@ -15,13 +15,13 @@ import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/rec
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
 import { status } from '../../../functions/cli/commands/status.ts';
-import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
-import type { View } from '../../../functions/cli/queries/view.ts';
 import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
-import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
-import { createRoutes } from '../../../functions/cli/ui/routes.ts';
 import { roleOf } from '../../../functions/demo/actions/plans.ts';
 import { until } from '../../../functions/demo/harness/until.ts';
+import { diffPlans, showPlan } from '../../../functions/queries/plans.ts';
+import { loadRunReport } from '../../../functions/queries/run-report.ts';
+import type { View } from '../../../functions/queries/view.ts';
+import { createRoutes } from '../../../functions/web-app/routes.ts';
 import { type AwsCall, apiId, callsOf } from '../../../infra/local/iam/call.ts';
 import { judge, missingStatement } from '../../../infra/local/iam/evaluate.ts';
 import type { Grant } from '../../../infra/local/iam/grant.ts';

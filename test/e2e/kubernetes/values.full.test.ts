@@ -1,7 +1,7 @@
 /** A line's values from the plan file to the cluster, and what its approver sees. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import { openTeam } from '../../../functions/cli/state-copy/team.fixture.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { hasCluster, testCluster } from '../../support/kubernetes/cluster.ts';

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import type { ScopeOutcome } from '../../../functions/cli/clean-up/clean-scopes.ts';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { startProxy } from '../../support/postgres/proxy.ts';
 import { jobToken, startPullRequestHost } from './pull-request-host.ts';

@@ -10,7 +10,7 @@ import { createPages } from '../../../functions/cli/mcp/pages.ts';
 import type { ToolName } from '../../../functions/cli/mcp/tools.ts';
 import type { FrontEndContext } from '../../../functions/cli/model/context.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import type { Screen } from '../../../functions/cli/model/result.ts';
+import type { Screen } from '../../../functions/queries/result.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import type { RoleSide } from '../../../shared/table/side.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import pg from 'pg';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import type { RoleSide } from '../../../shared/table/side.ts';
 import type { JobOptions, Runners } from './runners.ts';

@@ -10,7 +10,7 @@ import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import type { CommandName } from '../../../functions/cli/command-table.ts';
 import { execute } from '../../../functions/cli/execute.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
 import { localTiming } from '../../../infra/constructs/timing.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';

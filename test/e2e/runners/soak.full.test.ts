@@ -2,7 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
 import { rolesOf, runApproved } from './roles.ts';
 import { clockForRoles, type JobOptions, onStateServer, planFile, planOf, startRunners } from './runners.ts';
 

@@ -2,7 +2,7 @@
 import { parseInvocation } from '../../../functions/cli/command-line.ts';
 import { checkJobTarget } from '../../../functions/cli/dispatch/job-target.ts';
 import { readTypedCommand } from '../../../functions/cli/dispatch/typed-command.ts';
-import type { HintFlags } from '../../../functions/cli/output/reader.ts';
+import type { HintFlags } from '../../../functions/queries/reader.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { policyOf } from '../../../shared/policy/policy.ts';

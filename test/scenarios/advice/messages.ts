@@ -1,12 +1,12 @@
 /** Collects what each step newly shows to users, on every channel. */
 
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import { buildEnvelope, failureEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { errorText } from '../../../functions/cli/output/problem-text.ts';
-import { readerOf } from '../../../functions/cli/output/reader.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
+import { readerOf } from '../../../functions/queries/reader.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';

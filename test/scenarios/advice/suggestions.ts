@@ -2,8 +2,8 @@
 import { named } from '../../../events/command-spelling.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import type { HintFlags } from '../../../functions/cli/output/reader.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
+import type { HintFlags } from '../../../functions/queries/reader.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 
 export interface Suggestion {

@@ -57,18 +57,17 @@ import {
   selectionOptions,
   worksFromLedger,
 } from '../../../functions/cli/model/input.ts';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
-import type { Store } from '../../../functions/cli/model/session.ts';
 import { buildEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
-import { readerOf } from '../../../functions/cli/output/reader.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
-import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
-import { toolOutput } from '../../../functions/cli/queries/tool-output.ts';
-import type { View } from '../../../functions/cli/queries/view.ts';
 import { planFacts, type RunOutcome } from '../../../functions/cli/runs/outcome.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
-import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
+import { diffPlans, showPlan } from '../../../functions/queries/plans.ts';
+import { readerOf } from '../../../functions/queries/reader.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
+import { loadRunReport } from '../../../functions/queries/run-report.ts';
+import { toolOutput } from '../../../functions/queries/tool-output.ts';
+import type { Store, View } from '../../../functions/queries/view.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { problemSentences } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';

@@ -10,9 +10,9 @@ import { parseReadRequest, type ReadRequest } from '../../../functions/cli/drift
 import { driftResult } from '../../../functions/cli/drift/result.ts';
 import { documentOfScan } from '../../../functions/cli/drift/scan-document.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import type { CommandResult } from '../../../functions/cli/model/result.ts';
-import type { Store } from '../../../functions/cli/model/session.ts';
 import { type Console, createConsole } from '../../../functions/cli/output/console.ts';
+import type { CommandResult } from '../../../functions/queries/result.ts';
+import type { Store } from '../../../functions/queries/view.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';

@@ -1,4 +1,4 @@
-import type { Actions, Queries } from '../../../functions/cli/ui/model/views.ts';
+import type { Actions, Queries } from '../../../functions/web-app/model/views.ts';
 
 /** Calls the console as its page does. A failure rejects with the problem. */
 export interface UiClient {

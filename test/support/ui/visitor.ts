@@ -1,5 +1,5 @@
-import type { HostedActions, HostedQueries } from '../../../functions/cli/ui/model/hosted.ts';
-import type { Actions, ProblemView, Queries } from '../../../functions/cli/ui/model/views.ts';
+import type { HostedActions, HostedQueries } from '../../../functions/web-app/model/hosted.ts';
+import type { Actions, ProblemView, Queries } from '../../../functions/web-app/model/views.ts';
 
 type AllQueries = Queries & HostedQueries;
 type Params = Record<string, string>;

@@ -4,10 +4,10 @@ import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import type { PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import type { Store } from '../../../queries/view.ts';
 import { committedFile } from '../../checkout/local-git.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
 import type { Release } from '../../checkout/release.ts';
-import type { Store } from '../../model/session.ts';
 
 /**
  * Warns the approver if the plan came from an uncommitted file, or from a branch with its own ledger. A production

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { hintOf } from '../../../../shared/advice/problem.ts';
 import { isInstalled } from '../../../../test/support/installed-tools.ts';
-import type { CommandResult } from '../../model/result.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 
 const environments = ['preview', 'production'];

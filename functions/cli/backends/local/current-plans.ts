@@ -4,8 +4,9 @@ import { keepsResources, type Run } from '../../../../shared/model/run/run.ts';
 import { isRemoval } from '../../../../shared/model/run/run-kind.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
+import type { Store } from '../../../queries/view.ts';
 import type { Checkout } from '../../checkout/release.ts';
-import type { Place, RecoverableSession, Store } from '../../model/session.ts';
+import type { Place, RecoverableSession } from '../../model/session.ts';
 import { isSamePlace } from '../../runs/poll-run.ts';
 import { findKnownPlans, storePlans } from './select-plan.ts';
 

@@ -9,8 +9,9 @@ import { manualClock } from '../../../../test/support/ports/manual-clock.ts';
 import { memoryObjects } from '../../../../test/support/ports/memory-objects.ts';
 import { memoryQueues } from '../../../../test/support/ports/memory-queues.ts';
 import { memoryTable } from '../../../../test/support/ports/memory-table.ts';
+import type { Store } from '../../../queries/view.ts';
 import type { Note } from '../../model/note.ts';
-import type { RecoverableSession, Store } from '../../model/session.ts';
+import type { RecoverableSession } from '../../model/session.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 

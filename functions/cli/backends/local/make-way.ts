@@ -10,13 +10,13 @@ import {
   scopesThatBlocked,
 } from '../../../../shared/store/previews/in-the-way.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
+import { loadRunReport } from '../../../queries/run-report.ts';
 import type { Release } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import { noteFor } from '../../model/note.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { problemOfReport } from '../../output/exit-code.ts';
 import { defaultWaitSeconds, followRun, type PollOptions } from '../../runs/poll-run.ts';
-import { loadRunReport } from '../../runs/run-report.ts';
 import { inheritedRefusal } from './identity/inherited-previews.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { runnerHost } from './workers/runner-host.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { missingForRoots } from '../../../../test/support/installed-tools.ts';
-import type { CommandResult } from '../../model/result.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 
 /** Releases two files, and leaves a request open that changes `menu`. */

@@ -8,10 +8,11 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { isVerification } from '../../../../shared/model/run/selection.ts';
 import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
-import type { Place, RecoverableSession, Store } from '../../model/session.ts';
+import { loadRunReport } from '../../../queries/run-report.ts';
+import type { Store } from '../../../queries/view.ts';
+import type { Place, RecoverableSession } from '../../model/session.ts';
 import { failedCheckWarning, otherRunWarning } from '../../output/other-run.ts';
 import { isSamePlace } from '../../runs/poll-run.ts';
-import { loadRunReport } from '../../runs/run-report.ts';
 
 const maxRunsCompared = 50;
 

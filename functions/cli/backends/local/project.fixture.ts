@@ -5,12 +5,12 @@ import { dirname, join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { resolveProjectFolder } from '../../checkout/project-folder.ts';
 import { parseCommandLine } from '../../command-line.ts';
 import type { CommandName } from '../../command-table.ts';
 import { execute } from '../../execute.ts';
 import type { Invocation } from '../../model/input.ts';
-import type { CommandResult } from '../../model/result.ts';
 
 type Files = Readonly<Record<string, string | null>>;
 

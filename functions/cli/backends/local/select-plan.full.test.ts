@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
-import type { CommandResult } from '../../model/result.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { localProject, planOf, policyOf } from './project.fixture.ts';
 
 const [shop, billing] = ['shop/release.plan.yaml', 'billing/release.plan.yaml'];

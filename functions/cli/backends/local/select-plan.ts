@@ -14,7 +14,7 @@ import {
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { planFileKey } from '../../../../shared/model/approval/plan-document.ts';
 import { putByDigest } from '../../../../shared/model/approval/put-by-digest.ts';
-import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
+import { defaultPlanName, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
 import type { MoveTarget } from '../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
@@ -24,13 +24,12 @@ import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.t
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
 import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
+import type { Store } from '../../../queries/view.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';
 import { readPlanBytes } from '../../checkout/plan-file.ts';
 import { isFile, isPlanName } from '../../checkout/plan-name.ts';
 import type { ResolvedScope } from '../../checkout/release.ts';
 import { planFolders } from '../../checkout/worktrees.ts';
-import { defaultPlanName } from '../../model/chosen-plan.ts';
-import type { Store } from '../../model/session.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
 import type { PlanChoice, StartRequest } from '../backend.ts';
 import { placeOfState } from './state/ledger-folders.ts';

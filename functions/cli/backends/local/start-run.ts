@@ -24,6 +24,9 @@ import { createRun, type NewRun } from '../../../../shared/store/runs/create-run
 import { startScan } from '../../../../shared/store/scans/start-scan.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
+import { throwIfInterrupted } from '../../../queries/interrupted.ts';
+import { loadRunReport } from '../../../queries/run-report.ts';
+import type { Store } from '../../../queries/view.ts';
 import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
@@ -34,12 +37,10 @@ import { type Checkout, locateScope, type Release, releaseContext, resolveReleas
 import { worktreesOf } from '../../checkout/worktrees.ts';
 import type { Context } from '../../model/context.ts';
 import { type Selector, type Target, worksFromLedger } from '../../model/input.ts';
-import { throwIfInterrupted } from '../../model/interrupted.ts';
 import { noteFor } from '../../model/note.ts';
-import type { RecoverableSession, Store } from '../../model/session.ts';
+import type { RecoverableSession } from '../../model/session.ts';
 import { awaitOutcome, type RunOutcome } from '../../runs/outcome.ts';
 import { finishSuperseded, followRun, isSamePlace, leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
-import { loadRunReport } from '../../runs/run-report.ts';
 import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import { needsCommit, type ScanOutcome, type ScanRequest, type StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';

@@ -5,11 +5,11 @@ import { scopeOwner } from '../../../../shared/plan/scope.ts';
 import { hasHead, livePreviews, readHead, readIntactHead } from '../../../../shared/store/ledger/head.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { scopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
+import type { Store } from '../../../queries/view.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
 import type { Invocation, Target } from '../../model/input.ts';
-import type { Store } from '../../model/session.ts';
 import type { StorageOptions } from './state/local-storage.ts';
 
 /** Warns when local state is missing or will not last. They describe this machine, so they are not stored. */

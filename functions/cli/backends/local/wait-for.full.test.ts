@@ -3,11 +3,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { isInstalled } from '../../../../test/support/installed-tools.ts';
 import { startStateServer } from '../../../../test/support/postgres/state-server.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { parseCommandLine } from '../../command-line.ts';
 import type { CommandName } from '../../command-table.ts';
 import { execute } from '../../execute.ts';
 import type { Invocation } from '../../model/input.ts';
-import type { CommandResult } from '../../model/result.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 import { planOf } from './project.fixture.ts';
 

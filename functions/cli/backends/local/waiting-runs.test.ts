@@ -1,9 +1,9 @@
 /** Commands that only read, on a state folder. test/e2e/runners/takeover.full.test.ts covers PostgreSQL. */
 import { expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { resolveCheckout } from '../../checkout/release.ts';
 import { recordOrFindDecision } from '../../commands/decide.ts';
-import type { CommandResult } from '../../model/result.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 import { connect } from './connection.ts';
 import { planOf } from './project.fixture.ts';

@@ -3,7 +3,8 @@ import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
-import type { Place, RecoverableSession, Store } from '../../model/session.ts';
+import type { Store } from '../../../queries/view.ts';
+import type { Place, RecoverableSession } from '../../model/session.ts';
 import { hasDecision, isReadyToResume } from '../../runs/decided-runs.ts';
 import { isSamePlace, type PollOptions, pollRun, pollStep } from '../../runs/poll-run.ts';
 

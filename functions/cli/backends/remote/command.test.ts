@@ -8,7 +8,7 @@ import { stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { createHarness } from '../../../../test/support/harness/harness.ts';
 import type { MemoryQueues } from '../../../../test/support/ports/memory-queues.ts';
 import type { MemoryTable } from '../../../../test/support/ports/memory-table.ts';
-import { Interrupted } from '../../model/interrupted.ts';
+import { Interrupted } from '../../../queries/interrupted.ts';
 import { type CommandRequest, sendCommand, waitForRunId } from './command.ts';
 import type { Installation } from './installation.ts';
 

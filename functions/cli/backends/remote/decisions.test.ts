@@ -7,7 +7,7 @@ import { markDecisionIgnored, recordDecision } from '../../../../shared/store/ap
 import { runKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { createHarness, type Harness } from '../../../../test/support/harness/harness.ts';
-import { Interrupted } from '../../model/interrupted.ts';
+import { Interrupted } from '../../../queries/interrupted.ts';
 import { waitUntilEvaluated } from './decisions.ts';
 import { installationReader } from './remedies.ts';
 

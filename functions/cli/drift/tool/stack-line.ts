@@ -1,5 +1,5 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
-import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
+import { type ActiveLine, defaultPlanName, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { StackLine, StackOp } from '../../../../shared/model/op/kinds.ts';
 import { stackOpOf } from '../../../../shared/model/op/line-kind.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
@@ -8,7 +8,6 @@ import { quoted } from '../../../../shared/text/quoted.ts';
 import { activeLines, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { isFile } from '../../checkout/plan-name.ts';
 import { releaseContext, resolveRelease } from '../../checkout/release.ts';
-import { defaultPlanName } from '../../model/chosen-plan.ts';
 import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
 import { withEnvironment } from '../read-request.ts';

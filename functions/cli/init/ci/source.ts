@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
+import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
 import { localGit } from '../../checkout/local-git.ts';
-import { remoteAddress } from '../../checkout/repository.ts';
 
 export interface Source {
   /** `owner/name@ref`, if it is a repository that may be on GitHub. */

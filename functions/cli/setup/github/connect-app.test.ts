@@ -5,7 +5,7 @@ import { startSim } from '../../../../infra/simulator/sim.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { appEvents, appPermissions } from '../../../../shared/platform/github/app-permissions.ts';
 import { githubSend } from '../../../../shared/platform/github/send.ts';
-import { Interrupted } from '../../model/interrupted.ts';
+import { Interrupted } from '../../../queries/interrupted.ts';
 import { runSetup } from '../run-setup.ts';
 import { memoryStore, testSession } from '../session/session.fixture.ts';
 import type { SetupInput, SetupSession } from '../session/session.ts';

@@ -1,8 +1,8 @@
 import { say } from '../../../../shared/advice/sentences.ts';
 import type { Step } from '../../../../shared/errors/advice.ts';
 import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
+import type { CommandResult } from '../../../queries/result.ts';
 import { cdkCommand, installationReader, isDeployedBySetup } from '../../backends/remote/remedies.ts';
-import type { CommandResult } from '../../model/result.ts';
 import { confirm } from '../../output/prompt.ts';
 import type { Account } from '../account/account.ts';
 import { failureReason, waitUntilStable } from '../account/cloudformation-operation.ts';

@@ -2,9 +2,9 @@ import type { Sim } from '../../../../infra/simulator/sim.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
+import { loadRunReport } from '../../../queries/run-report.ts';
 import { installationFromOutputs } from '../../backends/remote/installation.ts';
 import { webhookAddress } from '../../backends/remote/webhook-address.ts';
-import { loadRunReport } from '../../runs/run-report.ts';
 import { type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 
 const RUN_SECONDS = 240;

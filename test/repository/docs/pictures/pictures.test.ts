@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { loadRunReport } from '../../../../functions/cli/runs/run-report.ts';
-import { runView } from '../../../../functions/cli/ui/queries/run.ts';
+import { loadRunReport } from '../../../../functions/queries/run-report.ts';
+import { runView } from '../../../../functions/web-app/views/run.ts';
 import { textOf } from '../../../../infra/simulator/slack/block-kit.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { createFixture, hintFlagsOf } from '../../../scenarios/fixture.ts';

@@ -13,7 +13,7 @@ import type { CommandName } from '../../../../functions/cli/command-table.ts';
 import { execute } from '../../../../functions/cli/execute.ts';
 import type { Context } from '../../../../functions/cli/model/context.ts';
 import type { Invocation } from '../../../../functions/cli/model/input.ts';
-import type { CommandResult } from '../../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../../functions/queries/result.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { anyReader } from '../../../../shared/advice/reader.ts';
 import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';

@@ -7,7 +7,8 @@ import { isProtected, policyOf } from '../../../../../shared/policy/policy.ts';
 import type { Repository } from '../../../../../shared/ports/code-host.ts';
 import { loadPolicy } from '../../../../../shared/store/repositories/load-policy.ts';
 import { checkSide, type EnvironmentUse } from '../../../../../shared/store/sides/environment-side.ts';
-import type { Session, Store } from '../../../model/session.ts';
+import type { Store } from '../../../../queries/view.ts';
+import type { Session } from '../../../model/session.ts';
 
 interface Place {
   readonly repository: Repository;

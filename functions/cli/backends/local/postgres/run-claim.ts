@@ -8,7 +8,7 @@ import type { Key } from '../../../../../shared/ports/table.ts';
 import { runTtl } from '../../../../../shared/store/runs/run-log.ts';
 import { runKey, runPartition } from '../../../../../shared/table/keys.ts';
 import { write } from '../../../../../shared/table/write.ts';
-import type { Store } from '../../../model/session.ts';
+import type { Store } from '../../../../queries/view.ts';
 
 type Ports = Pick<Store, 'table' | 'ids' | 'clock'>;
 

@@ -1,7 +1,7 @@
 import { assertNotMoved } from '../../../../../shared/store/moves/move-mark.ts';
+import { Interrupted } from '../../../../queries/interrupted.ts';
 import { resolveCheckout } from '../../../checkout/release.ts';
 import type { Context } from '../../../model/context.ts';
-import { Interrupted } from '../../../model/interrupted.ts';
 import type { Session } from '../../../model/session.ts';
 import { pollRun } from '../../../runs/poll-run.ts';
 import { recordNames } from '../identity/records.ts';

@@ -10,9 +10,10 @@ import { outputText } from '../../../../../shared/redact/output-end.ts';
 import { readCurrentReport } from '../../../../../shared/store/runs/reports.ts';
 import { readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { readShownOutputs } from '../../../../../shared/store/runs/shown-output.ts';
-import { throwIfInterrupted } from '../../../model/interrupted.ts';
+import { throwIfInterrupted } from '../../../../queries/interrupted.ts';
+import type { Store } from '../../../../queries/view.ts';
 import type { Note } from '../../../model/note.ts';
-import type { Place, RecoverableSession, Store } from '../../../model/session.ts';
+import type { Place, RecoverableSession } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, isSamePlace, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
 import { attendedUntil } from './run-claim.ts';
 

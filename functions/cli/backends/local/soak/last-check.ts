@@ -11,8 +11,9 @@ import { stepScope } from '../../../../../shared/model/run/run-steps.ts';
 import { isLive, readIntactLease } from '../../../../../shared/store/lease/lease.ts';
 import { readStage, type StageAddress, type StageTarget } from '../../../../../shared/store/promotion/stage.ts';
 import { readIntactRun } from '../../../../../shared/store/runs/run-store.ts';
-import { throwIfInterrupted } from '../../../model/interrupted.ts';
-import type { RecoverableSession, Store } from '../../../model/session.ts';
+import { throwIfInterrupted } from '../../../../queries/interrupted.ts';
+import type { Store } from '../../../../queries/view.ts';
+import type { RecoverableSession } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
 import { attendedUntil } from '../postgres/run-claim.ts';
 

@@ -1,8 +1,9 @@
 import type { Problem } from '../../../../../shared/errors/error.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
+import type { Store } from '../../../../queries/view.ts';
 import type { Names } from '../../../checkout/repository.ts';
 import type { Target } from '../../../model/input.ts';
-import type { RecoverableSession, Store } from '../../../model/session.ts';
+import type { RecoverableSession } from '../../../model/session.ts';
 
 export interface StorageOptions extends Target {
   /** The command's name, shown to other processes that find the state folder in use. */

@@ -1,10 +1,10 @@
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { remoteOf, tipOf } from '../../../../../shared/platform/git/default-tip.ts';
 import { type Git, gitIn } from '../../../../../shared/platform/git/git.ts';
+import { hostedAddress } from '../../../../../shared/platform/git/remote-address.ts';
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
 import { ciFacts, inCi } from '../../../checkout/ci-variables.ts';
 import { localGit } from '../../../checkout/local-git.ts';
-import { hostedAddress } from '../../../checkout/repository.ts';
 import { readPullRequest } from '../../../ci/pull-requests.ts';
 import type { Context } from '../../../model/context.ts';
 

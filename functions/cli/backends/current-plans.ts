@@ -1,0 +1,22 @@
+import { realpathSync } from 'node:fs';
+import { defaultPlanName, defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import type { CurrentPlans } from '../../queries/former-plans.ts';
+import type { State } from '../../queries/view.ts';
+import { listedPlans } from '../checkout/listed-plans.ts';
+import { isFile, isPlanName } from '../checkout/plan-name.ts';
+import { repositoryRoot } from '../checkout/project-folder.ts';
+import type { Target } from '../model/input.ts';
+
+/** Undefined if the policy is too broken to tell. */
+export async function currentPlansIn(
+  cwd: string,
+  repository: State['repository'],
+  { installation }: Pick<Target, 'installation'>,
+): Promise<CurrentPlans | undefined> {
+  const root = realpathSync(repositoryRoot(cwd));
+  const { plans, problem } = await listedPlans({ folder: root, repository });
+  const listed = plans.length > 0 ? plans : [{ name: defaultPlanName, path: defaultPlanPath }];
+  if (problem) return undefined;
+  const isPlanFile = (name: string): boolean => !isPlanName(name) && isFile(root, name);
+  return installation === undefined ? { listed, checkout: { root, cwd: realpathSync(cwd), isPlanFile } } : { listed };
+}

@@ -1,0 +1,72 @@
+import { spellStatus } from '../../shared/advice/status.ts';
+import { usageError } from '../../shared/errors/error.ts';
+import type { Policy } from '../../shared/model/config/policy.ts';
+import type { CommitSummary } from '../../shared/model/run/commit-summary.ts';
+import type { EnvironmentStatus } from '../../shared/model/run/environment-status.ts';
+import { planSpellings } from '../../shared/plan/plan-path.ts';
+import { alwaysProtected } from '../../shared/policy/policy.ts';
+import { statusRows } from '../../shared/render/text/status-rows.ts';
+import { readStatus } from '../../shared/reporting/status/read-status.ts';
+import { listed } from '../../shared/text/quoted.ts';
+import type { DescribeCommits } from './commit-sources.ts';
+import { type CurrentPlans, withFormerPlans } from './former-plans.ts';
+import { hiddenAmong } from './hidden-among.ts';
+import { readerOf } from './reader.ts';
+import type { View } from './view.ts';
+
+interface SelectedEnvironments {
+  readonly all: readonly EnvironmentStatus[];
+  /** Those that the plan and `--env` select. */
+  readonly environments: readonly EnvironmentStatus[];
+  /** The names of those whose state belongs to the other database role. */
+  readonly hidden: readonly string[];
+}
+
+/**
+ * @param plan a plan's name, or its path from the repository root. Default: every plan.
+ * @param plans marks the plans that are not among these.
+ * @throws LockkeeperError USAGE if the plan or `--env` selects nothing; STATE_ROLE
+ */
+export async function selectEnvironments(
+  { store, repository, flags }: View,
+  policy: Policy,
+  plan?: string,
+  plans?: CurrentPlans,
+): Promise<SelectedEnvironments> {
+  const read = (await readStatus(store, repository.id, policy)).map((status) => spellStatus(status, readerOf(flags)));
+  const found = await withFormerPlans({ store, repository }, read, plans);
+  // The default branch has no preview.
+  const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
+  const names = [...found.map((one) => one.environment), ...configured];
+  const hidden = await hiddenAmong({ store, repository }, policy, names, flags.env);
+  const all = found.filter(({ environment }) => !hidden.includes(environment));
+  const name = policy.plans.find(({ path }) => planSpellings(path).includes(plan ?? ''))?.name ?? plan;
+  const ofPlan = select(found, 'plan', name).filter((one) => all.includes(one));
+  const environments = select(ofPlan, 'environment', flags.env);
+  return { all, environments, hidden };
+}
+
+function select(
+  all: readonly EnvironmentStatus[],
+  field: 'plan' | 'environment',
+  wanted: string | undefined,
+): readonly EnvironmentStatus[] {
+  const found = all.filter((one) => wanted === undefined || one[field] === wanted);
+  if (wanted === undefined || found.length > 0) return found;
+  const known = [...new Set(all.map((one) => one[field]))];
+  const omit = `Omit ${field === 'plan' ? '--plan' : '--env'}`;
+  const hint = known.length > 0 ? `${omit}, or choose from ${listed(known)}.` : `${omit}.`;
+  const preview =
+    field === 'environment' && ({ verb: 'list-resources', when: 'For a pull request or another branch' } as const);
+  throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, hint, preview);
+}
+
+/** The clone describes the commits that no run has. */
+export async function describeStatuses(
+  statuses: readonly EnvironmentStatus[],
+  describe: DescribeCommits,
+): Promise<ReadonlyMap<string, CommitSummary>> {
+  const stored = new Map(statuses.flatMap(({ commits = {} }) => Object.entries(commits)));
+  const others = statuses.flatMap(statusRows).flatMap(({ commit }) => (commit && !stored.has(commit) ? commit : []));
+  return new Map([...stored, ...(await describe(others))]);
+}

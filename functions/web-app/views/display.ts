@@ -1,0 +1,108 @@
+/** Conversions that several pages share. */
+
+import { hintOf } from '../../../shared/advice/problem.ts';
+import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
+import type { Problem } from '../../../shared/errors/error.ts';
+import type { ShownField } from '../../../shared/model/op/resource.ts';
+import { isIdle, phaseLabels } from '../../../shared/model/phase/phase.ts';
+import { dashboardRequestOf, hasPurpose } from '../../../shared/model/run/purpose.ts';
+import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
+import type { RunStatus } from '../../../shared/model/run/report.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { runAddress } from '../../../shared/model/run/run-scope.ts';
+import { scopeOwner } from '../../../shared/plan/scope.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
+import { summaryText } from '../../../shared/render/text/commit-text.ts';
+import { type ChangeType, isDestructive } from '../../../shared/render/text/planned-changes.ts';
+import { sideText } from '../../../shared/render/text/side.ts';
+import { approvalsOf, runKindOf } from '../../queries/approval-list.ts';
+import type { Screen } from '../../queries/result.ts';
+import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } from '../model/views.ts';
+
+export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
+
+export const problemView = (problem: Problem, reader: Reader = anyReader): ProblemView => ({
+  code: problem.code,
+  message: problem.message,
+  hint: hintOf(problem, reader) || undefined,
+});
+
+export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Place {
+  const owner = scopeOwner(scope);
+  const title =
+    typeof owner !== 'object' ? scope : 'branch' in owner ? owner.branch : `Pull request #${owner.pullRequest}`;
+  return { plan, environment, scope, title };
+}
+
+/** Merge previews all plan the default branch, so the pull request tells them apart. */
+export function placeOfRun(run: Run): Place {
+  const place = placeOf(runAddress(run));
+  const pull = run.approval.review?.pullRequest;
+  const merged = pull === undefined ? 'a merge' : `pull request #${pull}`;
+  return hasPurpose(run, 'merge-preview') ? { ...place, title: `${place.title} after ${merged}` } : place;
+}
+
+const statusTones: Partial<Record<RunStatus, Tone>> = {
+  complete: 'good',
+  partial: 'warn',
+  awaiting: 'warn',
+  failed: 'bad',
+  'fenced-out': 'bad',
+};
+
+export const statusBadge = (status: RunStatus): Badge => ({ text: status, tone: statusTones[status] ?? 'neutral' });
+
+/** Set while the run waits for its scope. */
+export function leaseWaitOf({ timers: { leaseWait }, round, phase }: Run): Run['timers']['leaseWait'] {
+  return leaseWait?.round === round && leaseWait.phase === phase ? leaseWait : undefined;
+}
+
+export function runBadge(run: Run): Badge {
+  if (leaseWaitOf(run)) return { text: 'queued', tone: 'info' };
+  if (run.phase === 'done' && run.outcome) return statusBadge(run.outcome);
+  const { approved } = run.phase === 'awaiting' ? approvalsOf(run) : {};
+  if (approved) return { text: approved.length > 0 ? 'approved, not applied yet' : 'waiting to start', tone: 'warn' };
+  return { text: phaseLabels[run.phase], tone: isRunning(run) ? 'info' : 'warn' };
+}
+
+export const isRunning = (run: Run): boolean => !isIdle(run) && run.phase !== 'awaiting';
+
+/** A release has no kind until it has asked GitHub whether its pull request is open. */
+export function kindText(run: Run): string {
+  if (hasPurpose(run, 'dashboard-repair')) return 'repair';
+  return run.kind === undefined ? traitsOf(run).word : runKindOf(run);
+}
+
+function releaseText({ commit, settings }: Run): string | undefined {
+  const summary = settings.commits?.[commit];
+  return summary && summaryText(summary);
+}
+
+export const runSummary = (run: Run): RunSummary => ({
+  ...placeOfRun(run),
+  run: run.id,
+  kind: kindText(run),
+  commit: run.commit,
+  release: releaseText(run),
+  startedAt: run.request.startedAt,
+  by: dashboardRequestOf(run)?.by ?? run.request.triggeredBy ?? run.request.options.localUser,
+  badge: runBadge(run),
+  digest: run.approval.request?.digest,
+});
+
+export const changeTone = (type: ChangeType): Tone =>
+  isDestructive(type) ? 'bad' : type === 'create' ? 'good' : 'warn';
+
+/** Values are not shortened, because a page has room for them. */
+export const fieldView = ({ path, before, after, forcesReplacement }: ShownField): FieldView => ({
+  path,
+  before: sideText(before, after, Number.POSITIVE_INFINITY),
+  after: sideText(after, before, Number.POSITIVE_INFINITY),
+  ...(forcesReplacement && { forcesReplacement }),
+});
+
+/** Omits undefined values. Null stands for a sensitive output. */
+export const pairsOf = (values: Readonly<Record<string, string | number | boolean | null | undefined>>): Pair[] =>
+  Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [{ name, value: String(value ?? '(sensitive)') }],
+  );

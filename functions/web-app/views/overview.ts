@@ -1,0 +1,90 @@
+import type { Policy } from '../../../shared/model/config/policy.ts';
+import { scopeOwner } from '../../../shared/plan/scope.ts';
+import { remoteAddress } from '../../../shared/platform/git/remote-address.ts';
+import { policyOf } from '../../../shared/policy/policy.ts';
+import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
+import { listWaitingRequests } from '../../../shared/store/approvals/waiting-requests.ts';
+import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
+import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
+import { toListedApproval } from '../../queries/approval-list.ts';
+import type { CommitSources } from '../../queries/commit-sources.ts';
+import type { CurrentPlans } from '../../queries/former-plans.ts';
+import { listFreezes } from '../../queries/freeze-list.ts';
+import type { State, View } from '../../queries/view.ts';
+import type { OverviewView, PendingView } from '../model/views.ts';
+import { previewBadge } from './approval.ts';
+import { runSummary } from './display.ts';
+import { listScans } from './drift.ts';
+import { listReleases } from './releases.ts';
+import { listLiveScopes } from './scopes.ts';
+import type { SummaryCache } from './summary-cache.ts';
+
+/** What the checkout adds to the stored state. */
+export interface Project extends CommitSources {
+  /** Environments to show even if they have no state. */
+  readonly environments?: readonly string[];
+  /** The URL of the git remote. */
+  readonly remote?: string | undefined;
+  /** Reads the default branch's policy, which orders the releases. */
+  readonly policy?: (repository: State['repository']) => Promise<Policy>;
+  /** Whether a pull request is open. */
+  readonly isOpen?: (pullRequest: number) => Promise<boolean>;
+  /** Tells which plans were removed or renamed. */
+  readonly plans?: (repository: State['repository']) => Promise<CurrentPlans | undefined>;
+}
+
+export async function overview(
+  state: View,
+  { environments = [], remote = '', policy = async () => policyOf(), plans, describe, isOpen }: Project,
+  cache: SummaryCache,
+): Promise<OverviewView> {
+  const { store, repository } = state;
+  const [runs, pending, scopes, scans, releases] = await Promise.all([
+    latestRuns(store, repository.id),
+    listWaitingRequests(store, repository.id, isOpen),
+    listLiveScopes(state, cache),
+    listScans(state, cache),
+    policy(repository).then(async (known) => listReleases(state, known, describe, await plans?.(repository))),
+  ]);
+  const approvals = pending.map(approvalSummary);
+  const known = [
+    ...environments,
+    ...[...scopes, ...runs, ...approvals, ...scans].map(({ environment }) => environment),
+  ];
+  const freezes = await listFreezes(store, repository.id, known);
+  return {
+    repository: `${repository.owner}/${repository.name}`,
+    releases,
+    environments: [...new Set([...known, ...freezes.map(({ environment }) => environment)])].sort(),
+    scopes: scopes.map((summary) => ({ ...summary, pullRequestUrl: pullRequestUrl(remote, summary.scope) })),
+    approvals,
+    freezes: freezes.map((freeze) => ({ environment: freeze.environment, text: freezeText(freeze) })),
+    scans,
+    runs: runs.map(runSummary),
+  };
+}
+
+/** Only for hosts that are named like GitHub, because other hosts use other paths. */
+export function pullRequestUrl(remote: string, scope: string): string | undefined {
+  const [address, owner] = [remoteAddress(remote), scopeOwner(scope)];
+  const isGitHub = /^(github(\.[\w-]+)*\.[a-z]+|[\w-]+\.ghe\.com)(\/[\w.-]+){2}$/.test(address);
+  return isGitHub && typeof owner === 'object' && 'pullRequest' in owner
+    ? `https://${address}/pull/${owner.pullRequest}`
+    : undefined;
+}
+
+export function approvalSummary(pending: PendingApproval): PendingView {
+  const { digest, expiresAt, approvals, approved } = toListedApproval(pending);
+  const text = approved
+    ? 'approved, not applied yet'
+    : approvals
+      ? `${approvals.by.length} of ${approvals.required} approvals`
+      : 'needs approval';
+  return {
+    ...runSummary(pending.run),
+    digest,
+    expiresAt,
+    isApproved: Boolean(approved),
+    badge: pending.run.approval.review ? previewBadge : { text, tone: 'warn' },
+  };
+}
