@@ -23,7 +23,9 @@ const layers = {
   'shared/adapters/http-api': '. unmanaged resource',
   'shared/approvals': 'rules conftest gate',
   'shared/drift': 'format readers',
-  'shared/engine': 'values inspect apply remove actions manual stacks migrations commands redeploy restore rollback kinds jobs',
+  'shared/engine': 'values migrations inspect apply remove actions manual stacks commands redeploy restore rollback kinds jobs',
+  'shared/engine/migrations': 'model tools guesses listing history tables watch checks judge attempts',
+  'shared/engine/migrations/tools': 'node-pg-migrate',
   'shared/iac': 'values diff hcl checkout definition * . usage',
   'shared/iac/kubernetes': '. rollout manifests',
   'shared/intake': 'requests schedule',
@@ -106,6 +108,19 @@ const boundaryRules = [
     comment: 'The engine returns data. The reporting layer turns it into text.',
     from: { path: '^shared/engine/', pathNot: tests },
     to: { path: '^shared/render/' },
+  },
+  {
+    name: 'guesses-have-one-entry',
+    comment: 'The guesses about what a migration command reads are reached only through their index.ts.',
+    from: { pathNot: ['^shared/engine/migrations/guesses/', tests] },
+    to: { path: '^shared/engine/migrations/guesses/', pathNot: '/index\\.ts$' },
+  },
+  {
+    name: 'migration-tools-through-registry',
+    comment:
+      'Other code asks the registry, and names no migration tool. Only a tool’s own detector may import its module.',
+    from: { pathNot: ['^shared/engine/migrations/tools/', '^functions/cli/init/migrations/tools/', tests] },
+    to: { path: '^shared/engine/migrations/tools/', pathNot: '/registry\\.ts$' },
   },
   {
     name: 'no-engine-in-adapters',

@@ -1,22 +1,30 @@
-/** Whose table it is. Rails and dbmate have the same one. `other` lists migrations by name, as Sequelize's and TypeORM's do. */
-export type MigrationTool =
-  | 'alembic'
-  | 'django'
-  | 'drizzle'
-  | 'goose'
-  | 'knex'
-  | 'kysely'
-  | 'node-pg-migrate'
-  | 'other'
-  | 'prisma'
-  | 'rails'
-  | 'supabase';
-
-/** Their rows have only a number, which another file or another app's table can have too. */
-export const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
+/** How to find and read the table in which a migration tool records what it has run. */
+export interface TableShape {
+  /** Names the kind of table. It is part of stored digests, so it never changes. */
+  readonly tool: string;
+  /** Identify the table, because its name and schema are configurable. */
+  readonly columns: readonly string[];
+  /** A table of this name may have more columns. */
+  readonly usualName?: string;
+  /** A LIKE pattern for the name, where the columns alone could be an application's. */
+  readonly nameLike?: string;
+  /** A regular expression for the names of tables that need only one of `columns`, and that no other shape fits. */
+  readonly anyColumnIn?: string;
+  /** An SQL expression for the keys of a row. The query calls its table `entry`. */
+  readonly keys: string;
+  /** The column that says when a row was written. */
+  readonly time?: string;
+  /** The condition for a row whose migration is applied. */
+  readonly applied?: (table: string) => string;
+  /** The tool skips a migration even if its row says that it was rolled back. */
+  readonly skipsRolledBack?: true;
+  /** A transaction never holds one file's row and a part of the next file. */
+  readonly commitsEachFile?: true;
+}
 
 export interface TableRows {
-  readonly tool: MigrationTool;
+  /** The `tool` of its shape. */
+  readonly tool: string;
   /** Quoted for SQL. */
   readonly name: string;
   /**
@@ -30,7 +38,7 @@ export interface TableRows {
 export const withoutSchema = (name: string): string => name.replace(/^(?:"(?:[^"]|"")*"|[^".]+)\./, '');
 
 /** By tool, the keys of all its tables. */
-export type History = ReadonlyMap<MigrationTool, TableRows['keys']>;
+export type History = ReadonlyMap<string, TableRows['keys']>;
 
 /** Only reads. @throws the driver's error, whose `code` is absent after a timeout. */
 export type ReadHistory = (url: string, timeoutMs: number) => Promise<readonly TableRows[]>;

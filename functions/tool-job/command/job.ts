@@ -45,7 +45,7 @@ export const commandJob: JobDriver<CommandWork> = {
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
-    for (const [name, value] of [...written.values, ...(written.doubtful ?? []), ...(written.replaced ?? [])])
+    for (const [name, value] of [...written.values, ...(written.ambiguous ?? []), ...(written.replaced ?? [])])
       if (work.outputs[name]?.sensitive) log.addSecret(value);
     const outputs = declaredOutputs(work.outputs, written, log);
     const refusal = end.end === 'exited' && !wasKilled(end) ? connections.failure() : undefined;

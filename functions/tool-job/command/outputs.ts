@@ -14,7 +14,7 @@ interface Written {
   /** What could be read, by name. */
   readonly values: ReadonlyMap<string, string>;
   /** Values that contradict each other, each with its name. They are only masked. */
-  readonly doubtful?: readonly (readonly [string, string])[];
+  readonly ambiguous?: readonly (readonly [string, string])[];
   /** Values that a later line replaced, each with its name. */
   readonly replaced?: readonly (readonly [string, string])[];
   /** Why the file is invalid. Never quotes it. */
@@ -44,7 +44,7 @@ function readStart(file: string): string {
 
 /** After an invalid line, the rest may be the text of a value. It cannot replace a value, which is then unknown. */
 function fromLines(text: string): Written {
-  const [values, doubtful] = [new Map<string, string>(), [] as [string, string][]];
+  const [values, ambiguous] = [new Map<string, string>(), [] as [string, string][]];
   const replaced: [string, string][] = [];
   let [fault, blockEnd]: (string | undefined)[] = [];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
@@ -56,13 +56,13 @@ function fromLines(text: string): Written {
       blockEnd = /^\w+<<(.+)$/.exec(line)?.[1];
     } else if (name !== undefined) {
       const earlier = values.get(name) ?? value;
-      if (fault && earlier !== value) doubtful.push([name, earlier], [name, value]);
+      if (fault && earlier !== value) ambiguous.push([name, earlier], [name, value]);
       else if (earlier !== value) replaced.push([name, earlier]);
       values.set(name, value);
     }
   }
-  for (const [name] of doubtful) values.delete(name);
-  return { values, doubtful, replaced, ...(fault && { fault }) };
+  for (const [name] of ambiguous) values.delete(name);
+  return { values, ambiguous, replaced, ...(fault && { fault }) };
 }
 
 /** Numbers stay as written, because a long id would lose digits. What follows the object may be an error, so it gives no values. */

@@ -24,9 +24,13 @@ import { oneTimeFields } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
-import { emptyRecord, failureNote, withRolledBack } from '../migrations/failed-run.ts';
-import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from '../migrations/ran-elsewhere.ts';
-import { laggingWarnings, unrecordedWarning, withLagging, withUnrecorded } from '../migrations/unrecorded.ts';
+import {
+  alreadyListedWarnings,
+  withCopiedFromParent,
+  withRepeatedVersions,
+} from '../migrations/attempts/already-listed.ts';
+import { emptyRecord, failureNote, withRolledBack } from '../migrations/attempts/failed-run.ts';
+import { withLagging, withUnrecorded } from '../migrations/attempts/marks.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
 import type { CommandContext } from './context.ts';
@@ -40,6 +44,7 @@ import { isNewDatabase } from './new-database.ts';
 import { checkRunnable } from './plan.ts';
 import { readBuildWriters } from './rebuilt.ts';
 import { droppedTeardowns, endRun, withinLimits } from './teardowns.ts';
+import { laggingWarnings, unrecordedWarning } from './unrecorded-warnings.ts';
 import { withWarned } from './unseen-warnings.ts';
 import { readUsedResources } from './used-resources.ts';
 import { resultWithOutputs, sealValues, variablesOf } from './values.ts';
@@ -238,7 +243,7 @@ async function finish(
     earlier: isNewCopy ? emptyRecord : earlier?.migrations,
     acceptsEdits: evaluation.finding !== undefined && isAccepted(job),
   });
-  const ranElsewhere = ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, {
+  const ranElsewhere = alreadyListedWarnings(job.run, job.line.spec.id, recordedEarlier, {
     begun: before.begun,
     earlier,
   });

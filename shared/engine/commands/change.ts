@@ -15,7 +15,6 @@ import { needsEffects } from '../../model/run/run.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { shownChanges } from '../inspect/inspect.ts';
-import { standingWarning } from '../migrations/unrecorded.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import type { CommandContext } from './context.ts';
@@ -24,6 +23,7 @@ import type { CommandEvaluation } from './evaluate.ts';
 import { withFinding } from './history-finding.ts';
 import { targetPath } from './opened-teardown.ts';
 import { repeatedRun } from './repeated-run.ts';
+import { standingWarning } from './unrecorded-warnings.ts';
 import { unseenWarnings } from './unseen-warnings.ts';
 
 const maxShownFiles = 20;

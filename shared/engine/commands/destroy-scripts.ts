@@ -1,4 +1,4 @@
-/** Reads the files that a `destroy` command names, from the checkout that its teardown keeps. */
+/** Reads the files that a `destroy` command names, from the checkout that was kept for it. */
 
 import { posix } from 'node:path';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
@@ -9,7 +9,7 @@ import { type CheckoutPorts, readKeptCheckout } from './kept-checkout.ts';
 
 /** The text of each file, by the word that names it. */
 export type Scripts = ReadonlyMap<string, string>;
-export type ScriptReader = (teardown: Teardown) => Promise<Scripts>;
+export type ScriptReader = (recorded: Teardown) => Promise<Scripts>;
 
 const [maxScripts, maxScriptBytes] = [20, 64 * 1024];
 

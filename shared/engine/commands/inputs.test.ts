@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { packMigrations, shortDigest } from '../migrations/record.ts';
+import { packMigrations, shortDigest } from '../migrations/model/record.ts';
 import { changedInputs } from './inputs.ts';
 
 test.each([

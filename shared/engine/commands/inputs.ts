@@ -18,7 +18,7 @@ import { leaves } from '../../plan/resolve.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { hasGainedMigrations, skippedIn } from '../migrations/unrecorded.ts';
+import { hasGainedMigrations, skippedIn } from '../migrations/attempts/marks.ts';
 import { readProducer } from '../values/carried-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
 import type { CommandContext } from './context.ts';

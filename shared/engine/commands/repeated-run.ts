@@ -5,15 +5,13 @@ import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { LineResult } from '../../model/run/line-result.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { listed } from '../../text/quoted.ts';
-import { hasRun, pairMigrations } from '../migrations/conflicts.ts';
-import { isDefinite, unpackMigrations } from '../migrations/record.ts';
+import { pairMigrations } from '../migrations/history/pairs.ts';
+import { hasRun, isDefinite, unpackMigrations } from '../migrations/model/record.ts';
+import { anyTool } from '../migrations/tools/registry.ts';
 import type { CommandContext } from './context.ts';
 import { editedVariables } from './edited-seed.ts';
 import type { CommandEvaluation } from './evaluate.ts';
 import { isNewDatabase } from './new-database.ts';
-
-/** A migration can read the value of `-x`. */
-const alembicArgument = / -x *["']?\w+=/;
 
 const rollbackWarning = (line: string): Problem =>
   migrationsChanged(
@@ -35,7 +33,8 @@ export function repeatedRun(
   const known = pairMigrations(current, unpackMigrations(last.migrations));
   const ran = current.filter((one) => hasRun(known.get(one)));
   if (!ran.some(isDefinite)) return {};
-  const hasNewArgument = inputs.definition !== last.definition && alembicArgument.test([command.run].flat().join(' '));
+  const hasArgument = anyTool(({ options }) => options?.argument?.test([command.run].flat().join(' ')));
+  const hasNewArgument = hasArgument && inputs.definition !== last.definition;
   const variables = editedVariables(job, evaluation, last);
   const what = variables.length > 0 ? listed(variables, 'and') : 'its command';
   const message = `Line ${job.line.spec.id} changes ${what}, which does not affect the migrations that have already run.`;

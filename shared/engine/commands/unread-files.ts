@@ -3,7 +3,8 @@ import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { calledCommands, findLoaded } from '../migrations/loaded-files.ts';
+import { calledCommands } from '../migrations/guesses/index.ts';
+import { findLoaded } from '../migrations/watch/loaded-files.ts';
 
 /** The command or its `setup` may build these itself. */
 const builtFile = /(?:^|\/)(?:dist|build|out|target|generated|cdk\.out|node_modules|vendor)(?:\/|$)/;

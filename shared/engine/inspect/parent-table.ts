@@ -5,9 +5,9 @@ import { historyRows, type RebuildRequest } from '../../model/ledger/migration-r
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { TableRows } from '../../ports/migration-history.ts';
+import { findCopyFault } from '../migrations/tables/parent-check.ts';
 import type { InspectContext, KeptDatabase } from './context.ts';
 import { rebuildStep } from './recreate-advice.ts';
-import { whyUseless } from './useless-copy.ts';
 
 /** With `unread`, the git branch decides. `unasked` is for a simulation, or a rebuild that a person requested. */
 export type ParentAnswer =
@@ -43,12 +43,12 @@ export async function askParent(
     const parent = await ports.readHistory(url, ports.timing.httpTimeout / 2);
     // `askPreview` reports a failure.
     const preview = await readPreview().catch(() => undefined);
-    const [useless] = queries.flatMap((query) => whyUseless({ parent, preview: preview ?? [] }, query) ?? []);
-    if (useless)
+    const [fault] = queries.flatMap((query) => findCopyFault({ parent, preview: preview ?? [] }, query) ?? []);
+    if (fault)
       return {
         is: 'kept',
-        why: useless.why,
-        next: useless.unless ? [{ ...rebuildAnyway(job), when: useless.unless }] : [],
+        why: fault.why,
+        next: fault.unless ? [{ ...rebuildAnyway(job), when: fault.unless }] : [],
       };
     const isKnown = !preview || line.spec.rebuilds?.every((one) => knowsTool([...parent, ...preview], one));
     return isKnown ? { is: 'clear' } : { is: 'unread', why: 'no table of this migration tool was found' };

@@ -1,15 +1,15 @@
 /** Warns about the migrations and SQL that no line accounts for, on the line's database and on a new copy of its parent. */
 
-import { fileOf } from '../../engine/migrations/migration.ts';
+import type { ParentHistory } from '../../engine/migrations/history/parent-changes.ts';
+import { fileOf } from '../../engine/migrations/model/migration.ts';
+import { packMigrations, unpackMigrations } from '../../engine/migrations/model/record.ts';
 import {
   compareOutside,
   type OutsideChange,
   outsideNote,
   warnOfOutside,
-} from '../../engine/migrations/outside-changes.ts';
-import { listOutside, type OutsideFile } from '../../engine/migrations/outside-files.ts';
-import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
-import { packMigrations, unpackMigrations } from '../../engine/migrations/record.ts';
+} from '../../engine/migrations/watch/outside-changes.ts';
+import { listOutside, type OutsideFile } from '../../engine/migrations/watch/outside-files.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { HistoryCheck, MigrationRecord } from '../../model/ledger/migration-record.ts';
 import { filesClaimedBy } from './claimed-files.ts';
@@ -68,7 +68,7 @@ function withoutClaimed(
   if (lists.flat().length === 0) return [];
   const files = filesClaimedBy(ports, tree, plan.values());
   // A removed file is no longer claimed, but those beside it are.
-  const folders = new Set(outside.filter((one) => files.has(fileOf(one))).map(({ folder }) => folder));
+  const folders = new Set(outside.filter((file) => files.has(fileOf(file))).map(({ folder }) => folder));
   return lists.map((changes) =>
     changes.filter(({ is, path, folder }) => !(is === 'removed' ? folders.has(folder) : files.has(path))),
   );

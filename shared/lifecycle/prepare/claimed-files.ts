@@ -1,7 +1,7 @@
 /** Finds the files that a plan's command lines apply to a database, as far as the plan shows. */
 
-import { findLoaded } from '../../engine/migrations/loaded-files.ts';
-import { isSql } from '../../engine/migrations/migration.ts';
+import { isSql } from '../../engine/migrations/model/migration.ts';
+import { findLoaded } from '../../engine/migrations/watch/loaded-files.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { LineSpec } from '../../model/run/line-spec.ts';

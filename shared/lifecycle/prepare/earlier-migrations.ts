@@ -1,12 +1,19 @@
 /** Finds the migrations that a database has run: its own in the ledger, and its parent's in the repository. */
 
 import { databaseNameIn } from '../../engine/commands/new-database.ts';
-import { findConflicts, findDoubts, pairMigrations } from '../../engine/migrations/conflicts.ts';
-import { deletedImports, isImported } from '../../engine/migrations/helper-files.ts';
-import { declaredFiles, listMigrations } from '../../engine/migrations/list.ts';
-import { type Migration, targetOf } from '../../engine/migrations/migration.ts';
-import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
-import { isDefinite, type RecordedMigration, unpackMigrations } from '../../engine/migrations/record.ts';
+import { findConflicts, findPossibleConflicts } from '../../engine/migrations/history/conflicts.ts';
+import { pairMigrations } from '../../engine/migrations/history/pairs.ts';
+import type { ParentHistory } from '../../engine/migrations/history/parent-changes.ts';
+import { declaredFiles } from '../../engine/migrations/listing/declared.ts';
+import { deletedImports } from '../../engine/migrations/listing/imported.ts';
+import { listMigrations } from '../../engine/migrations/listing/list.ts';
+import { type Migration, targetOf } from '../../engine/migrations/model/migration.ts';
+import {
+  isDefinite,
+  isImported,
+  type RecordedMigration,
+  unpackMigrations,
+} from '../../engine/migrations/model/record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
@@ -71,9 +78,9 @@ export function latestOnDatabase(own: Attempt, removed: readonly LedgerLine[]): 
 /** Undefined if the attempt recorded none, and its files can no longer be read. */
 export async function migrationsOf(line: MigratingLine, attempt: Attempt): Promise<RecordedMigration[] | undefined> {
   const had = attempt.migrations ? unpackMigrations(attempt.migrations) : await readUnrecorded(line, attempt);
-  const ran = had?.map((one) => ({
-    ...one,
-    isUncertain: attempt.outcome !== 'succeeded' && one.isUncertain !== false,
+  const ran = had?.map((file) => ({
+    ...file,
+    isUncertain: attempt.outcome !== 'succeeded' && file.isUncertain !== false,
   }));
   return (
     ran && [
@@ -86,7 +93,7 @@ export async function migrationsOf(line: MigratingLine, attempt: Attempt): Promi
 /** A file that is no longer imported, or that has joined `migrations`, was not removed. */
 function withoutFormerImports<M extends RecordedMigration>(current: readonly Migration[], earlier: readonly M[]): M[] {
   const ids = new Set(current.map(({ id }) => id));
-  return earlier.filter((one) => !isImported(one) || ids.has(one.id));
+  return earlier.filter((file) => !isImported(file) || ids.has(file.id));
 }
 
 /** For a line that ran before it declared `migrations`. It may have run a working tree, so the digests must match. */
@@ -105,12 +112,12 @@ async function readUnrecorded(line: MigratingLine, attempt: Attempt): Promise<Mi
 function withoutUndeclared({ tree, current }: MigratingLine, ran: RecordedMigration[]): RecordedMigration[] {
   const declared = pairMigrations(ran.filter(isDefinite), current);
   const gone = [...Map.groupBy(ran, ({ folder }) => folder)].filter(
-    ([folder, own]) => !own.some((one) => declared.has(one)) && !current.some((one) => one.folder === folder),
+    ([folder, own]) => !own.some((file) => declared.has(file)) && !current.some((file) => file.folder === folder),
   );
   if (gone.length === 0) return ran;
   const anywhere = pairMigrations(ran, listMigrations(tree, tree.files.keys()));
   const isIntact = (own: RecordedMigration[]): boolean =>
-    (own.some(isDefinite) ? own.filter(isDefinite) : own).every((one) => anywhere.get(one)?.digest === one.digest);
+    (own.some(isDefinite) ? own.filter(isDefinite) : own).every((file) => anywhere.get(file)?.digest === file.digest);
   const intact = new Map(gone.filter(([, own]) => isIntact(own)));
   return ran.filter(({ folder }) => !intact.has(folder));
 }
@@ -122,7 +129,7 @@ export async function readParentHistory(line: MigratingLine, parent: unknown): P
   if (tip === undefined) return { branch, atTip: [], atFork: [] };
   const atTip = await migrationsAt(line, tip);
   if (!atTip) return undefined;
-  const differs = findConflicts(current, atTip).length > 0 || findDoubts(current, atTip).length > 0;
+  const differs = findConflicts(current, atTip).length > 0 || findPossibleConflicts(current, atTip).length > 0;
   const fork = differs ? await ports.codeHost.mergeBase(run.repository, run.commit, tip) : tip;
   if (fork === tip) return { branch, tip, atTip, atFork: atTip };
   return { branch, tip, atTip, atFork: (fork !== undefined && (await migrationsAt(line, fork))) || [] };
@@ -153,7 +160,7 @@ function migrationsIn({ tree, command, current }: MigratingLine, other: SourceTr
   const declared = declaredFiles(other, command);
   const inPlace = pairMigrations(current, listMigrations(other, declared, command));
   const gone = [...other.files.keys()].filter((path) => !tree.files.has(path));
-  const unplaced = current.filter((one) => isDefinite(one) && !inPlace.has(one) && !other.folders.has(one.folder));
+  const unplaced = current.filter((file) => isDefinite(file) && !inPlace.has(file) && !other.folders.has(file.folder));
   const sources = pairMigrations(unplaced, listMigrations(other, gone)).values();
   const folders = [...new Set([...sources].map(({ folder }) => `${folder}/`))];
   const moved = gone.filter((path) => folders.some((folder) => path.startsWith(folder)));

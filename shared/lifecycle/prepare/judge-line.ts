@@ -1,20 +1,24 @@
 /** Gathers what decides a rebuild: the parent's files, the kind of scope, and the database's other users. */
 
 import { together } from '../../async/together.ts';
-import { findConflicts, pairMigrations } from '../../engine/migrations/conflicts.ts';
-import { type Judgement, judgeHistory, type Situation } from '../../engine/migrations/judge.ts';
-import type { Migration } from '../../engine/migrations/migration.ts';
-import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
-import type { RecordedMigration } from '../../engine/migrations/record.ts';
-import { overtakenWarning } from '../../engine/migrations/unclear-order.ts';
+import { rebuildStep, recreateStep } from '../../engine/inspect/recreate-advice.ts';
+import { overtakenWarning } from '../../engine/migrations/checks/order.ts';
+import { findConflicts } from '../../engine/migrations/history/conflicts.ts';
+import { pairMigrations } from '../../engine/migrations/history/pairs.ts';
+import type { ParentHistory } from '../../engine/migrations/history/parent-changes.ts';
+import { judgeHistory, type Situation } from '../../engine/migrations/judge/judge.ts';
+import type { Judgement } from '../../engine/migrations/judge/verdict.ts';
+import { type Findings, wordJudgement } from '../../engine/migrations/judge/wording.ts';
+import { isTimed, type Migration } from '../../engine/migrations/model/migration.ts';
+import type { RecordedMigration } from '../../engine/migrations/model/record.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { LineSpec } from '../../model/run/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { reconciles } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { stepScope } from '../../model/run/run-steps.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
@@ -35,7 +39,10 @@ export interface Context {
   readonly predecessor: string | undefined;
 }
 
-interface JudgedLine extends Judgement {
+interface JudgedLine {
+  readonly findings: Findings;
+  /** Why the database should be rebuilt. */
+  readonly causes: Judgement['rebuild'];
   readonly database: string | undefined;
   readonly parent: ParentHistory | undefined;
   /** The parent, even if its files say nothing new about the present database. */
@@ -48,8 +55,8 @@ interface JudgedLine extends Judgement {
 function isSettled(current: readonly Migration[], ran: readonly RecordedMigration[]): boolean {
   const known = pairMigrations(current, ran);
   // Any run may get a new database, as after an expiry, where a newer migration of the parent would hide this one.
-  const mayBeSkipped = current.some((one) => one.ifLate === 'skipped' && !known.get(one)?.isInherited);
-  const mayRepeatVersion = [...known].some(([now, before]) => !now.doubt && before.doubt === 'unclear');
+  const mayBeSkipped = current.some((file) => isTimed(file) && !known.get(file)?.isInherited);
+  const mayRepeatVersion = [...known].some(([now, before]) => !now.caveat && before.caveat === 'unclear');
   if (mayBeSkipped || mayRepeatVersion) return false;
   return ran.length > 0 && known.size === current.length && findConflicts(current, ran).length === 0;
 }
@@ -57,11 +64,10 @@ function isSettled(current: readonly Migration[], ran: readonly RecordedMigratio
 export async function judgeLine(
   context: Context,
   spec: LineSpec,
-  line: MigratingLine & Pick<Situation, 'commands'>,
-  { ran, copied }: Pick<Histories, 'ran' | 'copied'>,
+  line: MigratingLine & Pick<Situation, 'commands' | 'tools' | 'ran' | 'copied'>,
 ): Promise<JudgedLine> {
   const { ports, run, loaded, plan } = context;
-  const { current } = line;
+  const { current, ran } = line;
   const database = soleDatabase(ports, plan, spec);
   const lasting = whyNoPreview(context);
   const startsAfresh = run.request.options.recreate !== undefined || database?.params['reset_on'] !== undefined;
@@ -72,33 +78,33 @@ export async function judgeLine(
   const obstacle = lasting ?? (database ? unread : '`env` does not lead to exactly one database branch of this plan');
   const stranded = database ? strandedBy(context, database.id) : [];
   const accepted = database && obstacle === undefined ? await acceptedUsersOf(context, database.id) : [];
-  const entries = context.ledger.find((one) => one.line === database?.id)?.entries ?? [];
+  const entries = context.ledger.find((item) => item.line === database?.id)?.entries ?? [];
   const ownDatabase = entries.some(({ createdBy }) => createdBy === 'lockkeeper') ? database?.id : undefined;
-  const recreatable = lasting && ownDatabase;
-  const situation = {
-    run,
-    ownDatabase,
-    recreatable,
-    line: spec.id,
-    tree: line.tree,
-    commands: line.commands,
-    current,
-    ran,
-    copied,
+  const rules = {
     obstacle,
-    stranded,
-    accepted,
+    isProtected: isProtected(loaded.policy, run.environment),
+    isAccepted: run.request.options.recreate?.includes(spec.id) === true,
   };
   const judge = (against: ParentHistory | undefined): Judgement =>
-    judgeHistory({ ...situation, parent: against, isProtected: isProtected(loaded.policy, run.environment) });
+    judgeHistory({ ...line, ...rules, stranded, accepted, parent: against });
   const judgement = judge(parent);
-  const { onNewDatabase } = parent === copySource ? judgement : judge(copySource);
+  const onCopy = parent === copySource ? [] : judge(copySource).onNewDatabase;
+  const findings = wordJudgement(onCopy.length > 0 ? { ...judgement, onNewDatabase: onCopy } : judgement, {
+    ...rules,
+    line: spec.id,
+    scope: stepScope(run),
+    hasHistory: ran.length > 0,
+    ownDatabase,
+    recreatable: lasting && ownDatabase,
+    recreate: (lines) => recreateStep(lines, run),
+    rebuild: (lines) => rebuildStep(lines, run),
+  });
   const isEdited = findConflicts(current, ran).length > 0;
   const warning =
     isEdited || run.request.options.recreate
       ? undefined
       : overtakenWarning(spec.id, line.commands, { current, ran, parent: copySource });
-  return { ...judgement, ...definedFields({ onNewDatabase }), warning, parent, copySource, database: database?.id };
+  return { findings, causes: judgement.rebuild, warning, parent, copySource, database: database?.id };
 }
 
 export function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {
@@ -114,9 +120,13 @@ const strandedBy = ({ plan, loaded: { leftOut = [] } }: Context, database: strin
 async function acceptedUsersOf({ ports, run, plan, predecessor }: Context, database: string): Promise<string[]> {
   const scopes = [runScope(run), predecessor ?? []].flat();
   const acceptances = (await together(scopes.map((scope) => listAcceptances(ports.table, scope)))).flat();
-  const accepted = new Set(acceptances.filter((one) => isOverrideActive(one, ports)).map(({ line }) => line));
+  const accepted = new Set(
+    acceptances.filter((acceptance) => isOverrideActive(acceptance, ports)).map(({ line }) => line),
+  );
   return [...plan.values()]
     .filter(({ id }) => accepted.has(id) && !reconciles(run, id))
-    .filter((one) => upstreamOf(plan, { ...one, needs: outputsIn(one.params).map(({ line }) => line) }).has(database))
+    .filter((user) =>
+      upstreamOf(plan, { ...user, needs: outputsIn(user.params).map(({ line }) => line) }).has(database),
+    )
     .map(({ id }) => id);
 }

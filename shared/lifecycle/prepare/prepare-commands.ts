@@ -1,8 +1,8 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
 import { digestScripts } from '../../engine/commands/seed-scripts.ts';
-import { ignoredErrorsWarning } from '../../engine/migrations/ignored-errors.ts';
-import { findLoaded } from '../../engine/migrations/loaded-files.ts';
-import { undeclaredFolderWarnings } from '../../engine/migrations/skipped.ts';
+import { ignoredErrorsWarning } from '../../engine/migrations/checks/command.ts';
+import { undeclaredFolderWarnings } from '../../engine/migrations/checks/undeclared.ts';
+import { findLoaded } from '../../engine/migrations/watch/loaded-files.ts';
 import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';

@@ -3,42 +3,21 @@
  * this one compares files, the database's job decides on a rebuild, and the command's job refuses a database that stayed.
  */
 
-import { repeatedRevisions } from '../../engine/migrations/alembic.ts';
-import {
-  describeConflicts,
-  findSameVersion,
-  hasRun,
-  pairMigrations,
-  sharedWith,
-} from '../../engine/migrations/conflicts.ts';
-import type { Judgement } from '../../engine/migrations/judge.ts';
-import { declaredFiles, findUnreadable, listMigrations } from '../../engine/migrations/list.ts';
-import { calledCommands } from '../../engine/migrations/loaded-files.ts';
-import type { Migration } from '../../engine/migrations/migration.ts';
-import type { Histories } from '../../engine/migrations/parent-changes.ts';
-import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
-import { previewQuery } from '../../engine/migrations/preview-keys.ts';
-import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
-import { warnOfHalfApplied } from '../../engine/migrations/rollback.ts';
-import {
-  fakedWarning,
-  journalOrderWarning,
-  latestTimesOf,
-  misnamedWarning,
-  nestedWarning,
-  resetWarning,
-  straySqlWarning,
-  unlistedWarning,
-  unnumberedWarning,
-  warnOfEmptyUp,
-  warnOfMissingPackage,
-  warnOfReusedVersion,
-  warnOfStaleTime,
-} from '../../engine/migrations/skipped.ts';
-import { recordedSquashes, squashWarning } from '../../engine/migrations/squashes.ts';
-import { warnOfStaleReader } from '../../engine/migrations/stale-readers.ts';
-import { orderWarning } from '../../engine/migrations/unclear-order.ts';
-import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
+import { nextRecord } from '../../engine/migrations/attempts/next-record.ts';
+import { factsOf } from '../../engine/migrations/checks/line.ts';
+import { findSkipped, lintLine } from '../../engine/migrations/checks/lint.ts';
+import { warnOfUndeclared } from '../../engine/migrations/checks/undeclared.ts';
+import { calledCommands } from '../../engine/migrations/guesses/index.ts';
+import { describeConflicts } from '../../engine/migrations/history/conflicts.ts';
+import type { Findings } from '../../engine/migrations/judge/wording.ts';
+import { declaredFiles, findUnreadable } from '../../engine/migrations/listing/declared.ts';
+import { listMigrations } from '../../engine/migrations/listing/list.ts';
+import type { Conflict } from '../../engine/migrations/model/conflict.ts';
+import { isDefinite } from '../../engine/migrations/model/record.ts';
+import type { KeySources } from '../../engine/migrations/tables/keys.ts';
+import { parentQuery } from '../../engine/migrations/tables/parent-query.ts';
+import { previewQuery } from '../../engine/migrations/tables/preview-query.ts';
+import { identifyTools } from '../../engine/migrations/tools/registry.ts';
 import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { sourceTree } from '../../iac/checkout/tree.ts';
@@ -46,12 +25,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { commandSettingsOf } from '../../model/kinds/command.ts';
 import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import {
-  type HistoryCheck,
-  joinFindings,
-  type MigrationRecord,
-  type RebuildRequest,
-} from '../../model/ledger/migration-record.ts';
+import { type HistoryCheck, joinFindings, type RebuildRequest } from '../../model/ledger/migration-record.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { LineSpec } from '../../model/run/line-spec.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
@@ -140,102 +114,57 @@ function checkUndeclared({ ledger, tree }: Context, spec: LineSpec): Checked {
 
 async function checkLine(context: Context, spec: LineSpec, command: CommandLine): Promise<Checked> {
   const { ports, run, tree, commits } = context;
-  const files = declaredFiles(tree, command);
-  const unreadable = findUnreadable(tree, files);
+  const declared = declaredFiles(tree, command);
+  const unreadable = findUnreadable(tree, declared);
   if (unreadable !== undefined) return { gap: `${foreignText(unreadable)} cannot be read` };
+  const current = listMigrations(tree, declared, command);
+  const files = { ports, run, tree, commits, command, current };
+  const attempt = findAttempt(context, spec, files);
+  const recorded = attempt?.migrations;
+  const earlier = attempt ? await migrationsOf(files, attempt) : [];
+  const ran = earlier ?? [];
+  const tools = identifyTools(tree, declared, [...current, ...ran]);
   const commands = calledCommands(tree, command.path, command.run);
-  const line = { ports, run, tree, commits, command, commands, current: listMigrations(tree, files, command) };
-  const attempt = findAttempt(context, spec, line);
-  const ran = attempt ? await migrationsOf(line, attempt) : [];
-  const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
-  const {
-    rebuild: causes,
-    database,
-    parent,
-    copySource,
-    warning,
-    ...judged
-  } = await judgeLine(context, spec, line, earlier);
-  const times = attempt?.migrations?.latestTimes;
+  const { copied, latestTimes } = recorded ?? {};
+  const line = { ...files, id: spec.id, declared, tools, commands, ran, copied, latestTimes };
+  const { findings, causes, database, parent, copySource, warning } = await judgeLine(context, spec, line);
   const { outside, ...ofOutside } = await checkOutside(context, spec.id, line, {
-    record: attempt?.migrations,
+    record: recorded,
     parent: copySource,
   });
-  const findings = withFindings(withSkipped(judged, spec, line, { ...earlier, parent }, times), ofOutside);
-  const packed = recordOf(context, { ...earlier, current: line.current, parent });
-  if (!packed) return { gap: `${line.current.length} are too many to record. Squash the oldest` };
-  const isNewCopy = !attempt || causes !== undefined || run.request.options.recreate?.some((id) => id === database);
-  const record = {
-    ...withCopied(packed, line, isNewCopy ? parent?.atTip.map(({ id }) => id) : earlier.copied),
-    ...definedFields({ outside, latestTimes: latestTimesOf(line.current, isNewCopy ? undefined : times) }),
-  };
+  const isPreview = whyNoPreview(context) === undefined;
+  const isRecreated = run.request.options.recreate?.some((id) => id === database) === true;
+  const isNewCopy = !attempt || causes !== undefined || isRecreated;
+  const record = nextRecord({ ...line, parent }, isPreview, isNewCopy ? undefined : (recorded ?? {}));
+  if (!record) return { gap: `${current.length} are too many to record. Squash the oldest` };
+  const facts = factsOf({ ...line, isNewCopy }, parent, isPreview);
   const ranOn = attempt && { resources: attempt.resources, ...definedFields({ addresses: attempt.addresses }) };
   const warned = attempt?.warned && { warned: attempt.warned, hasSucceeded: attempt.outcome === 'succeeded' };
-  const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: attempt?.migrations?.tableKeys };
-  const request = causes &&
-    ranOn && {
-      because: describeConflicts(causes),
-      parent: parentQuery(sources, causes),
-      ...definedFields({ preview: previewQuery(sources, causes) }),
-      ranOn,
-    };
-  const own = unreleased(context, { ...earlier, current: line.current, parent });
-  const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
+  const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: recorded?.tableKeys };
+  const request = causes && ranOn && { ...rebuildQueries(sources, causes), ranOn };
+  const hasNone = earlier !== undefined && ![...current, ...ran].some(isDefinite);
   return {
-    // A mistyped folder must not erase the record.
     history: {
-      ...findings,
+      ...[definedFields(findSkipped(facts, parent?.atFork)), ofOutside].reduce(withFindings, findings),
       ...definedFields({ ranOn, earlier: warned }),
-      record: (hasNone && attempt?.migrations) || record,
+      // A mistyped folder must not erase the record.
+      record: (hasNone && recorded) || { ...record, ...definedFields({ outside }) },
     },
     database,
-    warnings: [
-      warning,
-      unlistedWarning(spec.id, tree, files),
-      nestedWarning(spec.id, line.current),
-      misnamedWarning(spec.id, tree, line.current) ?? unnumberedWarning(spec.id, line, own),
-      orderWarning(spec.id, { ...line, own, ran: isNewCopy ? [] : earlier.ran }),
-      straySqlWarning(spec.id, tree, own),
-      journalOrderWarning(spec.id, tree, own),
-      isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
-      fakedWarning(spec.id, commands),
-      resetWarning(spec.id, commands),
-    ].flatMap((one) => one ?? []),
+    warnings: [warning ?? [], lintLine(facts)].flat(),
     ...(request && { rebuild: { ...request, ownRuns: await ownRunsOf(context, database) } }),
-    ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
-    ...(!ran && { gap: 'the files of its last run are unknown. Its history starts with this commit' }),
+    ...(hasNone && declared.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
+    ...(!earlier && { gap: 'the files of its last run are unknown. Its history starts with this commit' }),
   };
 }
 
-/** A preview's own files, or the new ones of any other scope. */
-function unreleased(context: Context, { current, ran, parent }: Histories): Migration[] {
-  const released = whyNoPreview(context) ? ran : ran.filter(({ isInherited }) => isInherited);
-  const shared = sharedWith(current, [released, parent?.atTip ?? []]);
-  return current.filter((one) => !shared.has(one));
-}
+const rebuildQueries = (sources: KeySources, causes: readonly Conflict[]): Omit<RebuildRequest, 'ranOn'> => ({
+  because: describeConflicts(causes),
+  parent: parentQuery(sources, causes),
+  ...definedFields({ preview: previewQuery(sources, causes) }),
+});
 
-function withSkipped(
-  judged: Judgement,
-  { id }: LineSpec,
-  { current, tree, command }: MigratingLine,
-  { ran, parent }: Pick<Histories, 'ran' | 'parent'>,
-  times: MigrationRecord['latestTimes'],
-): Judgement {
-  const known = pairMigrations(current, ran);
-  const added = current.filter((one) => !known.has(one));
-  const here = joinFindings(
-    warnOfStaleTime(id, added, times) ?? warnOfReusedVersion(id, added, ran) ?? warnOfHalfApplied(id, known, tree),
-    warnOfStaleReader(id, { tree, command, current, ran }),
-  );
-  const onCopy = parent && warnOfStaleReader(id, { tree, command, current, ran: parent.atFork });
-  const anywhere = warnOfMissingPackage(id, added, tree) ?? warnOfEmptyUp(id, added, tree);
-  return withFindings(
-    judged,
-    definedFields({ onSameDatabase: joinFindings(here, anywhere), onNewDatabase: joinFindings(onCopy, anywhere) }),
-  );
-}
-
-const withFindings = (judged: Judgement, more: HistoryCheck): HistoryCheck =>
+const withFindings = (judged: Findings, more: HistoryCheck): HistoryCheck =>
   definedFields({
     ...more,
     onSameDatabase: joinFindings(judged.onSameDatabase, more.onSameDatabase),
@@ -256,49 +185,12 @@ async function ownRunsOf({ ports, run, ledger, plan }: Context, database: string
 }
 
 const ownAttempt = (ledger: readonly LedgerLine[], { id }: LineSpec): CommandRecord['last'] =>
-  ledger.flatMap((one) => (one.line === id && lastAttemptOf(one)) || [])[0];
+  ledger.flatMap((item) => (item.line === id && lastAttemptOf(item)) || [])[0];
 
 function findAttempt({ ledger, plan }: Context, spec: LineSpec, line: MigratingLine): CommandRecord['last'] {
   const own = ownAttempt(ledger, spec);
-  const removed = ledger.filter((one) => !plan.has(one.line));
+  const removed = ledger.filter((item) => !plan.has(item.line));
   return own ? latestOnDatabase(own, removed) : attemptBeforeRename(line, removed);
-}
-
-function recordOf(context: Context, { current, ran, parent, copied = [] }: Histories): MigrationRecord | undefined {
-  const inherited = sharedWith(current, [parent?.atTip ?? [], parent?.atFork ?? []]);
-  const known = pairMigrations(current, ran);
-  const applied = [...known].flatMap(([now, before]) => (isDefinite(before) ? now : []));
-  const settled = new Set([...applied, ...inherited]);
-  const inCopy = (parent?.atTip ?? []).filter(({ id }) => copied.includes(id));
-  const repeated = [
-    ...repeatedRevisions(context.tree, current, settled),
-    ...recordedSquashes(context.tree, current, settled),
-    ...current.filter((one) => !settled.has(one) && findSameVersion([one], inCopy)),
-  ];
-  const present = current.map((one) => ({
-    ...one,
-    ...(repeated.includes(one) && { doubt: 'unclear' as const }),
-    isUncertain: !hasRun(known.get(one)) || known.get(one)?.isUncertain === true,
-    isPartial: known.get(one)?.isPartial === true,
-    isInherited: inherited.has(one) || known.get(one)?.isInherited === true,
-  }));
-  const kept = new Set(known.values());
-  const isPreview = whyNoPreview(context) === undefined;
-  // A database that is never rebuilt remembers a reverted migration, so its tool would skip it if it came back.
-  const gone = (isPreview ? [] : ran)
-    .filter((one) => !kept.has(one) && (isDefinite(one) || one.doubt === 'gone' || one.doubt === 'unfinished'))
-    .map((one): RecordedMigration => ({ ...one, doubt: 'gone' }));
-  const packed = packMigrations([...gone, ...present]) ?? packMigrations(present.filter(isDefinite));
-  const own = isPreview ? present.filter((one) => !one.isInherited) : [];
-  return packed && { ...packed, ...definedFields({ tableKeys: packTableKeys(context.tree, own) }) };
-}
-
-const maxCopied = 200;
-
-function withCopied(record: MigrationRecord, { current }: MigratingLine, ids: readonly string[] = []): MigrationRecord {
-  const present = new Set(current.map(({ id }) => id));
-  const copied = ids.filter((id) => !present.has(id)).slice(-maxCopied);
-  return copied.length > 0 ? { ...record, copied } : record;
 }
 
 function withChecks(spec: LineSpec, checks: ReadonlyMap<string, Checked>): LineSpec {

@@ -1,5 +1,8 @@
-import { fileOf } from '../../engine/migrations/migration.ts';
-import { listOutside } from '../../engine/migrations/outside-files.ts';
+import { fileOf } from '../../engine/migrations/model/migration.ts';
+import { listOutside } from '../../engine/migrations/watch/outside-files.ts';
+import { watchStack } from '../../engine/stacks/stack-files.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { asKind } from '../../model/op/line-kind.ts';

@@ -1,12 +1,12 @@
 import { type AdviceParts, advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { History, MigrationTool, TableRows } from '../../ports/migration-history.ts';
+import type { History, TableRows } from '../../ports/migration-history.ts';
 
-/** What a table lists instead of a file's name: Alembic's revision, Drizzle's time, goose's number or dbmate's digits. */
+/** What a table lists instead of a file's name: a revision's id, a journal's time, or the name's number or its very digits. */
 export type KnownBy = 'revision' | 'time' | 'number' | 'digits';
 
-/** The migrations that a command was given. `engine/migrations/record.ts` owns the format. */
+/** The migrations that a command was given. `engine/migrations/model/record.ts` owns the format. */
 export interface MigrationRecord {
   /** By folder: the digests of each migration's name and content. */
   readonly folders: Readonly<Record<string, string>>;
@@ -16,7 +16,7 @@ export interface MigrationRecord {
   readonly knownBy?: Readonly<Record<string, KnownBy>>;
   /** The name digests of the default branch's migrations that came with the database, and that the commit lacks. */
   readonly copied?: readonly string[];
-  /** By folder: the highest `when` that Drizzle's journal has had in a run on this database. */
+  /** By folder: the highest time that its journal has had in a run on this database. */
   readonly latestTimes?: Readonly<Record<string, number>>;
   /** For a preview's newest own migrations: the {@link historyKey}s under which a tool's table would list each. */
   readonly tableKeys?: Readonly<Record<string, readonly string[]>>;
@@ -27,10 +27,10 @@ export interface MigrationRecord {
 }
 
 /** Stands for a row of a migration tool's table. */
-export const historyKey = (tool: MigrationTool, key: string): string => sha256(`${tool} ${key}`).slice(0, 10);
+export const historyKey = (tool: string, key: string): string => sha256(`${tool} ${key}`).slice(0, 10);
 
 export function byTool(tables: readonly TableRows[]): History {
-  const history = new Map<MigrationTool, Map<string, boolean>>();
+  const history = new Map<string, Map<string, boolean>>();
   for (const { tool, keys } of tables) {
     const all = history.get(tool) ?? new Map<string, boolean>();
     for (const [key, isEarly] of keys) all.set(key, isEarly);
@@ -40,7 +40,7 @@ export function byTool(tables: readonly TableRows[]): History {
 }
 
 interface HistoryRow {
-  readonly tool: MigrationTool;
+  readonly tool: string;
   readonly key: string;
 }
 
@@ -59,22 +59,22 @@ export interface PreviewQuery {
   /** Other migrations of the same tool. Finding one of them shows that the table belongs to that tool. */
   readonly neighbours: readonly string[];
   /** The tools that can run the changed files. Another tool's empty table proves nothing. */
-  readonly tools?: readonly MigrationTool[];
+  readonly tools?: readonly string[];
 }
 
 /** What to look for in the parent's table, as {@link historyKey}s. */
 export interface ParentQuery {
   /** The parent has run the file if it has one of its keys. */
   readonly files: readonly { readonly path: string; readonly keys: readonly string[] }[];
-  /** The commit's Alembic revisions. */
+  /** The commit's revisions, for a table that lists only its heads. */
   readonly revisions: readonly string[];
   /** The parent's migrations that the commit lacks, or that follow its own. If one has run, the tool may fail on a new copy. */
   readonly ahead?: readonly string[];
-  /** The plain `when` of the preview's own Drizzle migrations. */
+  /** The plain times that a journal gives the preview's own migrations. */
   readonly times?: readonly string[];
   /** The tools that fail on a row whose file the commit lacks, and their keys for the commit's newest files. */
-  readonly strict?: { readonly tools: readonly MigrationTool[]; readonly known: readonly string[] };
-  /** The plain numbers of the preview's own files, if goose would refuse them after a higher one. */
+  readonly strict?: { readonly tools: readonly string[]; readonly known: readonly string[] };
+  /** The plain numbers of the preview's own files, if their tool would refuse them after a higher one. */
   readonly versions?: readonly string[];
   /** So many files changed that their keys would not fit in the line's item. */
   readonly isTooLarge?: true;

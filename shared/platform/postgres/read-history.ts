@@ -1,4 +1,4 @@
-import { type MigrationTool, type TableRows, withoutSchema } from '../../ports/migration-history.ts';
+import { type TableRows, withoutSchema } from '../../ports/migration-history.ts';
 import type { PostgresAddress } from './address.ts';
 import { findTables } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
@@ -22,7 +22,7 @@ interface Row {
 
 interface MigratingCommand {
   readonly startedAt: number;
-  ownTables(tool: MigrationTool, tables: readonly string[]): readonly string[];
+  ownTables(tool: string, tables: readonly string[]): readonly string[];
 }
 
 /** With `command`, reads what is applied. Without, reads what a tool would skip on a copy of the database. */
@@ -49,7 +49,7 @@ export function readHistory(
       );
       const isCut = rows.length === maxKeys || rows.reduce((sum, { sources }) => sum + sources.length, 0) === maxRows;
       // An application's table that has no statistics yet.
-      if (isCut && table.tool === 'other') continue;
+      if (isCut && table.anyColumnIn) continue;
       if (isCut) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
       const tables = names.map((name) => ({ tool: table.tool, name, keys: new Map<string, boolean>() }));
       const plainNames = names.map(withoutSchema);

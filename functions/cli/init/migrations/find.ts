@@ -3,14 +3,7 @@ import { type Commands, commandsOf } from '../repository/commands.ts';
 import { type Project, scriptsOf } from '../repository/project-folders.ts';
 import { evidenceOf, type FoundTool, leftOutNotes } from './left-out.ts';
 import { callsOtherPackage, stepsOf } from './source/script-steps.ts';
-import { alembic } from './tools/alembic.ts';
-import { django } from './tools/django.ts';
-import { drizzle } from './tools/drizzle.ts';
-import { goose } from './tools/goose.ts';
-import { knex } from './tools/knex.ts';
-import { nodePgMigrate } from './tools/node-pg-migrate.ts';
-import { prisma } from './tools/prisma.ts';
-import { rails } from './tools/rails.ts';
+import { detectors } from './tools/detectors.ts';
 import { hasPostgresDriver, migrationScript } from './tools/script.ts';
 
 export interface Migration extends FoundTool {
@@ -18,9 +11,6 @@ export interface Migration extends FoundTool {
   /** The provider whose own tool it is. */
   readonly provider?: string;
 }
-
-/** The tools that belong to no provider. */
-const detectors = [prisma, drizzle, knex, nodePgMigrate, django, alembic, rails, goose];
 
 export const isUsable = ({ tool }: Pick<Migration, 'tool'>): boolean => tool.refusal === undefined;
 
@@ -45,7 +35,7 @@ export function findMigrations(
 ): Migration[] {
   const byFolder = project.folders.map((folder) => {
     const candidates = [
-      ...detectors.map((detector) => ({ tool: detector(folder) })),
+      ...detectors.map(({ detect }) => ({ tool: detect(folder) })),
       ...providers.map(({ id, database }) => ({ tool: database?.tool?.(folder), provider: id })),
     ];
     return (candidates.some(({ tool }) => tool) ? candidates : [{ tool: migrationScript(folder) }]).flatMap(

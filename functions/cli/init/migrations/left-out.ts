@@ -4,29 +4,18 @@ import type { MigrationTool } from '../../../../shared/adapters/definition/start
 import { isOwnFile, type Project, type ProjectFolder, scriptsOf } from '../repository/project-folders.ts';
 import { migrationFoldersIn } from './source/migration-folders.ts';
 import { callsOtherPackage, stepsOf } from './source/script-steps.ts';
+import { detectors } from './tools/detectors.ts';
 
 export interface FoundTool {
   readonly folder: ProjectFolder;
   readonly tool: MigrationTool;
 }
 
-/** A file's name, and the text that makes it a tool's configuration. */
-const configurations: readonly (readonly [name: RegExp, text: RegExp])[] = [
-  [/drizzle.*\.([cm]?[jt]s|json)$|\.config\.[cm]?[jt]s$/, /\bdbCredentials\b|["']drizzle-kit["']/],
-  [/knexfile.*\.[cm]?[jt]s$/, /\S/],
-  [/\.prisma$/, /^\s*datasource\s/m],
-  [/^env\.py$/, /\balembic\b/],
-  [/^(?!alembic\.ini).*\.ini$/, /^script_location\b/m],
-];
+const configurations = detectors.flatMap((detector) => detector.configurations ?? []);
 const otherPurpose =
   /test|e2e|seed|create|make|new|gen|down|undo|redo|rollback|revert|reset|fresh|drop|status|show|list|check|dev|local/;
 const preparation = /^(cd|echo|sleep|tsc|wait-on|docker)\b|\b(build|generate)\b/;
-/** How a program calls a tool as a library. */
-const libraryCalls: Readonly<Record<string, RegExp>> = {
-  'drizzle-kit': /drizzle-orm\/[\w/-]+\/migrator/,
-  knex: /\.migrate\s*\.latest\(/,
-  'node-pg-migrate': /node-pg-migrate/,
-};
+const libraryCalls = new Map(detectors.flatMap(({ library }) => (library ? [library] : [])));
 const maxNamed = 12;
 
 /**
@@ -63,7 +52,7 @@ function accountsFor({ folder, tool }: FoundTool, path: string): boolean {
   return tool.migrations.some((own) => posix.join(own, '.') === inPackage || posix.matchesGlob(inPackage, own));
 }
 
-/** A path such as `prisma/views.sql` only names a folder. */
+/** A path such as `<program>/views.sql` only names a folder. */
 const callsProgram = (step: string, program: string): boolean =>
   step.includes(`node_modules/${program}/`) ||
   step.split(/[ "']/).some((word) => word.replace(/^.*\bbin\/|(?<=.)@.*/g, '') === program);
@@ -79,7 +68,7 @@ function otherScripts(folder: ProjectFolder, chosen: readonly FoundTool[]): stri
     // A variable can select other migrations. Other flags get a note of their own.
     if (callsProgram(step, run.program)) return !/(^| )(?!NODE_|DEBUG)[A-Z_]+=/.test(step);
     const sources = step.match(/[\w./-]+\.[cm]?[jt]s\b/g) ?? [];
-    return sources.some((path) => libraryCalls[run.program]?.test(folder.read(path) ?? ''));
+    return sources.some((path) => libraryCalls.get(run.program)?.test(folder.read(path) ?? ''));
   }
   return Object.keys(scripts)
     .filter((name) => /migrat/.test(name) && !otherPurpose.test(name))

@@ -1,5 +1,8 @@
 /** Code that Python loads before the command's own. It uses only the syntax of Python 3.6. */
+import { fromTools } from '../../../../shared/engine/migrations/tools/registry.ts';
 import { reachedFile, refusal, refusedFile, serversFile, unusedFile } from './preload-files.ts';
+
+const sqliteModules = fromTools(({ sqliteModule }) => sqliteModule);
 
 /** libpq opens its sockets outside Python, so this wraps each driver's own function. */
 export const pythonPreload = String.raw`
@@ -12,7 +15,7 @@ def record(name):
 
 @atexit.register
 def record_sqlite():
-    if 'django.db.backends.sqlite3.base' in sys.modules or 'sqlalchemy.dialects.sqlite' in sys.modules:
+    if any(name in sys.modules for name in ${JSON.stringify(sqliteModules)}):
         record('${unusedFile}')
 
 def check(host, port):

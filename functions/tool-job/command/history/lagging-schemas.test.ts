@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Migration } from '../../../../shared/engine/migrations/migration.ts';
-import type { MigrationTool } from '../../../../shared/ports/migration-history.ts';
+import type { Migration } from '../../../../shared/engine/migrations/model/migration.ts';
 import { findLagging } from './lagging-schemas.ts';
 
-test.each<[string, MigrationTool, string, Record<string, string>, string]>([
+test.each<[string, string, string, Record<string, string>, string]>([
   ['one tenant is behind', 'knex', 'x/a x/b', { 'one.t': 'a b', 'two.t': 'a', t: 'a b' }, 'x/b'],
   ['one has skipped an older file', 'knex', 'x/a x/b', { 'one.t': 'a b', '"Two ""2"".".t': 'b' }, 'x/a'],
   ['no tenant has the file', 'knex', 'x/a x/b x/c', { 'one.t': 'a b', 'two.t': 'a' }, 'x/b'],

@@ -1,6 +1,7 @@
 /** An app with a schema for each tenant has a history table in each. A row in one says nothing about the others. */
-import type { Migration } from '../../../../shared/engine/migrations/migration.ts';
-import { numberedTools, type TableRows, withoutSchema } from '../../../../shared/ports/migration-history.ts';
+import type { Migration } from '../../../../shared/engine/migrations/model/migration.ts';
+import { tableHas } from '../../../../shared/engine/migrations/tools/registry.ts';
+import { type TableRows, withoutSchema } from '../../../../shared/ports/migration-history.ts';
 
 /**
  * Those of `migrations` that one schema's table has and another's lacks.
@@ -17,11 +18,11 @@ export function findLagging(
     const distinct = [...new Map(copies.map((table) => [[...table.keys.keys()].join('\n'), table])).values()];
     if (distinct.length < 2) return [];
     const listings = distinct.map((table) => ({ table, listed: new Set(listedIn(table)) }));
-    const applied = migrations.filter((one) => listings.some(({ listed }) => listed.has(one)));
+    const applied = migrations.filter((file) => listings.some(({ listed }) => listed.has(file)));
     return listings.flatMap(({ table, listed }) => lackedBy(table, listed, applied));
   });
   const lagging = new Set(lacked);
-  return migrations.filter((one) => lagging.has(one));
+  return migrations.filter((file) => lagging.has(file));
 }
 
 /** Leaves out the folders that the table knows nothing of, because shared and tenant schemas often have one each. */
@@ -30,19 +31,18 @@ function lackedBy(
   listed: ReadonlySet<Migration>,
   applied: readonly Migration[],
 ): readonly Migration[] {
-  // goose starts its table with version 0.
+  // A tool may start its table with a row for version 0.
   const rows = keys.size - Number(keys.has('0'));
   if (rows === 0) return applied;
   // One match among other rows suggests another app whose first file has the same name.
-  // Django's table also lists its built-in apps, and Drizzle's gives two keys for each row, so neither shows that.
-  if (listed.size === 1 && rows > 1 && tool !== 'django' && tool !== 'drizzle') return [];
-  // Django records every app in every schema, even where a router leaves it out.
-  const folders = [...Map.groupBy(applied, ({ folder }) => (tool === 'django' ? '' : folder)).values()].map((own) => {
-    const lacked = own.filter((one) => !listed.has(one));
+  if (listed.size === 1 && rows > 1 && !tableHas(tool, 'hasExtraKeys')) return [];
+  const isOneSeries = tableHas(tool, 'listsEveryFolder');
+  const folders = [...Map.groupBy(applied, ({ folder }) => (isOneSeries ? '' : folder)).values()].map((own) => {
+    const lacked = own.filter((file) => !listed.has(file));
     return { lacked, count: own.length - lacked.length };
   });
   // If two folders both start at 1, a table that has all of one also seems to have a part of the other.
   const fitsAnother = (count: number): boolean =>
-    numberedTools.includes(tool) && folders.some((other) => other.lacked.length === 0 && other.count >= count);
+    tableHas(tool, 'listsOnlyVersions') && folders.some((other) => other.lacked.length === 0 && other.count >= count);
   return folders.flatMap(({ lacked, count }) => (count === 0 || fitsAnother(count) ? [] : lacked));
 }

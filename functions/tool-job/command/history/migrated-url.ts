@@ -1,31 +1,25 @@
-import { calledCommands } from '../../../../shared/engine/migrations/loaded-files.ts';
+import { calledCommands } from '../../../../shared/engine/migrations/guesses/index.ts';
+import type { MigrationTool } from '../../../../shared/engine/migrations/model/tool.ts';
+import { migrationTools } from '../../../../shared/engine/migrations/tools/registry.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { urlFromParts } from './url-from-parts.ts';
 
-const timedTool = /\b(?:knex|drizzle-kit|node-pg-migrate|manage\.py|goose|prisma\S* migrate)\b/;
-
-/** These tools do not record when a migration ran, so the job also reads their table before the command. */
-const untimedTool = /\b(?:alembic|flask\b.* db|dbmate|(?:rails|rake) db:|supabase\S* (?:db|migration))\b/;
-
-/** Their tables list migrations by name, and can have any name themselves. */
-const otherTool = /\b(?:kysely|sequelize|typeorm|mikro-orm|flyway|yoyo)\b/;
-
-function runs({ root, command }: CommandWork, tree: SourceTree, tools: readonly RegExp[]): boolean {
+/** The tools that the command or its scripts run. */
+function toolsRunBy({ root, command }: CommandWork, tree: SourceTree): MigrationTool[] {
   const text = calledCommands(tree, root.path, command.text);
-  return tools.some((tool) => tool.test(text));
+  return migrationTools.filter(({ program }) => program?.test(text));
 }
 
 /** The one PostgreSQL URL that a migration command is meant to use, or undefined if that is unknown. */
 export const migratedUrl = (work: CommandWork, tree: SourceTree): string | undefined =>
-  work.migrations && (work.connectsTo || runs(work, tree, [timedTool, untimedTool, otherTool]))
-    ? soleUrl(work)
-    : undefined;
+  work.migrations && (work.connectsTo || toolsRunBy(work, tree).length > 0) ? soleUrl(work) : undefined;
 
 /** Which tables to read before the command. One that names no known tool may use a table without times. */
 export function firstRead(work: CommandWork, tree: SourceTree): 'all' | 'other' | 'none' {
-  if (runs(work, tree, [untimedTool])) return 'all';
-  return runs(work, tree, [timedTool]) ? 'none' : 'other';
+  const wanted = toolsRunBy(work, tree).map(({ table }) => table?.firstRead ?? 'none');
+  if (wanted.includes('all')) return 'all';
+  return wanted.includes('none') ? 'none' : 'other';
 }
 
 /** SQLAlchemy names its driver in the scheme, as in `postgresql+psycopg2:`. */

@@ -1,30 +1,20 @@
-/** Two apps on one database have a table each. A row of goose or dbmate is only a number, which both may use. */
+/** Two apps on one database have a table each. A row may be only a number, which both may use. */
+
 import { posix } from 'node:path';
-import { sourceOf } from '../../../../shared/engine/migrations/imports.ts';
-import { calledCommands } from '../../../../shared/engine/migrations/loaded-files.ts';
+import { calledCommands } from '../../../../shared/engine/migrations/guesses/index.ts';
+import { sourceOf } from '../../../../shared/engine/migrations/model/source-text.ts';
+import { historyTables } from '../../../../shared/engine/migrations/tools/registry.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
-import type { MigrationTool } from '../../../../shared/ports/migration-history.ts';
-
-interface TableSetting {
-  readonly program: RegExp;
-  readonly variable: string;
-  readonly usual: string;
-}
-
-const settings: Partial<Record<MigrationTool, TableSetting>> = {
-  goose: { program: /\bgoose\b/, variable: 'GOOSE_TABLE', usual: 'goose_db_version' },
-  rails: { program: /\bdbmate\b/, variable: 'DBMATE_MIGRATIONS_TABLE', usual: 'schema_migrations' },
-};
 
 /** Those of a tool's tables that the command uses, or all if that is unclear. */
 export function ownTables(
   { root, command }: CommandWork,
   tree: SourceTree,
-  tool: MigrationTool,
+  tool: string,
   tables: readonly string[],
 ): readonly string[] {
-  const setting = settings[tool];
+  const setting = historyTables.find(({ shape, naming }) => shape.tool === tool && naming)?.naming;
   if (!setting || tables.length === 0) return tables;
   const { program, variable, usual } = setting;
   const text = calledCommands(tree, root.path, command.text).replaceAll('\\\n', ' ');

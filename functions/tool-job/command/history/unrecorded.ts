@@ -1,9 +1,11 @@
-import { appliedRevisions, skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
-import { declaredFiles, listMigrations } from '../../../../shared/engine/migrations/list.ts';
-import { fileOf, type Migration } from '../../../../shared/engine/migrations/migration.ts';
-import { newestPaths } from '../../../../shared/engine/migrations/path-list.ts';
-import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
-import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engine/migrations/tables.ts';
+import { declaredFiles } from '../../../../shared/engine/migrations/listing/declared.ts';
+import { listMigrations } from '../../../../shared/engine/migrations/listing/list.ts';
+import type { HistoryTable } from '../../../../shared/engine/migrations/model/history-table.ts';
+import { fileOf, type Migration } from '../../../../shared/engine/migrations/model/migration.ts';
+import { newestPaths } from '../../../../shared/engine/migrations/model/path-list.ts';
+import { isDefinite } from '../../../../shared/engine/migrations/model/record.ts';
+import { fullTables, headTables } from '../../../../shared/engine/migrations/tables/keys.ts';
+import { firstAnswer } from '../../../../shared/engine/migrations/tools/registry.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { byTool } from '../../../../shared/model/ledger/migration-record.ts';
@@ -54,18 +56,12 @@ export async function compareWithTable(
   const folders = [...Map.groupBy(definite, ({ folder }) => folder).values()];
   const byFolder = folders.map((own) => missingFrom(history, tree, own));
   if (byFolder.some(Boolean)) warnOfUnlisted(job, folders.filter((_, at) => !byFolder[at]).flat());
-  const revisions = skippedRevisions(tree, all, history.get('alembic')?.keys() ?? []);
-  if (!revisions && definite.some(({ knownBy }) => knownBy === 'revision'))
-    job.warn({
-      code: 'TOOL_WARNING',
-      message:
-        'Skipped migrations are not detected, because Alembic’s table leads to a revision that is computed, or that this commit lacks. Check that `alembic current` shows your head. If it cannot find a revision, restore or merge that one, and put new ones after it.',
-    });
-  const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
+  const revisions = skippedByAncestry(job, history, tree, all);
+  const missing = [...byFolder, revisions].flatMap((files = []) => files.map(fileOf));
   const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
   const atStart = new Set(start.history && listedIn(start.history, tree, definite));
   const recordedEarlier = definite
-    .filter((one) => atStart.has(one) || wasRecordedEarlier(history, tree, one))
+    .filter((file) => atStart.has(file) || wasRecordedEarlier(history, tree, file))
     .map(fileOf);
   const lagging = findLagging(tables, definite, (table) => listedIn(byTool([table]), tree, definite)).map(fileOf);
   return {
@@ -78,7 +74,7 @@ export async function compareWithTable(
 
 /** For folders that no table knows, although one knows the line's other folders. A second tool may have run them. */
 function warnOfUnlisted(job: JobContext<CommandWork>, files: readonly Migration[]): void {
-  // Alembic and Django do not list a file by its name alone.
+  // Python's tools do not list a file by its name alone.
   const paths = files.filter(({ name }) => !name.endsWith('.py')).map(fileOf);
   if (paths.length === 0) return;
   const message = `The job found no migration table that lists ${newestPaths(paths)}. Check that the command runs that folder.`;
@@ -90,22 +86,45 @@ export function migrationsOf({ root, command, migrations = [] }: CommandWork, tr
   return listMigrations(tree, declaredFiles(tree, line), line);
 }
 
-function listedIn(history: History, tree: SourceTree, all: readonly Migration[]): Migration[] {
-  const hasRow = (one: Migration): boolean =>
-    historyTables.some(
-      ({ tool, keysOf }) => history.has(tool) && keysOf(tree, one).some((key) => history.get(tool)?.has(key)),
-    );
-  return [...all.filter(hasRow), ...appliedRevisions(tree, all, history.get('alembic')?.keys() ?? [])];
+const headsIn = (history: History, { shape }: HistoryTable): Iterable<string> => history.get(shape.tool)?.keys() ?? [];
+
+/** For a table that lists only its heads: the files that these do not lead to. Undefined if that is unknown. */
+function skippedByAncestry(
+  job: JobContext<CommandWork>,
+  history: History,
+  tree: SourceTree,
+  all: readonly Migration[],
+): Migration[] | undefined {
+  return firstAnswer(({ table, files }) => {
+    if (!table?.ancestry) return undefined;
+    const skipped = table.ancestry.skipped(tree, all, headsIn(history, table));
+    const isUsed = all.some((file) => isDefinite(file) && file.knownBy && file.knownBy === files?.marked?.knownBy);
+    const message = `Skipped migrations are not detected, because ${table.ancestry.whyUnknown}.`;
+    if (!skipped && isUsed) job.warn({ code: 'TOOL_WARNING', message });
+    return skipped;
+  });
 }
 
-function wasRecordedEarlier(history: History, tree: SourceTree, one: Migration): boolean {
-  const drizzle = history.get('drizzle');
-  // Drizzle does not record when a file ran, but another hash shows that this command did not run it.
-  if (drizzle?.has(drizzleTime(one)) && one.ifLate === 'skipped') return !drizzle.has(drizzleHash(tree, one));
-  const rows = historyTables.flatMap((table) =>
-    table.keysOf(tree, one).flatMap((key) => history.get(table.tool)?.get(key) ?? []),
-  );
-  return rows.length > 0 && rows.every((isEarly) => isEarly);
+/** The tables with a row for each migration that the database has, each with its keys. */
+const fullTablesIn = (history: History): { table: HistoryTable; keys: TableRows['keys'] }[] =>
+  fullTables.flatMap((table) => {
+    const keys = history.get(table.shape.tool);
+    return keys ? { table, keys } : [];
+  });
+
+function listedIn(history: History, tree: SourceTree, all: readonly Migration[]): Migration[] {
+  const found = fullTablesIn(history);
+  const hasRow = (file: Migration): boolean =>
+    found.some(({ table, keys }) => table.keysOf(tree, file).some((key) => keys.has(key)));
+  const ancestors = headTables.flatMap((table) => table.ancestry?.applied(tree, all, headsIn(history, table)) ?? []);
+  return [...all.filter(hasRow), ...ancestors];
+}
+
+function wasRecordedEarlier(history: History, tree: SourceTree, file: Migration): boolean {
+  const found = fullTablesIn(history);
+  const [byKeys] = found.flatMap(({ table, keys }) => table.ranEarlier?.(tree, file, keys) ?? []);
+  const rows = found.flatMap(({ table, keys }) => table.keysOf(tree, file).flatMap((key) => keys.get(key) ?? []));
+  return byKeys ?? (rows.length > 0 && rows.every((isEarly) => isEarly));
 }
 
 async function readOrWarn(
@@ -140,14 +159,12 @@ async function readOrWarn(
  * A database may still have the table of a tool that it used before, so a row in any table counts.
  */
 function missingFrom(history: History, tree: SourceTree, folder: readonly Migration[]): Migration[] | undefined {
-  const tables = historyTables.flatMap((table) => {
-    const keys = history.get(table.tool);
-    if (!keys) return [];
-    const has = (one: Migration): boolean => table.keysOf(tree, one).some((key) => keys.has(key));
-    return { has, expected: new Set(table.expected(tree, folder, has)) };
+  const tables = fullTablesIn(history).map(({ table, keys }) => {
+    const has = (file: Migration): boolean => table.keysOf(tree, file).some((key) => keys.has(key));
+    return { has, expected: new Set(table.expected?.(tree, folder, has) ?? (folder.some(has) ? folder : [])) };
   });
   if (!tables.some(({ has, expected }) => expected.size > 0 || folder.some(has))) return undefined;
   return folder.filter(
-    (one) => tables.some(({ expected }) => expected.has(one)) && !tables.some(({ has }) => has(one)),
+    (file) => tables.some(({ expected }) => expected.has(file)) && !tables.some(({ has }) => has(file)),
   );
 }

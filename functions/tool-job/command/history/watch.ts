@@ -1,13 +1,14 @@
 /** Reads the database before and after a migration command, because its exit status does not say what has run. */
-import { fileOf, type Migration } from '../../../../shared/engine/migrations/migration.ts';
+
 import {
-  hasSeveralBlocks,
+  isCommittedInParts,
   leavesTransaction,
   namesAny,
   recordsFailure,
   setsSequence,
-} from '../../../../shared/engine/migrations/rollback.ts';
-import { findTwins } from '../../../../shared/engine/migrations/tables.ts';
+} from '../../../../shared/engine/migrations/history/transactions.ts';
+import { findTwins } from '../../../../shared/engine/migrations/listing/order.ts';
+import { fileOf, type Migration } from '../../../../shared/engine/migrations/model/migration.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { FailedMigrations, ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
@@ -68,20 +69,20 @@ function sortFailed(
   // As with an app's first migration, or a tool whose table is unknown.
   const hasNoRows = unrecorded === undefined && recorded?.length === 0;
   // Another step of the command, or the app, can change the schema too.
-  const bySchema = (one: Migration): 'unfinished' | 'counted' =>
-    commits.are === 'schema' && namesAny(tree, one, commits.objects) ? 'counted' : 'unfinished';
-  function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
+  const bySchema = (file: Migration): 'unfinished' | 'counted' =>
+    commits.are === 'schema' && namesAny(tree, file, commits.objects) ? 'counted' : 'unfinished';
+  function fateOf(file: Migration): 'notRun' | 'unfinished' | 'counted' {
     // A row that this command did not write may be another file's, or come from a run by hand.
-    if (listed.has(fileOf(one))) return commits.are === 'none' || earlier.has(fileOf(one)) ? 'unfinished' : 'counted';
-    const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
+    if (listed.has(fileOf(file))) return commits.are === 'none' || earlier.has(fileOf(file)) ? 'unfinished' : 'counted';
+    const rolledBack = setsSequence(tree, file) ? 'unfinished' : 'notRun';
     if (commits.are === 'none') return rolledBack;
-    if (recordsFailure(tree, one)) return 'counted';
-    const mayCommit = leavesTransaction(tree, one);
-    if (!missing.has(fileOf(one)) && !hasNoRows) return 'counted';
-    if (commits.are === 'recorded' && missing.has(fileOf(one))) return mayCommit ? 'unfinished' : rolledBack;
-    return mayCommit ? bySchema(one) : 'unfinished';
+    if (recordsFailure(tree, file)) return 'counted';
+    const mayCommit = leavesTransaction(tree, file);
+    if (!missing.has(fileOf(file)) && !hasNoRows) return 'counted';
+    if (commits.are === 'recorded' && missing.has(fileOf(file))) return mayCommit ? 'unfinished' : rolledBack;
+    return mayCommit ? bySchema(file) : 'unfinished';
   }
-  const complete = all.filter((one) => listed.has(fileOf(one)) && !hasSeveralBlocks(tree, one));
+  const complete = all.filter((file) => listed.has(fileOf(file)) && !isCommittedInParts(tree, file));
   const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
   return {
     notRun: notRun.map(fileOf),

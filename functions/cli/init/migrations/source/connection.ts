@@ -34,7 +34,7 @@ const endings: readonly (readonly [RegExp, Expected])[] = [
   [/_SSL$/, text('true')],
 ];
 
-/** The keys under which Knex, Drizzle and Django take each part. */
+/** The keys under which a JavaScript configuration and Python settings take each part. */
 const partKeys: Readonly<Record<ConnectionPart, readonly string[]>> = {
   host: ['host', 'HOST'],
   port: ['port', 'PORT'],

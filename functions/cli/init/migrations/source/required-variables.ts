@@ -13,11 +13,15 @@ const standIns = new Map<string, Expected>([
   ['ALLOWED_HOSTS', text('localhost')],
 ]);
 
-/** The variables without which Python settings do not load, unless a `.env` file of the checkout has them. */
+/**
+ * The variables without which Python settings do not load, unless a `.env` file of the checkout has them.
+ * @param prefix what the framework's projects often put before a variable's name.
+ */
 export function otherSettings(
   folder: ProjectFolder,
   code: string,
   given: ExpectedVariables,
+  prefix = '',
 ): { readonly standIns: ExpectedVariables; readonly notes: string[] } {
   const inCheckout = committedVariables(folder);
   const unset = (pattern: RegExp): string[] =>
@@ -26,11 +30,11 @@ export function otherSettings(
     );
   const filled = Object.fromEntries(
     [failsIfUnset, noneIfUnset].flatMap(unset).flatMap((name) => {
-      const value = standIns.get(name.replace(/^DJANGO_/, ''));
+      const value = standIns.get(name.startsWith(prefix) ? name.slice(prefix.length) : name);
       return value ? [[name, value]] : [];
     }),
   );
-  // django-environ takes defaults as `Env(DEBUG=(bool, False))`.
+  // Settings can declare a default elsewhere, as in `environ.Env(DEBUG=(bool, False))`.
   const hasDefault = (name: string): boolean => new RegExp(`[(,]\\s*${name}\\s*=\\s*\\(\\s*\\w+,`).test(code);
   const missing = unset(failsIfUnset).filter((name) => !(name in filled) && !hasDefault(name));
   return { standIns: filled, notes: missingNotes(missing) };

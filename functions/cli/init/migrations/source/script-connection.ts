@@ -44,7 +44,7 @@ export function scriptConnection(folder: ProjectFolder, steps: readonly string[]
     : connection;
 }
 
-/** Every part needs evidence. A known fault comes before a doubt, which the user can dismiss. */
+/** Every part needs evidence. A known fault comes before a lack of evidence, which the user can make up for. */
 function together(parts: readonly Connection[]): Connection {
   const variables = Object.fromEntries(parts.flatMap((one) => Object.entries(one.variables)));
   const refusals = parts.flatMap(({ refusal }) => refusal ?? []);

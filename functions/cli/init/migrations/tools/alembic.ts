@@ -5,12 +5,12 @@ import type {
   ProgramCall,
 } from '../../../../../shared/adapters/definition/starter.ts';
 import { isOwnFile, type ProjectFolder } from '../../repository/project-folders.ts';
-import { alembicSection } from '../source/alembic-ini.ts';
 import { connectionRefusal, connectionVariables, databaseVariables, text, variablesIn } from '../source/connection.ts';
 import { dotenvRefusal } from '../source/dotenv-override.ts';
 import { definitionsOf, expressionsAfter, withDefinitions } from '../source/expressions.ts';
 import { moduleFile, pythonCode, pythonDependencies, withModules } from '../source/python.ts';
 import { otherSettings } from '../source/required-variables.ts';
+import { alembicSection } from './alembic-ini.ts';
 
 /** The places at which env.py gives Alembic a connection other than that of alembic.ini. */
 const connectionSetter =

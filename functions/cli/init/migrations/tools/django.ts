@@ -38,7 +38,7 @@ function withSettings(folder: ProjectFolder, file: string | undefined): Migratio
   const { source, variables, condition, mayBePostgres, isOnlyChoice } = readDatabases(code);
   const isPostgres =
     /postg/.test(source) || (hasDriver ? mayBePostgres : urlReader.test(source) && !/mysql/.test(dependencies));
-  const { standIns, notes } = otherSettings(folder, code, variables);
+  const { standIns, notes } = otherSettings(folder, code, variables, 'DJANGO_');
   const shell = (python: string): string =>
     [
       ...condition.unset.map((name) => `unset ${name}`),

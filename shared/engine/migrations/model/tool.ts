@@ -1,0 +1,188 @@
+/** What Lockkeeper knows about one migration tool. A part that a tool leaves out does not apply to it. */
+
+import type { SourceTree } from '../../../iac/checkout/tree.ts';
+import type { KnownBy, MigrationRecord } from '../../../model/ledger/migration-record.ts';
+import type { Conflict } from './conflict.ts';
+import type { HistoryTable } from './history-table.ts';
+import type { InputRules } from './input-rules.ts';
+import type { Migration } from './migration.ts';
+import type { Placement } from './placement.ts';
+import type { RecordedMigration } from './record.ts';
+
+export interface MigrationTool {
+  /** Matches a command that runs the tool. */
+  readonly program?: RegExp;
+  readonly files?: FileRules;
+  readonly order?: OrderRules;
+  readonly table?: HistoryTable;
+  readonly options?: OptionRules;
+  readonly transactions?: TransactionRules;
+  readonly inputs?: InputRules;
+  readonly checks?: ToolChecks;
+  readonly advice?: ToolAdvice;
+  /** The Python module that is loaded if the tool has fallen back on SQLite. */
+  readonly sqliteModule?: string;
+}
+
+/** Which files are the tool's migrations. */
+interface FileRules {
+  /** Recognizes a file by its text, if the tool's table does not list it by name. */
+  readonly marked?: { readonly knownBy: KnownBy; test?(path: string, text: string): boolean };
+  /** The paths that it can run. For a path that no tool claims this way, `folder` counts, and then `runsPlainSql`. */
+  readonly runs?: RegExp;
+  readonly folder?: RegExp;
+  readonly runsPlainSql?: true;
+  /** Matches a path that belongs to a versioned migration although it does not say `migrat`. */
+  readonly usualPath?: RegExp;
+  /** The names of files among its migrations that have no history, such as its own records. */
+  readonly ignored?: RegExp;
+  /** A file that lists a folder's migrations, such as a journal. */
+  readonly index?: {
+    /** Relative to the folder. */
+    readonly path: string;
+    isValid(tree: SourceTree, path: string): boolean;
+    /** Those of `paths` that the folder's index lists. Undefined if it has no index, or an empty one. */
+    list(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] | undefined;
+  };
+  /** Places a file that the tool runs although its name may have no version. */
+  place?(tree: SourceTree, path: string): Placement | undefined;
+  /** The text of a migration class. The tool ignores SQL beside such a file. */
+  readonly definition?: RegExp;
+  /** Whether a script is one of its migrations. It ignores SQL beside them. */
+  isScript?(name: string, text: string): boolean;
+  /** Whether a script is one of its migrations. It runs SQL beside them too. */
+  isScriptAmongSql?(name: string, text: string): boolean;
+  /** The text of a script that counts as a migration beside plain SQL, where other scripts are helpers. */
+  readonly sqlCompanion?: RegExp;
+  /** Names that it runs in any folder. */
+  readonly runsAnywhere?: RegExp;
+  /** The text of a migration that it also runs in a subfolder, but only with a version in its name. */
+  readonly inSubfolders?: RegExp;
+  /** The source of a pattern for the comment that starts a section of an SQL file. @param way `up` or `down`. */
+  sectionMarker?(way: string): string;
+  /** The up section, if the tool has its own way to find it. */
+  upSection?(name: string, text: string): string | undefined;
+  /** What its table keeps of the file's name. A rename that keeps it changes nothing for the tool. */
+  identityOf?(file: RecordedMigration): string | undefined;
+  /** Whether the tool takes a file for another migration, because it has moved to another folder. */
+  isMoved?(now: Migration, ran: RecordedMigration): boolean;
+}
+
+/** How the tool sorts a folder. The default is by the number that starts each name. */
+interface OrderRules {
+  /** Whether it sorts this file's name as text. */
+  sortsAsText?(tree: SourceTree, file: Migration): boolean;
+  /** The text that it sorts instead of the name. */
+  sortText?(file: Migration): string | undefined;
+  /** Corrects the positions in a folder that is not sorted as text. */
+  reorder?(folder: Migration[]): Migration[];
+  /** Whether it runs `now` after `ran` although both have one version. */
+  breaksTie?(now: Migration, ran: Migration): boolean;
+  /** The files that this one has to precede, as {@link Migration.precedes}. */
+  precedes?(tree: SourceTree, path: string): string[];
+  /** A command that names this program sorts by number and refuses an older file, whatever its files look like. */
+  readonly strictProgram?: string;
+  /** The paths of the settings that choose among these folders of its migrations. */
+  folderSettings?(tree: SourceTree, folders: readonly string[]): string[];
+  /** The setting that makes it run one folder after the other. */
+  readonly foldersInTurn?: string;
+}
+
+/** Patterns for the text of a command. */
+interface OptionRules {
+  /** It runs an older migration after a newer one. */
+  readonly anyOrder?: RegExp;
+  /** It records migrations without running them. */
+  readonly recordsOnly?: RegExp;
+  /** It empties the database. */
+  readonly resets?: RegExp;
+  /** It passes a value that a migration can read. */
+  readonly argument?: RegExp;
+}
+
+/** What a failure leaves behind. */
+interface TransactionRules {
+  /** The text of a file that turns its transaction off. */
+  readonly off?: RegExp;
+  /** Whether it commits the file in parts, and records it with the first. */
+  isSplit?(text: string): boolean;
+  /** Whether it records this file's failure, and then refuses to run on that database. */
+  recordsFailure?(tree: SourceTree, file: RecordedMigration): boolean;
+  /** The start of a table's name that the file leaves out. */
+  tablePrefix?(file: Migration): string;
+}
+
+/** A commit's migrations, and those that its database has run. */
+export interface HistoryChange {
+  readonly tree: SourceTree;
+  readonly current: readonly Migration[];
+  readonly ran: readonly RecordedMigration[];
+  /** Maps each of `current` to its version in `ran`, if it has one. */
+  readonly known: ReadonlyMap<Migration, RecordedMigration>;
+}
+
+/** A line, as its checks see it. */
+export interface CheckedLine extends HistoryChange {
+  /** The text of `run` and its scripts. */
+  readonly commands: string;
+  /** The paths in `migrations`. */
+  readonly declared: readonly string[];
+  /** Those of `current` that `ran` lacks. */
+  readonly added: readonly Migration[];
+  /** Those of `current` that are not released. */
+  readonly own: readonly Migration[];
+  /** The line is about to get a new database. */
+  readonly isNewCopy: boolean;
+  readonly latestTimes: MigrationRecord['latestTimes'];
+}
+
+/** A preview whose database is about to be rebuilt. */
+export interface RebuildCase extends HistoryChange {
+  readonly commands: string;
+  /** Why it would be rebuilt. */
+  readonly causes: readonly Conflict[];
+  /** The migrations of the parent's git branch. */
+  readonly ofParent: readonly Migration[];
+  /** Those of `current` that the parent lacks, or has with other text. */
+  readonly unmerged: readonly Migration[];
+  /** The same among the definite ones. */
+  readonly own: readonly Migration[];
+}
+
+/** A warning. `says` continues "Line <id>", as in "may skip 2_b.sql, because …". */
+export interface Notice {
+  readonly says: string;
+  readonly hint: string;
+}
+
+export type Check = (line: CheckedLine) => Notice | undefined;
+
+/** These run only for a line that uses the tool. */
+interface ToolChecks {
+  /** Whether a line uses the tool although none of its migrations shows that. */
+  isUsedBy?(tree: SourceTree, declared: readonly string[]): boolean;
+  /** Warnings that stop no `allow` rule. */
+  readonly lint?: readonly Check[];
+  /** A new migration that the line's present database may skip. No `allow` rule approves that. */
+  readonly skippedHere?: Check;
+  /** The same for any database. */
+  readonly skippedAnywhere?: Check;
+  /** A mistake that would spoil a new database too, as the end of "The database is not rebuilt, because". */
+  whyUnrunnable?(rebuild: RebuildCase): string | undefined;
+  /** Those of `ran` that may be removed, because another migration stands in for them. */
+  superseded?(change: HistoryChange): RecordedMigration[];
+  /** Those of `all` that the tool takes as applied without running them, on a database that has `applied`. */
+  recordedOnly?(tree: SourceTree, all: readonly Migration[], applied: ReadonlySet<Migration>): Migration[];
+}
+
+/** Sentences that replace or extend the general ones. */
+interface ToolAdvice {
+  /** Replaces "<path> was edited". */
+  describeEdit?(now: Migration, ran: RecordedMigration): string | undefined;
+  /** A further risk of editing a file that has run. */
+  editRisk?(ran: RecordedMigration): string | undefined;
+  /** How to make an older migration come last. */
+  reorder?(now: Migration): string | undefined;
+  /** Why its table may lack a file with this extension after a successful run. */
+  readonly unrecorded?: { readonly extension: string; readonly hint: string };
+}

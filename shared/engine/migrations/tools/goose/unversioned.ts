@@ -1,0 +1,69 @@
+/** With `-no-versioning`, goose applies a whole folder on every run, so its files have no history. */
+
+import type { SourceTree } from '../../../../iac/checkout/tree.ts';
+import type { ShellCommand } from '../../model/input-rules.ts';
+import { captured, filesMatching, foldersAt, sourceOf, withoutComputedFolders } from '../../model/source-text.ts';
+
+interface GooseCall {
+  readonly isVersioned: boolean;
+  /** Undefined if the command's text does not tell. */
+  readonly folder: string | undefined;
+}
+
+/** Those of `folders` that the commands apply only without versions. */
+export function foldersWithoutVersions(
+  tree: SourceTree,
+  commands: readonly ShellCommand[],
+  folders: readonly string[],
+): string[] {
+  const whole = [...new Set(commands.map(({ text }) => text))].join('\n');
+  if (!whole.includes('-no-versioning')) return [];
+  const calls = commands.flatMap(({ folder, scriptFolder = folder, text }) =>
+    callsIn(tree, [folder, scriptFolder], expanded(text, whole)),
+  );
+  const foldersOf = (isVersioned: boolean): Set<string | undefined> =>
+    new Set(calls.filter((call) => call.isVersioned === isVersioned).map(({ folder }) => folder));
+  const [versioned, unversioned] = [foldersOf(true), foldersOf(false)];
+  // If every versioned call names its folder, goose's other files are for the call that does not.
+  const takesRest = unversioned.has(undefined) && versioned.size > 0 && !versioned.has(undefined);
+  const isGoose = (folder: string): boolean =>
+    filesMatching(tree, folder, ['*.sql']).some((path) => sourceOf(tree, path).includes('+goose'));
+  return [...new Set(folders)].filter(
+    (folder) => !versioned.has(folder) && (unversioned.has(folder) || (takesRest && isGoose(folder))),
+  );
+}
+
+const assignment = /\b(\w+)(?: +[:?]?= *(.*)|[:?]?=("[^"\n]*"|[^\s;]*))/g;
+
+/** Fills in the shell and Make variables that `commands` give a single value. */
+function expanded(text: string, commands: string): string {
+  const byName = Map.groupBy(commands.matchAll(assignment), ([, name]) => name);
+  const fill = (part: string): string =>
+    part.replace(/\$+(?:(\w+)|[{(](\w+)[})])/g, (whole, plain, enclosed) => {
+      const [only, other] = byName.get(plain ?? enclosed) ?? [];
+      return only && !other ? (only[2] ?? only[3] ?? '').slice(0, 200) : whole;
+    });
+  return withoutComputedFolders(fill(fill(text))).replace(/["']/g, '');
+}
+
+function callsIn(tree: SourceTree, bases: readonly string[], text: string): GooseCall[] {
+  const calls: GooseCall[] = [];
+  let [entered, exported]: [string[], string[]] = [[], []];
+  for (const call of text.split(/[\n;&|]/)) {
+    const resolve = (names: string[]): string[] => foldersAt(tree, [...entered, ...bases], names).slice(0, 1);
+    const [targets, assigned] = [
+      captured(call, /\b(?:cd|pushd) (\S+)/g),
+      captured(call, /GOOSE_MIGRATION_DIR *[:?]?= *(\S+)/g),
+    ];
+    if (targets.length > 0) entered = resolve(targets);
+    if (!/\bgoose(?![\w-])|-no-versioning|\$[{(]?GOOSE\b/.test(call)) {
+      if (assigned.length > 0) exported = assigned;
+    } else if (/ up\b| \$[@\d*]/.test(call)) {
+      const [name] = [...captured(call, /\s--?dir[ =]+(\S+)/g), ...assigned, ...exported];
+      const [folder] = name === undefined ? entered : resolve([name]);
+      const hasSql = folder !== undefined && filesMatching(tree, folder, ['*.sql']).length > 0;
+      calls.push({ isVersioned: !/-no-versioning\b(?!=false)/.test(call), folder: hasSql ? folder : undefined });
+    }
+  }
+  return calls;
+}
