@@ -19,23 +19,24 @@ const roots = ['events', 'shared', 'infra', 'functions'];
 const layers = {
   shared:
     'text time async errors input json redact yaml ports http table secrets drift model runtime plan advice policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
-  'shared/adapters': 'definition params http sigv4 http-api',
+  'shared/adapters': 'definition params http servers sigv4 http-api',
   'shared/adapters/http-api': '. unmanaged resource',
+  'shared/adapters/http-api/resource': 'line find diff write restore',
   'shared/approvals': 'rules conftest gate',
   'shared/drift': 'format readers',
   'shared/engine': 'values migrations inspect apply remove actions manual stacks commands redeploy restore rollback kinds jobs',
   'shared/engine/migrations': 'model tools guesses listing history tables watch checks judge attempts',
   'shared/engine/migrations/tools': 'node-pg-migrate',
-  'shared/iac': 'values diff hcl checkout definition * . usage',
+  'shared/iac': 'values diff hcl checkout file-search definition * . usage',
   'shared/iac/kubernetes': '. rollout manifests',
   'shared/intake': 'requests schedule',
   'shared/lifecycle': 'promotion control finish prepare transfer rules',
   'shared/model': 'config promotion phase iac op ledger approval dashboard scan run kinds',
-  'shared/plan': 'recipes .',
+  'shared/plan': 'recipes . catalog read',
   'shared/plan/recipes': '.',
   'shared/platform': '. aws checkout',
   'shared/platform/postgres': '.',
-  'shared/policy': 'schema . guards',
+  'shared/policy': 'schema . authorize checks guards read',
   'shared/render': 'text view',
   'shared/reporting': 'report status publish dashboard drift',
   'shared/store':
@@ -131,6 +132,18 @@ const boundaryRules = [
       pathNot:
         '^shared/(adapters|text|time|async|errors|input|json|redact|yaml|ports|http|secrets|plan|policy|iac|model/(config|iac|op))/',
     },
+  },
+  {
+    name: 'servers-through-table',
+    comment: 'Other code asks every server profile through profiles.ts, and never one by name.',
+    from: { pathNot: ['^shared/adapters/servers/'] },
+    to: { path: '^shared/adapters/servers/(?!profiles?\\.ts$)' },
+  },
+  {
+    name: 'file-search-through-entry',
+    comment: 'The guesses about which files a stack reads stay behind file-search.ts.',
+    from: { pathNot: ['^shared/iac/file-search/'] },
+    to: { path: '^shared/iac/file-search/(?!file-search\\.ts$)' },
   },
   {
     name: 'no-adapters-in-simulator',

@@ -1,7 +1,7 @@
 import { codedError } from '../../shared/errors/error.ts';
 import type { Policy } from '../../shared/model/config/policy.ts';
 import type { Run } from '../../shared/model/run/run.ts';
-import { policyFrom } from '../../shared/policy/read.ts';
+import { policyFrom } from '../../shared/policy/read/read.ts';
 import { fetchPolicyText } from '../../shared/store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../shared/store/runs/host-snapshot.ts';
 import type { CliApiPorts } from './ports.ts';

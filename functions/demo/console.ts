@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { bundleUi } from '../../infra/bundle-ui.ts';
 import { demo } from '../../infra/simulator/seed.ts';
-import { policyFrom } from '../../shared/policy/read.ts';
+import { policyFrom } from '../../shared/policy/read/read.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import { anyCheckout, sendCommand, waitForRunId } from '../cli/backends/remote/command.ts';

@@ -6,7 +6,7 @@ import { allOps, type OpRegistry } from '../../shared/model/op/op.ts';
 import { variableNames } from '../../shared/plan/context-variables.ts';
 import { planFile } from '../../shared/plan/plan-file.ts';
 import { overrideDescription } from '../../shared/plan/provider-override.ts';
-import { reservedOps } from '../../shared/plan/reserved-ops.ts';
+import { reservedOps } from '../../shared/plan/read/reserved-ops.ts';
 import { fileSchema, lineSchema } from '../../shared/plan/schema.ts';
 import { fromForm, keepForm, secretForm, templateText } from '../../shared/plan/value-forms.ts';
 import { type Scheme, schemes } from '../../shared/secrets/reference.ts';

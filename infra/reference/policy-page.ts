@@ -1,5 +1,5 @@
 import { policyFile } from '../../shared/policy/policy-file.ts';
-import { readPolicy } from '../../shared/policy/read.ts';
+import { readPolicy } from '../../shared/policy/read/read.ts';
 import { defaultExpires, maxExpires } from '../../shared/policy/schema/environment.ts';
 import { policyParts } from '../../shared/policy/schema/file.ts';
 import { code, generatedFrom, keyTable, page, table } from './markdown.ts';

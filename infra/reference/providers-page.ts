@@ -2,7 +2,7 @@
 import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
 import { providerAdapters } from '../../shared/adapters/registry.ts';
 import type { Op, OpRegistry } from '../../shared/model/op/op.ts';
-import { listRecipe, type RecipeListing } from '../../shared/plan/recipe-listing.ts';
+import { listRecipe, type RecipeListing } from '../../shared/plan/catalog/recipe-listing.ts';
 import { builtinRecipes } from '../../shared/plan/recipes/builtin/index.ts';
 import { describeParam } from '../../shared/plan/recipes/example.ts';
 import { unsupportedRecipes } from '../../shared/plan/unsupported.ts';

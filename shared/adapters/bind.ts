@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../errors/error.ts';
 import { providerHttp } from '../http/client.ts';
-import { type CredentialSpec, requireCredential, withoutScheme } from '../http/credential.ts';
+import { type CredentialSpec, requireCredential } from '../http/credential.ts';
 import type { Fetch } from '../http/exchange.ts';
 import { publicFetch } from '../http/public-fetch.ts';
 import type { ProviderHttp } from '../http/request.ts';
@@ -9,6 +9,7 @@ import type { Connection } from '../model/op/call.ts';
 import type { Op } from '../model/op/op.ts';
 import type { Clock } from '../ports/clock.ts';
 import { withAccessToken } from './http/access-token.ts';
+import { meaningOf, withoutScheme } from './servers/profiles.ts';
 import { type AwsAccess, signingClients } from './sigv4/signed-http.ts';
 
 /** HTTP settings shared by all lines in a process. */
@@ -57,7 +58,7 @@ export function opBinder(settings: HttpSettings): BindOp {
     } = settings;
     const fetchPublic = settings.fetch ?? binding.fetch ?? guarded ?? sharedPublicFetch;
     const credentialOf = (spec: CredentialSpec) => {
-      const value = requireCredential(spec, binding.credentials, binding.line);
+      const value = requireCredential(spec, binding.credentials, binding.line, withoutScheme);
       // A provider may quote the token without its scheme.
       if (withoutScheme(value) !== value) registerSecret(withoutScheme(value));
       return value;
@@ -73,11 +74,12 @@ export function opBinder(settings: HttpSettings): BindOp {
         authorize,
         credential,
         guard: binding.guard,
+        meaningOf,
       });
     const signedFor = (account: string): ProviderHttp => {
       const simulatedAt =
         simulatedApis && (op.baseUrl ? baseUrlOf(op.baseUrl, settings) : simulatedUrl(baseUrl, simulatedApis));
-      const options = { ...http, adapter: op.adapter, authorize: headers, guard: binding.guard };
+      const options = { ...http, adapter: op.adapter, authorize: headers, guard: binding.guard, meaningOf };
       return signingClient({ baseUrl, account, simulatedAt, options }, binding);
     };
     const api = awsAccount === undefined ? clientFor(baseUrl, headers) : signedFor(awsAccount);

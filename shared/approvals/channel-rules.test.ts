@@ -11,7 +11,7 @@ import { approvalRequestOf } from '../../test/support/harness/stored-run.ts';
 import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';
-import { policyFrom, readPolicy } from '../policy/read.ts';
+import { policyFrom, readPolicy } from '../policy/read/read.ts';
 import { renderCheck } from '../render/github/check.ts';
 import { checkActions } from '../render/github/check-actions.ts';
 import { buttonIds, openCard } from '../render/slack/card.ts';

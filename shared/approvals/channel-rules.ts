@@ -1,7 +1,7 @@
 import { type Decision, type Person, throughDashboard } from '../model/approval/decision.ts';
 import { type ApprovalChannel, allowsChannel, type Policy } from '../model/config/policy.ts';
 import { channelsOf, quorumOf } from '../policy/policy.ts';
-import { hasCallerChosenName, sessionNameRemedy } from '../policy/session-names.ts';
+import { hasCallerChosenName, sessionNameRemedy } from '../policy/read/session-names.ts';
 import type { ReviewQuorum } from './evaluate-decisions.ts';
 
 /** The channels a decision may have used. Older GitHub decisions do not record whether they were a comment or a button. */

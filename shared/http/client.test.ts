@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
+import { meaningOf } from '../adapters/servers/profiles.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import { type ProviderHttpOptions, providerHttp } from './client.ts';
 import type { ProviderRequest } from './request.ts';
@@ -29,6 +30,7 @@ function client(replies: Reply[], options: Partial<ProviderHttpOptions> = {}) {
   const beforeWrite = vi.fn<(timeoutMs: number) => void>();
   const sent: { url: URL; init: RequestInit }[] = [];
   const http = providerHttp({
+    meaningOf,
     adapter: 'acme',
     baseUrl: 'https://api.acme.example/v1',
     authorize: { authorization: 'Bearer token-1' },

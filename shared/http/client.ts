@@ -4,7 +4,7 @@ import type { LockkeeperError } from '../errors/error.ts';
 import { formatSize, maxBytes } from '../input/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import { isoTime } from '../time/timestamps.ts';
-import { classify, isBusy, isOverQuota } from './classify.ts';
+import { classify, isBusy, type Meaning } from './classify.ts';
 import { type CredentialSpec, credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
 import { type Attempt, buildUrl, exchange, type Fetch } from './exchange.ts';
@@ -20,6 +20,8 @@ const httpDefaults = { timeoutMs: 30_000, retries: 4, retryBaseMs: 500 } as cons
 /** The pause proposed to a caller that has no back-off of its own. */
 const busyPauseMs = 20_000;
 
+type Answered = Extract<Attempt, { kind: 'answered' }>;
+
 export interface ProviderHttpOptions {
   readonly adapter: string;
   readonly baseUrl: string;
@@ -28,6 +30,8 @@ export interface ProviderHttpOptions {
   /** Named in authentication errors. */
   readonly credential?: CredentialSpec | undefined;
   readonly guard: WriteGuard;
+  /** Recognizes the error responses of particular servers. */
+  readonly meaningOf?: (status: number, body: string) => Meaning | undefined;
   /** Must mask the credential as well as other secrets. */
   readonly redact: (text: string) => string;
   readonly clock: Clock;
@@ -48,7 +52,7 @@ export interface ProviderHttpOptions {
  * PROVIDER_AGAIN with `busy`, and the caller requeues the job. PROVIDER_TIMEOUT is never retried, because the request may still take effect.
  */
 export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
-  const { adapter, guard, clock, redact } = options;
+  const { adapter, guard, clock, redact, meaningOf } = options;
   const timeoutMs = options.timeoutMs ?? httpDefaults.timeoutMs;
   const policy = {
     retries: options.retries ?? httpDefaults.retries,
@@ -93,9 +97,10 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
 
   const statusError = (
     request: ProviderRequest<unknown>,
-    { status, text: body, embedded }: Extract<Attempt, { kind: 'answered' }>,
+    { status, text: body, embedded }: Answered,
   ): LockkeeperError => {
-    const { code, exists } = classify(status, body);
+    const meaning = meaningOf?.(status, body);
+    const { code, exists } = classify(status, body, meaning);
     const text = sentence(errorText(body, redact));
     const credential =
       code === 'PROVIDER_AUTH' && options.credential
@@ -109,12 +114,14 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
       {
         status,
         ...(exists ? { exists } : {}),
-        ...(isOverQuota(status, body) ? { overQuota: true } : {}),
+        ...(meaning === 'over-quota' ? { overQuota: true } : {}),
         ...(embedded ? { embedded } : {}),
       },
       text,
     );
   };
+
+  const saysBusy = ({ status, text }: Answered): boolean => isBusy(status, meaningOf?.(status, text));
 
   const stillBusy = (request: ProviderRequest<unknown>, status: number, body: string): LockkeeperError => {
     const at = clock.now() + Math.round(busyPauseMs * (1 - policy.random() / 2));
@@ -153,7 +160,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
   const toResult = <T>(request: ProviderRequest<T>, attempt: Attempt): T => {
     if (attempt.kind !== 'answered') throw errorOf(request, attempt);
     const asksToRetry = attempt.status === 503 && attempt.retryAfter !== null && isIdempotent(request);
-    if (isBusy(attempt.status, attempt.text) || asksToRetry) throw stillBusy(request, attempt.status, attempt.text);
+    if (saysBusy(attempt) || asksToRetry) throw stillBusy(request, attempt.status, attempt.text);
     if (attempt.status < 200 || attempt.status > 299 || attempt.embedded) throw statusError(request, attempt);
     request.onHeaders?.(attempt.headers, attempt.status);
     const answer = parseResponse(attempt.text, request.answer);
@@ -172,8 +179,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
         const status = attempt.kind === 'answered' ? attempt.status : undefined;
         const retryAfter = attempt.kind === 'answered' ? attempt.retryAfter : null;
         const busy =
-          attempt.kind === 'answered' &&
-          (isBusy(attempt.status, attempt.text) || request.retryOn?.includes(attempt.status) === true);
+          attempt.kind === 'answered' && (saysBusy(attempt) || request.retryOn?.includes(attempt.status) === true);
         const next = nextStep(
           { ...(status === undefined ? {} : { status }), busy, retryAfter, idempotent, attempt: count },
           policy,

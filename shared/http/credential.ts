@@ -8,11 +8,15 @@ export interface CredentialSpec {
   readonly format?: 'token' | 'document';
 }
 
-/** @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value. */
+/**
+ * @param withoutScheme removes a scheme that may be stored in front of a token, with its space.
+ * @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value.
+ */
 export function requireCredential(
   spec: CredentialSpec,
   values: Readonly<Record<string, string>>,
   line: string,
+  withoutScheme: (token: string) => string = (token) => token,
 ): string {
   const value = Object.hasOwn(values, spec.variable) ? values[spec.variable] : undefined;
   if (value === undefined || value.trim() === '') throw credentialError(spec, line, 'is not set');
@@ -21,9 +25,6 @@ export function requireCredential(
     throw credentialError(spec, line, 'contains whitespace or other invalid characters');
   return value;
 }
-
-/** Fly's tokens are stored with their scheme in front. */
-export const withoutScheme = (token: string): string => token.replace(/^FlyV1 /, '');
 
 export const credentialHint = ({ variable, createAt }: CredentialSpec): string =>
   createAt === undefined ? `Store it as ${variable} in this environment's secrets.` : `Create one at ${createAt}.`;

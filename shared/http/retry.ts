@@ -56,7 +56,7 @@ export function retryAfterMs(header: string | null, now: number): number | undef
   return Number.isNaN(date) ? undefined : Math.min(Math.max(date - now, 0), longestPauseMs);
 }
 
-/** `Retry-After`, or for a 429 without one, the date in `X-RateLimit-Reset`. Netlify sends that in epoch seconds, LaunchDarkly in epoch ms. */
+/** `Retry-After`, or for a 429 without one, the date in `X-RateLimit-Reset`. Some APIs send that in epoch seconds, others in epoch ms. */
 export function retryAfterOf({
   status,
   headers,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../errors/error.ts';
 import type { ReleaseContext } from '../model/config/plan.ts';
 import { activateLines } from './activate.ts';
-import { readPlan } from './read.ts';
+import { readPlan } from './read/read.ts';
 import { sampleRegistry } from './sample-registry.fixture.ts';
 
 const pullRequest: ReleaseContext = {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../adapters/registry.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
-import { authorizeLines } from '../policy/authorize-lines.ts';
-import { policyFrom } from '../policy/read.ts';
+import { authorizeLines } from '../policy/authorize/authorize-lines.ts';
+import { policyFrom } from '../policy/read/read.ts';
 import { activateLines } from './activate.ts';
-import type { PlanParseResult } from './parse.ts';
-import { readPlan } from './read.ts';
+import type { PlanParseResult } from './read/parse.ts';
+import { readPlan } from './read/read.ts';
 
 const recipe = `api: { base_url: "https://id.example", production: true, headers: { X-Version: "2" } }
 ops:

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../adapters/registry.ts';
 import { activateLines } from './activate.ts';
-import { readPlan } from './read.ts';
-import { readRecipe } from './read-recipe.ts';
-import { listRecipe } from './recipe-listing.ts';
+import { readRecipe } from './catalog/read-recipe.ts';
+import { listRecipe } from './catalog/recipe-listing.ts';
+import { readPlan } from './read/read.ts';
 import { builtinRecipes } from './recipes/builtin/index.ts';
 
 const context = { environment: 'preview', scope: 'pr-7', branch: 'Fix/Cart', sha: 'a'.repeat(40), pullRequest: 7 };

@@ -1,3 +1,4 @@
+import { orUndefined } from '../errors/or-undefined.ts';
 import { sha256 } from '../json/sha256.ts';
 
 /** Determines a run's scope. `defaultBranch` is undefined if the code host cannot be queried. */
@@ -36,11 +37,7 @@ export function scopeOwner(scope: string): ScopeOwner | undefined {
   if (number !== undefined) return { pullRequest: Number(number) };
   const escaped = /^branch-((?:[A-Za-z0-9._-]|~[0-9A-F]{2})+)$/.exec(scope)?.[1];
   if (escaped === undefined) return undefined;
-  try {
-    return { branch: decodeURIComponent(escaped.replaceAll('~', '%')) };
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => ({ branch: decodeURIComponent(escaped.replaceAll('~', '%')) }));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readPolicy } from './read.ts';
+import { readPolicy } from './read/read.ts';
 
 const read = (entry: string, more = '') =>
   readPolicy(`version: 1\nnotify:\n  - { ${entry} }\n${more}`, 'lockkeeper.yaml');

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { matchesPaths } from './path-patterns.ts';
 import { concernsPlan } from './previews.ts';
-import { readPolicy } from './read.ts';
+import { readPolicy } from './read/read.ts';
 
 test.each<[patterns: string[], file: string, matches: boolean]>([
   [['apps/web'], 'apps/web/src/page.ts', true],

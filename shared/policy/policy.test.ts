@@ -12,7 +12,7 @@ import {
   runsFor,
   teamsOf,
 } from './policy.ts';
-import { readPolicy } from './read.ts';
+import { readPolicy } from './read/read.ts';
 
 const hour = 60 * 60 * 1000;
 const pullRequest = { kind: 'pull_request' } as const;

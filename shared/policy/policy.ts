@@ -132,10 +132,8 @@ export const teamsOf = (policy: Policy, environment: string): readonly string[] 
 export const requiresRecheck = (policy: Policy, environments: readonly string[]): boolean =>
   environments.some((environment) => {
     const { recheck, ciOnly } = environmentPolicy(policy, environment);
-    return resolveRecheck(recheck, ciOnly);
+    return recheck ?? ciOnly;
   });
-
-const resolveRecheck = (explicit: boolean | undefined, ciOnly: boolean): boolean => explicit ?? ciOnly;
 
 /** Lifetime of an approval request, in milliseconds. */
 export const expiresOf = (policy: Policy, environment: string): number =>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ReleaseWindow } from '../model/config/release-window.ts';
-import { readPolicy } from './read.ts';
+import { readPolicy } from './read/read.ts';
 import { isOpen, nextOpening } from './windows.ts';
 
 const read = (windows: unknown) =>

@@ -11,6 +11,9 @@ import { environmentPolicy } from './policy.ts';
 /** A weekly window opens within two weeks, even if daylight saving skips it once. */
 const longestClosureMs = 15 * dayMinutes * minuteMs;
 
+/** Zones shift against each other during a year. The year is fixed, so that a policy's errors and warnings do not depend on the date. */
+export const everyWeek: readonly number[] = Array.from({ length: 52 }, (_, week) => Date.UTC(2026, 0, 1 + 7 * week));
+
 /** The windows of those environments that have any. */
 export function windowsOf(policy: Policy, environments: readonly string[]): WindowsByEnvironment | undefined {
   const found = [...new Set(environments)].flatMap((environment) => {

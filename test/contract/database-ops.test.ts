@@ -17,7 +17,7 @@ import { supabaseBranch } from '../../shared/adapters/supabase/branch.ts';
 import type { Params, ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import type { LiveResource } from '../../shared/model/op/resource.ts';
-import { readPlan } from '../../shared/plan/read.ts';
+import { readPlan } from '../../shared/plan/read/read.ts';
 import { openapiValidator } from './published/openapi.ts';
 
 const exchanges: Exchange[] = [];

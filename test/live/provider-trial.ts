@@ -3,6 +3,7 @@
 import { context, type OpTrial, resolve, type TrialWorld } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import { registry } from '../../shared/adapters/registry.ts';
+import { meaningOf } from '../../shared/adapters/servers/profiles.ts';
 import { isBusy } from '../../shared/http/classify.ts';
 import type { Params } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
@@ -89,7 +90,7 @@ const fetchWhenFree: typeof fetch = async (input, init) => {
     const response = await fetch(input, init);
     const text = await response.clone().text();
     const running = String(input).includes('/operations') && /"status":\s*"(scheduling|running)"/.test(text);
-    if (!running && !isBusy(response.status, text)) return response;
+    if (!running && !isBusy(response.status, meaningOf(response.status, text))) return response;
     await response.arrayBuffer();
     await systemClock.sleep(1000 * Math.min(60, Number(response.headers.get('retry-after')) || 1));
   }

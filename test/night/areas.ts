@@ -60,7 +60,7 @@ export const areas = {
     covers: [
       'action.yml',
       'functions/cli/{action,backends,checkout,ci,clean-up,doctor,github-settings,init/ci,state-copy,state-init}/**',
-      'shared/{adapters/http-api,platform/{git,postgres,secrets},secrets}/**',
+      'shared/{adapters/{http-api,servers},platform/{git,postgres,secrets},secrets}/**',
       '.ci/unleash/**',
     ],
   },

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy-file.ts';
-import { readPolicy } from '../../../shared/policy/read.ts';
+import { readPolicy } from '../../../shared/policy/read/read.ts';
 import type { Context } from '../model/context.ts';
 import { policyInWorkingTree } from './listed-plans.ts';
 import { localGit } from './local-git.ts';

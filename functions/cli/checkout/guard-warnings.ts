@@ -7,12 +7,12 @@ import { declaredLine, knownLine } from '../../../shared/lifecycle/prepare/guard
 import type { Plan } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
-import { approvalDoubts } from '../../../shared/policy/guards/approval-doubts.ts';
-import { type Doubt, warningOf } from '../../../shared/policy/guards/doubt.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
+import { approvalWarnings } from '../../../shared/policy/guards/approval-warnings.ts';
+import { type GuardWarning, warningOf } from '../../../shared/policy/guards/guard-warning.ts';
 import type { KnownLine } from '../../../shared/policy/guards/op-shapes.ts';
-import { ruleDoubts } from '../../../shared/policy/guards/rule-doubts.ts';
-import { windowDoubts } from '../../../shared/policy/guards/window-doubts.ts';
+import { ruleWarnings } from '../../../shared/policy/guards/rule-warnings.ts';
+import { windowWarnings } from '../../../shared/policy/guards/window-warnings.ts';
 import { defaultEnvironments } from '../../../shared/policy/policy.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import type { PositionOf } from '../../../shared/yaml/path.ts';
@@ -41,14 +41,14 @@ export function guardWarnings(cwd: string, policy: Policy, positionOf: PositionO
   return Object.entries(policy.environments)
     .flatMap(([environment, { rules, windows, conftest, waitFor }]) => {
       const isUnused = isComplete && (rules ?? windows ?? conftest) && !used.includes(environment);
-      const doubts = [
+      const warnings = [
         ...(isUnused ? [unusedEnvironment(environment, used)] : []),
-        ...ruleDoubts(rules ?? [], { registry, environment, lines, knows: isUnused ? 'some plans' : knows }),
-        ...windowDoubts(environment, windows ?? []),
-        ...approvalDoubts(policy, environment),
+        ...ruleWarnings(rules ?? [], { registry, environment, lines, knows: isUnused ? 'some plans' : knows }),
+        ...windowWarnings(environment, windows ?? []),
+        ...approvalWarnings(policy, environment),
         ...sharedNameDoubts(repositoryRoot(cwd), waitFor?.checks ?? []),
       ];
-      return doubts.map((doubt) => warningOf(environment, doubt, positionOf));
+      return warnings.map((warning) => warningOf(environment, warning, positionOf));
     })
     .toSorted(byPosition);
 }
@@ -68,7 +68,7 @@ const linesOf = (plan: Plan): KnownLine[] =>
     return known ?? plan.lines.map(declaredLine);
   });
 
-const unusedEnvironment = (environment: string, used: readonly string[]): Doubt => ({
+const unusedEnvironment = (environment: string, used: readonly string[]): GuardWarning => ({
   path: [],
   message: `the guards of ${environment} have no effect: no plan declares that environment${didYouMean(
     environment,

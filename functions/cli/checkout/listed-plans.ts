@@ -9,7 +9,7 @@ import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { policyFile, policyPath } from '../../../shared/policy/policy-file.ts';
-import { readPolicy } from '../../../shared/policy/read.ts';
+import { readPolicy } from '../../../shared/policy/read/read.ts';
 import { policySchema } from '../../../shared/policy/schema/file.ts';
 import { readYaml } from '../../../shared/yaml/read.ts';
 import { fileAt } from './git.ts';

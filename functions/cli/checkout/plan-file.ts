@@ -8,7 +8,7 @@ import { maxBytes } from '../../../shared/input/limits.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { limitHeapGrowth } from '../../../shared/platform/limit-heap.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { listed } from '../../../shared/text/quoted.ts';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
-import { readPolicy } from '../../../shared/policy/read.ts';
+import { readPolicy } from '../../../shared/policy/read/read.ts';
 import { planNamePattern } from '../../../shared/policy/schema/file.ts';
 import { git } from './git.ts';
 import { pathInRepository } from './pushed.ts';

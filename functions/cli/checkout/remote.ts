@@ -2,7 +2,7 @@ import { codedError, type LockkeeperError } from '../../../shared/errors/error.t
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { remoteAddress } from '../../../shared/platform/git/remote-address.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { fileAt, git, gitFetch, isShallow } from './git.ts';
 
 /** A checkout's GitHub repository. */

@@ -6,8 +6,8 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { RequiredCheck } from '../../../shared/model/config/policy.ts';
-import type { Doubt } from '../../../shared/policy/guards/doubt.ts';
-import { isPartOf } from '../../../shared/policy/job-names.ts';
+import { isPartOf } from '../../../shared/policy/checks/job-names.ts';
+import type { GuardWarning } from '../../../shared/policy/guards/guard-warning.ts';
 import { listed, quoted } from '../../../shared/text/quoted.ts';
 
 const workflow = z.object({
@@ -19,7 +19,7 @@ const workflow = z.object({
   jobs: z.record(z.string(), z.object({ name: z.string().optional() })),
 });
 
-export function sharedNameDoubts(root: string, checks: readonly RequiredCheck[]): Doubt[] {
+export function sharedNameDoubts(root: string, checks: readonly RequiredCheck[]): GuardWarning[] {
   const folder = join(root, '.github/workflows');
   const files = (checks.length > 0 && orUndefined(() => readdirSync(folder).sort())) || [];
   const workflows = files.flatMap((file) => {

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { startSim } from '../../../infra/simulator/sim.ts';
 import type { RequiredCheck } from '../../../shared/model/config/policy.ts';
-import { unmetChecks } from '../../../shared/policy/wait-for.ts';
+import { unmetChecks } from '../../../shared/policy/checks/wait-for.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { gitlabTokens, startFakeGitlab } from '../../../test/support/ci/gitlab-api.ts';
 import { githubChecks } from './github-checks.ts';

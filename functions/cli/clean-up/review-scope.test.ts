@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import type { CodeHost, PullRequest } from '../../../shared/ports/code-host.ts';
 import { startPullRequestHost } from '../../../test/e2e/runners/pull-request-host.ts';
 import { createStorage } from '../backends/local/storage.ts';

@@ -12,8 +12,8 @@ import {
   selectAbsorbable,
 } from '../../../shared/plan/absorb/absorbable.ts';
 import { absorbIntoPlanFile } from '../../../shared/plan/absorb/edit-plan-file.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
-import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
+import type { RecipeFiles } from '../../../shared/plan/catalog/recipe-catalog.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';

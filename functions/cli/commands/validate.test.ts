@@ -120,7 +120,10 @@ describe('lockkeeper validate', () => {
 
   it.each([
     ['after: { environment: staging }', /production comes after `staging`, which the plan does not declare/],
-    ['rules: [{ name: keep, match: { line: [dbb, "d*", retired] }, then: deny }]', /"keep".*`dbb`.*did you mean `db`/],
+    [
+      'rules: [{ name: keep, match: { line: [dbb, "d*", retired] }, then: deny }]',
+      /"keep".*`line: dbb` matches nothing; the nearest is `db`/,
+    ],
     ['conftest: { policy: polciy }', /`polciy` under `conftest` does not exist/],
   ])('warns about %s', (setting, message) => {
     policy(`version: 1\nenvironments: { production: { ${setting} } }`);

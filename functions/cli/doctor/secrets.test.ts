@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { standInFindings } from './secrets.ts';
 
 test('a stand-in that is not set gets a warning with the command that sets it', () => {

@@ -6,7 +6,7 @@ import type { ReadDocument } from '../../../shared/drift/format/read-document.ts
 import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { isGuardWarning } from '../../../shared/policy/guards/doubt.ts';
+import { isGuardWarning } from '../../../shared/policy/guards/guard-warning.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';
 import type { Findings, LineFinding } from '../../../shared/store/scans/findings.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { workflowNeeds } from './workflow-needs.ts';
 
 const policy = policyFrom('version: 1\nenvironments: { staging: { protected: true } }', {});

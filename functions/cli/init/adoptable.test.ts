@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { buildAdoptionLines, findUnmanaged } from './adoptable.ts';
 
 it('adopts a resource in the project where it was found', () => {

@@ -5,7 +5,7 @@ import type { Reader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { createFile, writeError } from '../../../shared/platform/write-file.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { usageError } from '../../../shared/errors/error.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { type PlanFile, readPlanBytes } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../../../shared/adapters/registry.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { appendLines as inserted } from './insert.ts';
 import type { NewLine } from './line-text.ts';
 

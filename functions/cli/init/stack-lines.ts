@@ -1,7 +1,7 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { advised, type Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { annotate, oneLine } from './line-notes.ts';
 import { flowText, type NewLine } from './line-text.ts';
 import { type RepositoryFiles, repositoryFiles } from './repository/repository-files.ts';

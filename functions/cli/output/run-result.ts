@@ -6,7 +6,7 @@ import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { privateHostDeferral } from '../../../shared/policy/private-hosts.ts';
+import { privateHostDeferral } from '../../../shared/policy/authorize/private-hosts.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { problemText } from '../../../shared/render/terminal/terminal-problem.ts';
 import { plain } from '../../../shared/render/text/escape.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { entryFor } from '../../../test/support/harness/notifications.ts';
 import { notifySecretFindings } from '../doctor/secrets.ts';
 import { secretsOfNotify } from './needed-secrets.ts';

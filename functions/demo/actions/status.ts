@@ -1,5 +1,5 @@
 import { demo } from '../../../infra/simulator/seed.ts';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { findRepository } from '../../cli/backends/remote/installation.ts';
 import { status } from '../../cli/commands/status.ts';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runsPrograms, type Usage } from '../../../shared/iac/checkout/walk.ts';
+import { runsPrograms, type Usage } from '../../../shared/iac/file-search/file-search.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 
 const supportedCommands =

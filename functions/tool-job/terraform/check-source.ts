@@ -1,6 +1,5 @@
 import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { referencesInExpressions } from '../../../shared/iac/checkout/references.ts';
 import { resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { parseHcl } from '../../../shared/iac/hcl/parse.ts';
 import { callsTo, type Expression, expressionsIn, namesOf, nodesIn } from '../../../shared/iac/hcl/syntax.ts';
@@ -33,7 +32,7 @@ export function checkFetchedModules(tree: SourceTree, root: string, stack: Stack
   const reads = globSync('.terraform/modules/**/*.{tf,tofu}', { cwd: root })
     .flatMap((file) => callsTo(/file/, expressionsIn(parseHcl(file, optionalText(join(root, file))))))
     .filter(({ args }) => nodesIn(args.slice(0, 1)).some(isRootFolder));
-  if (reads.length > 0) rejectGaps(analyzeUsage(tree, stack, referencesInExpressions(reads)).gaps);
+  if (reads.length > 0) rejectGaps(analyzeUsage(tree, stack, reads).gaps);
 }
 
 const isRootFolder = (node: Expression): boolean => ['path.root', 'path.cwd'].includes(namesOf(node).join('.'));

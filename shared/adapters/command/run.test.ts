@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readPlan } from '../../plan/read.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { registry } from '../registry.ts';
 
 function problemsOf(params: string): string[] {

@@ -3,7 +3,7 @@ import { valuesJson } from '../../iac/kubernetes/line-values.ts';
 import type { Params } from '../../model/config/plan.ts';
 import { stackKey } from '../../model/iac/tool-work.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
-import { readPlan } from '../../plan/read.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import { registry } from '../registry.ts';
 import { release } from './release.ts';

@@ -1,6 +1,6 @@
 import type { StackLine } from '../../model/op/kinds.ts';
-import type { PlanParseResult } from '../../plan/parse.ts';
-import { readPlan } from '../../plan/read.ts';
+import type { PlanParseResult } from '../../plan/read/parse.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import { registry } from '../registry.ts';
 import { release } from './release.ts';

@@ -4,7 +4,7 @@ import { valuesJson } from '../../iac/kubernetes/line-values.ts';
 import type { LineSpec } from '../../model/run/line-spec.ts';
 import { chartFormatOf } from '../../model/run/run-line-codec.ts';
 import { planJsonSchema } from '../../plan/json-schema.ts';
-import { readPlan } from '../../plan/read.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { registry } from '../registry.ts';
 import { chartLine, readChartPlan } from './values.fixture.ts';
 

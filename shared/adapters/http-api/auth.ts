@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { withoutScheme } from '../../http/credential.ts';
 import type { TokenRequest } from '../../model/op/call.ts';
+import { withScheme } from '../servers/profiles.ts';
 import { awsSigv4 } from './aws-sigv4.ts';
 import { credentialVariable, headerName, isAddress, matching, urlVariable, variable } from './block-values.ts';
 import { googleAuth } from './google-auth.ts';
@@ -81,12 +81,6 @@ export function authHeaders(given: Auth, value: CredentialOf): Record<string, st
   return Object.fromEntries(
     headers.map(({ header: name, prefix = '', value_env }) => [name, prefix + value(value_env)]),
   );
-}
-
-/** Fly's macaroons have their own scheme, which `fly tokens create` prints as part of the token (`AuthorizationHeader` in superfly/fly-go). */
-function withScheme(token: string): string {
-  const bare = withoutScheme(token);
-  return `${bare !== token || /(^|,)(fm2|fm1r)_/.test(bare) ? 'FlyV1' : 'Bearer'} ${bare}`;
 }
 
 const basic = (user: string, password: string): string => Buffer.from(`${user}:${password}`, 'utf8').toString('base64');

@@ -2,10 +2,10 @@ import { z } from 'zod';
 
 export const matching = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 
-export const variable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `UNLEASH_TOKEN`');
+export const variable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `API_TOKEN`');
 export const credentialVariable = matching(
   /^[A-Za-z_][A-Za-z0-9_]*$/,
-  'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself',
+  'expected a variable name such as `API_TOKEN`, not the credential itself',
 ).refine(
   (name) => /(TOKEN|SECRET|PASSWORD|PASSWD|_KEY|APIKEY)$/i.test(name),
   'a credential variable name must end with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`',

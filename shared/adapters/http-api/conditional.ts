@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { badResponse } from '../../errors/error.ts';
+import { advised } from '../../errors/advice.ts';
+import { badResponse, LockkeeperError } from '../../errors/error.ts';
 import type { ProviderRequest } from '../../http/request.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { SendOptions } from './graphql.ts';
@@ -43,6 +44,14 @@ export async function writeIfMatch(
     throw thrown;
   }
 }
+
+export const changedSinceRead = (path: string, what = path): LockkeeperError =>
+  new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: `${what} was changed after Lockkeeper read it, so it was not written.`,
+    ...advised({ verb: 'plan', to: 'see the difference' }),
+    details: { path },
+  });
 
 /** Moves a conditional write on to a newer ETag. */
 export const withEtag = (options: SendOptions, etag: string | undefined): SendOptions =>

@@ -3,11 +3,11 @@ import { failedRequest } from '../../errors/details.ts';
 import { badResponse, LockkeeperError } from '../../errors/error.ts';
 import { parseResponse } from '../../http/parse-response.ts';
 import type { ProviderRequest } from '../../http/request.ts';
+import { valueAt } from '../../json/pointer.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
 import { invalid } from '../params/param.ts';
 import { mayMutate } from './graphql-document.ts';
-import { valueAt } from './pointer.ts';
 
 type Operation = NonNullable<StoredRequest['graphql']>;
 export type SendOptions = Pick<ProviderRequest<unknown>, 'headers' | 'idempotent' | 'readOnly'>;

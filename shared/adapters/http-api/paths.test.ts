@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { encodeBody } from '../../http/wire-body.ts';
+import { deepMerge, isField, valueAt, withValueAt } from '../../json/pointer.ts';
 import { displayPath, expandPath, placeholdersIn } from './placeholders.ts';
-import { deepMerge, isField, valueAt, withValueAt } from './pointer.ts';
 
 describe('a path', () => {
   test('encodes each value as one segment', () => {

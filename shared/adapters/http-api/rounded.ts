@@ -1,5 +1,5 @@
+import { childPointer, parsePointer, valueAt } from '../../json/pointer.ts';
 import { roundedTextOf } from '../../json/rounded-numbers.ts';
-import { childPointer, parsePointer, valueAt } from './pointer.ts';
 
 /** The exact text of a response's number, if parsing has rounded it. */
 export function roundedTextAt(response: unknown, field: string): string | undefined {

@@ -4,9 +4,9 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
 import type { Resolved, ResolvedParams } from '../../model/op/value.ts';
 import { partAt, textAt } from '../params/value-tree.ts';
+import { explained } from '../servers/profiles.ts';
 import { apiOf } from './api-block.ts';
 import { type SendOptions, sendGraphql } from './graphql.ts';
-import { explainOverlong } from './keycloak-limits.ts';
 import { statusOf } from './status-errors.ts';
 
 /** Where a write goes: a method and path, or a GraphQL operation. */
@@ -31,7 +31,7 @@ export async function sendWrite(
   return call.http
     .send({ ...request, ...(type && { contentType: type }), ...options, answer: z.unknown() })
     .catch((thrown: unknown) => {
-      throw explainOverlong(thrown, body);
+      throw explained(thrown, { kind: 'write', body });
     });
 }
 

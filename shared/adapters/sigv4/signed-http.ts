@@ -4,7 +4,7 @@ import { type ProviderHttpOptions, providerHttp } from '../../http/client.ts';
 import type { Fetch } from '../../http/exchange.ts';
 import type { ProviderHttp, ProviderRequest } from '../../http/request.ts';
 import type { Binding } from '../../model/op/bind.ts';
-import { roleRefusal } from '../../policy/aws-roles.ts';
+import { roleRefusal } from '../../policy/authorize/aws-roles.ts';
 import type { AwsWire } from '../../ports/aws-wire.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Roles } from '../../ports/roles.ts';

@@ -1,7 +1,7 @@
 import { advised } from '../../errors/advice.ts';
 import { withDetails, withoutDetails } from '../../errors/details.ts';
 import { badResponse, codedError, hasCode, LockkeeperError, withHint } from '../../errors/error.ts';
-import { isBusy, mentionsExisting } from '../../http/classify.ts';
+import { classify } from '../../http/classify.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
@@ -9,6 +9,7 @@ import type { Applied, LiveResource, Reading, ResourceChange } from '../../model
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { known, manyValues } from '../params/param.ts';
 import { isPublicName, sensitiveNames } from '../params/sensitive.ts';
+import { meaningOf } from '../servers/profiles.ts';
 import { branchHint } from './preflight.ts';
 import { reasonsIn, reasonsOf } from './refusal.ts';
 import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
@@ -68,7 +69,7 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
   const left = writes.filter((write) => !written.some((one) => one.write === write));
   if (refused.length > 0 && refused.every((one) => reasonsFor(one).needsSensitive) && canBeSensitive(left))
     return [...written, ...(await create(left.map(asSensitive), call))];
-  if (refused.length > 0 && refused.every(({ error }) => isBusy(400, error.code))) {
+  if (refused.length > 0 && refused.every(({ error }) => meaningOf(400, error.code) === 'busy')) {
     const message = 'vercel: another update of the project’s variables is in progress.';
     throwWithProgress(
       new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { adapter: 'vercel', busy: true } }),
@@ -107,7 +108,9 @@ const asSensitive = (write: VariableWrite): VariableWrite => ({ ...write, sensit
 
 /** Reports variable names and error codes only, because Vercel's messages can quote values. */
 function rejectionError(refused: readonly RefusedVariable[], written: readonly WrittenVariable[]): LockkeeperError {
-  const taken = refused.every(({ error }) => mentionsExisting(`${error.code} ${error.message ?? ''}`));
+  const taken = refused
+    .map(({ error }) => `${error.code} ${error.message ?? ''}`)
+    .every((text) => classify(400, text, meaningOf(400, text)).exists);
   const named = refused.map(
     ({ error }) =>
       `${error.envVarKey ?? error.key ?? 'a variable'} (${/^\w{1,60}$/.test(error.code) ? error.code : 'refused'})`,

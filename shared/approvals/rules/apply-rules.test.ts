@@ -4,7 +4,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import type { PlannedLine } from '../../model/approval/plan-document.ts';
 import type { Binding, LineFacts } from '../../model/approval/plan-facts.ts';
 import type { Ruling } from '../../model/approval/ruling.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import { applyRules } from './apply-rules.ts';
 
 const addressOf = (key: string): string => JSON.stringify(['adapter', [], key]);

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { registry } from '../../adapters/registry.ts';
 import type { ReleaseContext } from '../../model/config/plan.ts';
 import { activateLines } from '../../plan/activate.ts';
-import { readPlan } from '../../plan/read.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { sharedSettingWarnings } from './shared-settings.ts';
 
 const preview: ReleaseContext = {

@@ -2,7 +2,7 @@ import { registry } from '../../adapters/registry.ts';
 import { combinedError } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { activateLines } from '../../plan/activate.ts';
-import { readPlan } from '../../plan/read.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { migrationOrderWarnings } from './migration-order.ts';
 
 /** The warnings for all environments of a plan file. Throws unless the plan is valid in each. */

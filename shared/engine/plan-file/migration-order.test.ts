@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { registry } from '../../adapters/registry.ts';
 import type { Plan } from '../../model/config/plan.ts';
 import { activateLines } from '../../plan/activate.ts';
-import { readPlan } from '../../plan/read.ts';
+import { readPlan } from '../../plan/read/read.ts';
 import { orderWarningsOf } from './migration-order.fixture.ts';
 
 type Line = { readonly id: string } & Record<string, unknown>;

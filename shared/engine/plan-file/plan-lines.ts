@@ -6,7 +6,7 @@ import type { ActiveLine, PlanLine } from '../../model/config/plan.ts';
 import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
-import { hostNameWarnings } from '../../plan/url-warnings.ts';
+import { hostNameWarnings } from '../../plan/read/url-warnings.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { sharedSettingWarnings } from '../inspect/shared-settings.ts';

@@ -6,7 +6,7 @@ import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
 import { masksFor } from '../../iac/kubernetes/kubeconfig-masks.ts';
 import { releaseLocation } from '../../iac/kubernetes/limits.ts';
 import type { ClusterLimits } from '../../model/config/cluster-limits.ts';
-import { readPolicy } from '../../policy/read.ts';
+import { readPolicy } from '../../policy/read/read.ts';
 import { openScope, production } from './cluster.fixture.ts';
 
 test('a preview’s job gets its limits, and the namespaces that production names or uses [SEC-482] [MUT-483]', async () => {

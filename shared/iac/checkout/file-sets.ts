@@ -7,7 +7,7 @@ const packageFile =
 
 export const findUp = (tree: SourceTree, from: string, isWanted: (name: string) => boolean): string[] =>
   foldersUp(from).flatMap((folder) =>
-    [...(tree.folders.get(folder) ?? [])].filter(isWanted).map((one) => posix.join(folder, one)),
+    [...(tree.folders.get(folder) ?? [])].filter(isWanted).map((name) => posix.join(folder, name)),
   );
 
 /** Package manifests and lock files in a folder and above it, nearest first. */
@@ -16,7 +16,7 @@ export const packageFiles = (tree: SourceTree, folder: string): string[] =>
 
 /** SHA-256 over the names, modes, link targets and contents of files. */
 export function digestFiles({ files }: SourceTree, paths: Iterable<string>): string {
-  const sorted = [...paths].sort().flatMap((one) => files.get(one) ?? []);
+  const sorted = [...paths].sort().flatMap((path) => files.get(path) ?? []);
   return sha256OfParts(
     sorted.flatMap(({ path, executable, link, body }) => [
       JSON.stringify([path, executable === true, link, body.length]),

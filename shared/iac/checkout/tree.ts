@@ -83,6 +83,9 @@ export function resolvePath({ files, gaps, followed }: SourceTree, from: string,
   return at;
 }
 
+export const namesIn = ({ folders }: SourceTree, folder: string, pattern: RegExp): string[] =>
+  [...(folders.get(folder) ?? [])].filter((name) => pattern.test(name));
+
 /** A folder and those above it, nearest first. */
 export const foldersUp = (folder: string): string[] =>
   folder === '.' ? ['.'] : [folder, ...foldersUp(posix.dirname(folder))];
@@ -91,9 +94,7 @@ export const foldersUp = (folder: string): string[] =>
 export function matchPaths(tree: SourceTree, from: string, pattern: string): string[] {
   const steps = pattern.split('/').filter((step) => step !== '');
   const inside = (folder: string, name: RegExp): string[] =>
-    [...(tree.folders.get(folder) ?? [])].flatMap((one) =>
-      name.test(one) ? (resolvePath(tree, folder, one) ?? []) : [],
-    );
+    namesIn(tree, folder, name).flatMap((entry) => resolvePath(tree, folder, entry) ?? []);
   let found = new Set([from]);
   for (const step of steps) {
     found = new Set([...found].filter((path) => tree.folders.has(path) || tree.gaps.get(path)?.folder));

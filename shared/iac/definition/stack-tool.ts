@@ -1,7 +1,7 @@
 import type { Engine, Read } from '../../drift/format/record.ts';
 import type { StackRoot, Tool } from '../../model/iac/tool-work.ts';
 import type { SourceTree } from '../checkout/tree.ts';
-import type { Walk } from '../checkout/walk.ts';
+import type { Walk } from '../file-search/file-search.ts';
 import type { Program } from './program.ts';
 
 /** Files that a job's checkout lacks. The tree that goes with them has them. */

@@ -1,20 +1,19 @@
 import { posix } from 'node:path';
 import { expand, packageFiles } from '../checkout/file-sets.ts';
-import { referencesInText, withoutComments } from '../checkout/text-references.ts';
-import { foldersUp, matchPaths, type SourceTree } from '../checkout/tree.ts';
-import { follow, namesIn, read, usePath, type Walk } from '../checkout/walk.ts';
+import { foldersUp, matchPaths, namesIn, type SourceTree } from '../checkout/tree.ts';
 import type { Found } from '../definition/stack-tool.ts';
+import { globsInText, type Walk } from '../file-search/file-search.ts';
 
 const programFile =
   /\.(?:[cm]?[jt]s|py|go|cs|fs|java|csproj)$|(?:^|\/)(?:(?:Pulumi|Main)\.[^/]+|package\.json|go\.mod|requirements\.txt|pyproject\.toml)$/;
 
 /** A Pulumi program may open any file in its folder. For a program at the repository root, only paths mentioned in its code count. */
 export function useProgram(walk: Walk): void {
-  if (walk.root !== '.') usePath(walk, walk.root);
+  if (walk.root !== '.') walk.usePath(walk.root);
   for (const path of walk.exhaustive ? matchPaths(walk.tree, walk.root, '**') : [])
     if (programFile.test(path) && !path.includes('node_modules/'))
-      follow(walk, [read(walk, '.', path)], [posix.dirname(path), walk.root]);
-  for (const name of namesIn(walk, walk.root, programFile)) read(walk, walk.root, name);
+      walk.useFile('.', path, [posix.dirname(path), walk.root]);
+  for (const name of namesIn(walk.tree, walk.root, programFile)) walk.useFile(walk.root, name);
 }
 
 /** Leaves out the settings of other stacks, and what a compiler wrote. */
@@ -44,8 +43,8 @@ export function addProgramFiles(tree: SourceTree, root: string, paths: Set<strin
 /** An import may omit the file's extension, or name `.js` for `.ts`. */
 function importsOf(tree: SourceTree, path: string): string[] {
   if (!programFile.test(path) && !/(?:^|\/)tsconfig[^/]*\.json$/.test(path)) return [];
-  return referencesInText(withoutComments(new TextDecoder().decode(tree.files.get(path)?.body)))
-    .flatMap(({ pattern }) => (/^\.\.?\//.test(pattern) ? [pattern, `${pattern.replace(/\.[cm]?js$/, '')}.*`] : []))
+  return globsInText(new TextDecoder().decode(tree.files.get(path)?.body))
+    .flatMap((pattern) => (/^\.\.?\//.test(pattern) ? [pattern, `${pattern.replace(/\.[cm]?js$/, '')}.*`] : []))
     .flatMap((pattern) => matchPaths(tree, posix.dirname(path), pattern))
     .flatMap((found) => expand(tree, found));
 }

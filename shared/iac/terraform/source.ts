@@ -1,9 +1,8 @@
 import { posix } from 'node:path';
 import type { StackRoot } from '../../model/iac/tool-work.ts';
-import { referencesIn, referencesInExpressions } from '../checkout/references.ts';
-import { foldersUp, matchPaths, type SourceTree } from '../checkout/tree.ts';
-import { follow, followReferences, namesIn, read, useModule, usePath, type Walk } from '../checkout/walk.ts';
+import { foldersUp, matchPaths, namesIn, type SourceTree } from '../checkout/tree.ts';
 import type { Found } from '../definition/stack-tool.ts';
+import { globsOfPaths, type Walk } from '../file-search/file-search.ts';
 import { parseHcl, parseInterpolations } from '../hcl/parse.ts';
 import { blocksOf, callsTo, type Expression, nodesIn } from '../hcl/syntax.ts';
 import { isConfigurationFile } from './declarations.ts';
@@ -13,15 +12,14 @@ const rootFile = /(?:^terraform|\.auto)\.tfvars(?:\.json)?$|^\.terraform(?:\.loc
 
 export function useRoot(walk: Walk, { varFiles }: StackRoot): void {
   const { root } = walk;
-  useModule(walk, root);
-  for (const name of [...namesIn(walk, root, rootFile), ...varFiles]) follow(walk, [read(walk, root, name)], [root]);
+  walk.useModule(root);
+  for (const name of [...namesIn(walk.tree, root, rootFile), ...varFiles]) walk.useFile(root, name, [root]);
   const stacks = stackFoldersAbove(walk.tree, root);
-  if (stacks.length === 0 && namesIn(walk, root, /^terragrunt\.hcl$/).length === 0) return;
+  if (stacks.length === 0 && namesIn(walk.tree, root, /^terragrunt\.hcl$/).length === 0) return;
   // Terragrunt copies the unit's folder, and looks for included files in the folders above it.
-  usePath(walk, root);
+  walk.usePath(root);
   for (const folder of foldersUp(root))
-    for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/))
-      follow(walk, [read(walk, folder, name)], foldersUp(root));
+    for (const name of namesIn(walk.tree, folder, /^[^.].*\.hcl$/)) walk.useFile(folder, name, foldersUp(root));
   if (stacks.length > 0) useUnitSources(walk);
 }
 
@@ -41,8 +39,7 @@ export function inputsAmong({ tree, root, texts, named }: Found): string[] {
     const outputs = writers.flatMap(([header, name]) =>
       blocksOf(file, ...header).flatMap(({ attributes }) => attributes.get(name) ?? []),
     );
-    const body = { attributes: new Map(outputs.map((value, at) => [`path_${at}`, value])), blocks: [] };
-    return referencesIn([body]).references.flatMap(({ pattern }) =>
+    return globsOfPaths(outputs).flatMap((pattern) =>
       [root.path, posix.dirname(path)].flatMap((folder) => matchPaths(tree, folder, pattern)),
     );
   });
@@ -63,8 +60,8 @@ function useUnitSources(walk: Walk, seen = new Set<string>()): void {
   const folders = [...walk.modules, ...walk.used].filter((folder) => !seen.has(folder));
   for (const folder of folders) {
     seen.add(folder);
-    for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/))
-      follow(walk, [read(walk, folder, name)], [folder, ...foldersUp(walk.root)]);
+    for (const name of namesIn(walk.tree, folder, /^[^.].*\.hcl$/))
+      walk.useFile(folder, name, [folder, ...foldersUp(walk.root)]);
   }
   if (folders.length > 0) useUnitSources(walk, seen);
 }
@@ -79,7 +76,7 @@ export function followTemplates(walk: Walk, seen = new Set<string>()): void {
     seen.add(path);
     if (walk.texts.has(path) && isConfigurationFile(posix.basename(path))) continue;
     const reads = fileReadsIn(new TextDecoder().decode(tree.files.get(path)?.body));
-    followReferences(walk, referencesInExpressions(reads), [posix.dirname(path), root]);
+    walk.useExpressions(reads, [posix.dirname(path), root]);
   }
   if (paths.size > 0) followTemplates(walk, seen);
 }

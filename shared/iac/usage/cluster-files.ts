@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
 import { expand } from '../checkout/file-sets.ts';
-import { patternOf } from '../checkout/mentions.ts';
+import { patternOf } from '../checkout/globs.ts';
 import { matchPaths, resolvePath, type SourceTree } from '../checkout/tree.ts';
 
 /**

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import type { WatchedFiles } from '../../model/run/stack-job.ts';
 import { digestFiles, expand, findUp, packageFiles } from '../checkout/file-sets.ts';
-import { matchAcrossFolders } from '../checkout/possible-paths.ts';
+import { matchAcrossFolders } from '../checkout/globs.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import { stackTools } from '../stack-tools.ts';
 import { stackFoldersAbove } from '../terraform/source.ts';
@@ -41,16 +41,18 @@ export function findWatched(
   );
   if (unmatched !== undefined)
     return { reason: `\`${unmatched}\` matches no file. Patterns are relative to ${stack.root.path}` };
-  const { used, texts, gaps, doubts } = analyzeAllUsage(tree, stack);
-  const [doubt] = doubts;
-  if (doubt !== undefined) return { reason: doubt };
+  const { modules, used, texts, gaps, whyIncomplete } = analyzeAllUsage(tree, stack);
+  const [reason] = whyIncomplete;
+  if (reason !== undefined) return { reason };
   const listed = [
     ...patterns.flatMap((pattern) => matchAcrossFolders(tree, root, pattern)),
     ...findUp(tree, root, (name) => versionFiles.includes(name)),
     ...(stack.setup ? setupFiles(committed, root, patterns) : []),
   ];
   const own = stack.cluster ? [] : [root];
-  const paths = new Set([...own, ...used, ...texts.keys(), ...listed].flatMap((path) => expand(tree, path)));
+  const paths = new Set(
+    [...own, ...modules, ...used, ...texts.keys(), ...listed].flatMap((path) => expand(tree, path)),
+  );
   stackTools[stack.tool].source.addWatched?.(tree, root, paths);
   const gap = [...gaps][0]?.path ?? [...paths].find((path) => tree.gaps.has(path));
   if (gap !== undefined) return { reason: `the content of ${gap.slice(0, 200)} is unavailable` };

@@ -4,7 +4,7 @@ import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { purposeOfCommand } from '../../model/run/command-purpose.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { authorizeExec } from '../../policy/exec-rules.ts';
+import { authorizeExec } from '../../policy/authorize/exec-rules.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';

@@ -6,7 +6,7 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../policy/after-merge.ts';
-import { policyDenials } from '../../policy/denials.ts';
+import { policyDenials } from '../../policy/authorize/denials.ts';
 import { concernsPlan } from '../../policy/previews.ts';
 import { reviewsOnce } from '../../policy/review-once.ts';
 import type { Repository } from '../../ports/code-host.ts';

@@ -5,7 +5,7 @@ import { commitOf, createHarness, type Harness, repository } from '../../../test
 import { chainPolicy, createChain } from '../../../test/support/harness/promotion.ts';
 import { handleDeadStep } from '../../dispatch/dead-letter.ts';
 import { channelsOf } from '../../policy/policy.ts';
-import { policyFrom, readPolicy } from '../../policy/read.ts';
+import { policyFrom, readPolicy } from '../../policy/read/read.ts';
 import { ask, decisionOn, withConsole } from './console.fixture.ts';
 import { configure, holdsOf } from './holds.fixture.ts';
 import { liveIn, policyWith, release, rollbacksOf } from './rollback-requests.fixture.ts';

@@ -5,10 +5,10 @@ import { imaginedChanges } from '../../engine/inspect/shared-settings.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { ActiveLine, PlanLine, ReleaseContext } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { type Doubt, positionsInPolicy, warningOf } from '../../policy/guards/doubt.ts';
+import { type GuardWarning, positionsInPolicy, warningOf } from '../../policy/guards/guard-warning.ts';
 import type { KnownLine } from '../../policy/guards/op-shapes.ts';
-import { ruleDoubts } from '../../policy/guards/rule-doubts.ts';
-import { windowDoubts } from '../../policy/guards/window-doubts.ts';
+import { ruleWarnings } from '../../policy/guards/rule-warnings.ts';
+import { windowWarnings } from '../../policy/guards/window-warnings.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
@@ -64,15 +64,15 @@ export function guardWarnings(ports: Registry, run: GuardedRun): Problem[] {
   ];
   const found = run.environments.flatMap((environment) => {
     const { rules, windows } = environmentPolicy(policy, environment);
-    const isStrict = ({ path }: Doubt): boolean => rules?.[Number(path[1])]?.verdict !== 'allow';
-    const doubts = [
+    const isStrict = ({ path }: GuardWarning): boolean => rules?.[Number(path[1])]?.verdict !== 'allow';
+    const warnings = [
       ...(rules
-        ? ruleDoubts(rules, { registry: ports.registry, environment, lines: lines(), knows }).filter(isStrict)
+        ? ruleWarnings(rules, { registry: ports.registry, environment, lines: lines(), knows }).filter(isStrict)
         : []),
-      ...(windows ? windowDoubts(environment, windows) : []),
+      ...(windows ? windowWarnings(environment, windows) : []),
     ];
-    return doubts.map((doubt) => ({ environment, doubt }));
+    return warnings.map((warning) => ({ environment, warning }));
   });
   const positionOf = positionsInPolicy(text);
-  return found.slice(0, maxWarnings).map(({ environment, doubt }) => warningOf(environment, doubt, positionOf));
+  return found.slice(0, maxWarnings).map(({ environment, warning }) => warningOf(environment, warning, positionOf));
 }

@@ -1,7 +1,7 @@
 import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
 import type { Problem } from '../../errors/error.ts';
 import { policyPath } from '../../policy/policy-file.ts';
-import { readPolicy } from '../../policy/read.ts';
+import { readPolicy } from '../../policy/read/read.ts';
 import type { FileContent } from '../../ports/code-host.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';

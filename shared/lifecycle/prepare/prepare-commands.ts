@@ -5,7 +5,7 @@ import { undeclaredFolderWarnings } from '../../engine/migrations/checks/undecla
 import { findLoaded } from '../../engine/migrations/watch/loaded-files.ts';
 import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
-import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
+import { matchAcrossFolders } from '../../iac/checkout/globs.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';

@@ -24,7 +24,7 @@ import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { referencesIn, splitReference } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
-import { deferredForHosts } from '../../policy/merged-plan.ts';
+import { deferredForHosts } from '../../policy/authorize/merged-plan.ts';
 import { notifySettings } from '../../policy/notify.ts';
 import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
 import { count } from '../../render/text/labels.ts';

@@ -1,8 +1,8 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { namePattern, recipePath } from '../../plan/recipes/schema.ts';
-import { builtinOps, opMistake } from '../../policy/plan-rules.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
+import { builtinOps, opMistake } from '../../policy/read/plan-rules.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 

@@ -5,7 +5,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
-import { awsRolesOf, signedAccount } from '../../policy/aws-roles.ts';
+import { awsRolesOf, signedAccount } from '../../policy/authorize/aws-roles.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { policyIfValid } from '../../store/repositories/load-policy.ts';

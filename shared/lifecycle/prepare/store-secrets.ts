@@ -4,7 +4,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isSecretAllowed } from '../../policy/authorize-lines.ts';
+import { isSecretAllowed } from '../../policy/authorize/authorize-lines.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import { credentialsOf } from '../../runtime/line-call.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { commitOf, repository } from '../../../test/support/harness/harness.ts';
 import { type Chain, createChain, decide } from '../../../test/support/harness/promotion.ts';
 import { codedError } from '../../errors/error.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readStage, updateStage } from '../../store/promotion/stage.ts';
 import { settleCommits } from './settle-commits.ts';

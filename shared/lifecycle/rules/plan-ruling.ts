@@ -17,7 +17,7 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import { policyPath } from '../../policy/policy-file.ts';
-import { readPolicy } from '../../policy/read.ts';
+import { readPolicy } from '../../policy/read/read.ts';
 import { hasRules } from '../../policy/rules-of.ts';
 import { buildPlanDocument } from '../../reporting/report/build-plan-document.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { createStackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
-import { readPolicy } from '../../policy/read.ts';
+import { readPolicy } from '../../policy/read/read.ts';
 
 const role = 'arn:aws:iam::111122223333:role/lockkeeper-stack-write';
 const roles = {

@@ -106,8 +106,8 @@ function classifyField(
 
 const nameOf = ({ resource }: DriftItem): string => resource.label ?? resource.key;
 
-const sourceOf = (side: { readonly state: string; readonly ref?: string }): string =>
-  side.ref ?? `a ${side.state} value`;
+const sourceOf = (value: { readonly state: string; readonly ref?: string }): string =>
+  value.ref ?? `a ${value.state} value`;
 
 /** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
 const showValueHint = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>

@@ -1,5 +1,6 @@
 /** The format of a recipe file. Built-in recipes have the same shape. */
 import { z } from 'zod';
+import { orUndefined } from '../../errors/or-undefined.ts';
 
 export const recipeFolder = 'lockkeeper-recipes';
 export const recipePath = (provider: string): string => `${recipeFolder}/${provider}.yaml`;
@@ -49,11 +50,4 @@ export type Recipe = z.infer<ReturnType<typeof recipeSchema>>;
 export type RecipeOp = Recipe['ops'][string];
 export type RecipeParam = NonNullable<RecipeOp['params']>[string];
 
-function isPattern(text: string): boolean {
-  try {
-    new RegExp(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isPattern = (text: string): boolean => orUndefined(() => new RegExp(text)) !== undefined;

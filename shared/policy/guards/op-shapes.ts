@@ -52,17 +52,17 @@ export const everyShape = (registry: OpRegistry, recipes: readonly (readonly str
   );
 
 /** Whether some text matches both globs. */
-export function globsOverlap(one: string, other: string): boolean {
-  // `reached[j]`: the characters of `one` so far and the first `j` of `other` can describe the same text.
+export function globsOverlap(glob: string, other: string): boolean {
+  // `reached[j]`: the characters of `glob` so far and the first `j` of `other` can describe the same text.
   let reached: boolean[] = [];
-  for (let i = 0; i <= one.length; i++) {
+  for (let i = 0; i <= glob.length; i++) {
     const next: boolean[] = [];
     for (let j = 0; j <= other.length; j++)
       next[j] =
         i + j === 0 ||
-        (reached[j] === true && (one[i - 1] === '*' || other[j] === '*')) ||
-        (next[j - 1] === true && (other[j - 1] === '*' || one[i] === '*')) ||
-        (reached[j - 1] === true && one[i - 1] === other[j - 1]);
+        (reached[j] === true && (glob[i - 1] === '*' || other[j] === '*')) ||
+        (next[j - 1] === true && (other[j - 1] === '*' || glob[i] === '*')) ||
+        (reached[j - 1] === true && glob[i - 1] === other[j - 1]);
     reached = next;
   }
   return reached[other.length] === true;

@@ -1,7 +1,8 @@
 /** What an environment's windows add up to in a week. */
 
 import type { ReleaseWindow, WeeklySpan } from '../../model/config/release-window.ts';
-import { dayMinutes, minuteMs, utcOffset, weekdays, weekMinutes } from '../../time/wall-clock.ts';
+import { dayMinutes, utcOffset, weekdays, weekMinutes } from '../../time/wall-clock.ts';
+import { everyWeek } from '../windows.ts';
 
 /** Minutes ahead of UTC, by zone. */
 export type Offsets = ReadonlyMap<string, number>;
@@ -27,14 +28,10 @@ function offsetsAt(windows: readonly ReleaseWindow[], at: number): Offsets {
   return new Map([...new Set(windows.map(({ zone }) => zone))].map((zone) => [zone, utcOffset(zone, at) - base]));
 }
 
-/**
- * The distinct offsets between the windows' time zones that daylight saving causes over a year. It always samples the
- * same year, so that a warning does not depend on today's date.
- */
+/** The distinct offsets between the windows' time zones that daylight saving causes over a year. */
 export function seasonsOf(windows: readonly ReleaseWindow[]): Offsets[] {
   if (windows.every(({ zone }) => zone === mainZone(windows))) return [new Map()];
-  const weeks = Array.from({ length: 52 }, (_, week) => Date.UTC(2026, 0, 1) + week * weekMinutes * minuteMs);
-  const all = weeks.map((at) => offsetsAt(windows, at));
+  const all = everyWeek.map((at) => offsetsAt(windows, at));
   return [...new Map(all.map((offsets) => [[...offsets.values()].join(), offsets])).values()];
 }
 
@@ -42,7 +39,7 @@ export function seasonsOf(windows: readonly ReleaseWindow[]): Offsets[] {
 export function openSpans(windows: readonly ReleaseWindow[], offsets: Offsets): WeeklySpan[] {
   const open = new Uint8Array(weekMinutes).fill(windows.some(({ effect }) => effect === 'allow') ? 0 : 1);
   for (const effect of ['allow', 'deny'])
-    for (const { zone, spans } of windows.filter((one) => one.effect === effect))
+    for (const { zone, spans } of windows.filter((window) => window.effect === effect))
       for (const span of spans) {
         const [start, value] = [inWeek(span.start - (offsets.get(zone) ?? 0)), effect === 'allow' ? 1 : 0];
         open.fill(value, start, start + span.length).fill(value, 0, Math.max(0, start + span.length - weekMinutes));
@@ -69,7 +66,9 @@ export function openHours(windows: readonly ReleaseWindow[], now: number): OpenH
     zone: mainZone(windows),
     open: spansText(spans),
     hoursPerWeek: Math.round((minutes / 60) * 100) / 100,
-    seasonal: seasonsOf(windows).some((one) => JSON.stringify(openSpans(windows, one)) !== JSON.stringify(spans)),
+    seasonal: seasonsOf(windows).some(
+      (offsets) => JSON.stringify(openSpans(windows, offsets)) !== JSON.stringify(spans),
+    ),
   };
 }
 

@@ -17,14 +17,14 @@ export function shadowingRules(rule: Rule, rules: readonly Rule[], shapes: reado
   const wider = rules.filter(
     (other) => verdicts.indexOf(other.verdict) > verdicts.indexOf(rule.verdict) && coversPlaces(other, rule, shapes),
   );
-  const covering = (rule.match.action ?? ruleActions.filter((one) => one !== 'redeploy')).map((action) =>
+  const covering = (rule.match.action ?? ruleActions.filter((action) => action !== 'redeploy')).map((action) =>
     wider.find(({ match }) =>
       match.action
-        ? [action, ...(alsoMatchedAs[action] ?? [])].some((one) => match.action?.includes(one))
+        ? [action, ...(alsoMatchedAs[action] ?? [])].some((name) => match.action?.includes(name))
         : action !== 'redeploy',
     ),
   );
-  return covering.every((one) => one !== undefined) ? [...new Set(covering)] : [];
+  return covering.every((stricter) => stricter !== undefined) ? [...new Set(covering)] : [];
 }
 
 /** Read as a name, the `*` of an inner glob is matched only by a `*` of an outer one. */

@@ -26,7 +26,7 @@ const match = z
       `Any of ${ruleActions.map((one) => `\`${one}\``).join(', ')}. For \`deny\` and \`review\`, a replacement is also a \`delete\` and a \`create\`.`,
     ),
     type: globs('aws_iam_*').describe(
-      'The Terraform or Pulumi type of a stack’s resource, the kind of a Kubernetes object, or else the line’s op.',
+      'The type of a stack’s resource as its tool names it, the kind of a Kubernetes object, or else the line’s op.',
     ),
     address: globs('module.db.*').describe('The resource, as a plan shows it beside its verdict.'),
     path: globs('tags.*').describe(

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { anyReader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
 import type { Hold } from '../../model/approval/hold.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import { liftingAdvice, liveAdvice } from './hold-commands.ts';
 
 const hold = {

@@ -4,7 +4,7 @@ import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import {

@@ -8,9 +8,9 @@ import { signatureHeaders, signingKeyForm, signingKeys } from '../../http/webhoo
 import type { Receiver } from '../../model/config/notify.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { modeOf, modeTraits } from '../../model/run/mode.ts';
+import { privateHostAt, privateHostsKey } from '../../policy/authorize/private-hosts.ts';
 import { notifySecrets, notifySecretsEnvironment } from '../../policy/notify.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
-import { privateHostAt, privateHostsKey } from '../../policy/private-hosts.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Notice } from '../../render/notice.ts';
 import { chatBodies } from '../../render/notice-formats.ts';

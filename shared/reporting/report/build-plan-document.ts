@@ -16,7 +16,7 @@ import { purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import { isGuardWarning } from '../../policy/guards/doubt.ts';
+import { isGuardWarning } from '../../policy/guards/guard-warning.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';
 

@@ -3,7 +3,7 @@ import { maintainer, repository } from '../../../test/support/harness/harness.ts
 import { type Chain, createChain, decide, linesOf } from '../../../test/support/harness/promotion.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import type { Run } from '../../model/run/run.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import { renderComment } from '../../render/github/comment.ts';
 import { outlookTexts } from '../../render/text/promotion.ts';
 import { readIn } from '../../render/text/shown-report.ts';

@@ -8,7 +8,7 @@ import {
   scopeOf,
 } from '../../../test/support/harness/harness.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import { always } from '../../ports/condition.ts';
 import { environmentParts } from '../../render/dashboard/environments.ts';
 import { fitParts } from '../../render/dashboard/layout.ts';

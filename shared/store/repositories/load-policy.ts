@@ -1,8 +1,8 @@
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { defaultMinLeaseMs } from '../../policy/number-rules.ts';
 import { misspelledPolicyPath, policyFile, policyPath } from '../../policy/policy-file.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { defaultMinLeaseMs } from '../../policy/read/number-rules.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { recentReads } from '../../yaml/recent-reads.ts';

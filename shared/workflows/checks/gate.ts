@@ -11,7 +11,7 @@ import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import { checkId, requiredChecks } from '../../policy/wait-for.ts';
+import { checkId, requiredChecks } from '../../policy/checks/wait-for.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { watchChecks } from '../../store/runs/check-watch.ts';

@@ -8,7 +8,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Run } from '../../model/run/run.ts';
 import { splitReference } from '../../plan/references.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
-import { authorizeExec } from '../../policy/exec-rules.ts';
+import { authorizeExec } from '../../policy/authorize/exec-rules.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { didYouMean } from '../../text/nearest.ts';

@@ -19,7 +19,7 @@ import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Run } from '../../model/run/run.ts';
-import { policyFrom } from '../../policy/read.ts';
+import { policyFrom } from '../../policy/read/read.ts';
 import { readHolds, setHold, updateHold } from '../../store/holds/holds.ts';
 import { undoRun } from '../../store/runs/undo.ts';
 import { isoNow } from '../../time/timestamps.ts';

@@ -7,7 +7,7 @@ import type { ActiveLine, ProviderBlock } from '../../../shared/model/config/pla
 import type { Op } from '../../../shared/model/op/op.ts';
 import type { LiveResource } from '../../../shared/model/op/resource.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { resolveParams } from '../../../shared/plan/resolve.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 

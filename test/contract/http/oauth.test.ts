@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import OAuth2Server from '@node-oauth/oauth2-server';
 import { expect, test } from 'vitest';
-import { authorizeLines } from '../../../shared/policy/authorize-lines.ts';
+import { authorizeLines } from '../../../shared/policy/authorize/authorize-lines.ts';
 import { policyOf } from '../../../shared/policy/policy.ts';
 import { play } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../infra/simulator/kit/message.ts';
 import { mergePatch } from '../../../infra/simulator/rest/objects.ts';
-import { isWithin, withoutFields, withValueAt } from '../../../shared/adapters/http-api/pointer.ts';
+import { isWithin, withoutFields, withValueAt } from '../../../shared/json/pointer.ts';
 import type { Previous } from '../../../shared/model/op/resource.ts';
 import { type Api, connect, thing } from './harness.ts';
 

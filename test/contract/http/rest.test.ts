@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Previous } from '../../../shared/model/op/resource.ts';
-import { authorizeLines } from '../../../shared/policy/authorize-lines.ts';
+import { authorizeLines } from '../../../shared/policy/authorize/authorize-lines.ts';
 import { policyOf } from '../../../shared/policy/policy.ts';
 import { type Api, activate, connect, thing } from './harness.ts';
 

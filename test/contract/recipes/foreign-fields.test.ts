@@ -1,7 +1,7 @@
 /** Somebody edits an object at the provider, in fields that its line does not manage. No write of any built-in recipe may lose that edit. */
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Json } from '../../../infra/simulator/kit/message.ts';
-import { deepMerge } from '../../../shared/adapters/http-api/pointer.ts';
+import { deepMerge } from '../../../shared/json/pointer.ts';
 import type { Previous } from '../../../shared/model/op/resource.ts';
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
 import { cases } from './cases.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { authHeaders } from '../../../shared/adapters/http-api/auth.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { bindLine, startRecorder } from './lifecycle.ts';
 
 const { sim } = await startRecorder();

@@ -6,7 +6,7 @@ import { registry } from '../../../shared/adapters/registry.ts';
 import type { Params, ProviderBlock } from '../../../shared/model/config/plan.ts';
 import { declaredOutputs } from '../../../shared/model/op/declared-outputs.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
 import { exampleLine, exampleProviders } from '../../../shared/plan/recipes/example.ts';
 import { resolveParams } from '../../../shared/plan/resolve.ts';

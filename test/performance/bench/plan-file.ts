@@ -2,7 +2,7 @@ import { parse } from 'yaml';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { median } from './median.ts';
 import { atMost, type Row } from './row.ts';
 

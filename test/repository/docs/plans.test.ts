@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { actionExample, listItemExample, resourceExample } from '../../../infra/reference/http-ops.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { play } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';

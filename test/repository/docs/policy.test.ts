@@ -11,7 +11,7 @@ import {
   runsFor,
   teamsOf,
 } from '../../../shared/policy/policy.ts';
-import { readPolicy } from '../../../shared/policy/read.ts';
+import { readPolicy } from '../../../shared/policy/read/read.ts';
 
 const root = new URL('../../../', import.meta.url);
 const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: root }).sort();

@@ -95,6 +95,8 @@ describe('the dependency rules', () => {
       ['no-rendering-in-engine', 'shared/engine/result.ts', 'shared/render/slack/card.ts'],
       ['no-engine-in-adapters', 'shared/adapters/clerk/write.ts', 'shared/model/ledger/entry.ts'],
       ['no-adapters-in-simulator', 'infra/simulator/neon/routes.ts', 'shared/adapters/neon/paths.ts'],
+      ['servers-through-table', 'shared/adapters/http-api/write.ts', 'shared/adapters/servers/vault.ts'],
+      ['file-search-through-entry', 'shared/iac/usage/usage.ts', 'shared/iac/file-search/walk.ts'],
       ['emulators-only-in-cli', 'infra/app.ts', 'infra/local/ports.ts'],
       ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/constructs/timing.ts'],
       ['layers', 'functions/cli/demo.ts', 'functions/demo/start.ts'],

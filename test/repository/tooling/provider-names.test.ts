@@ -26,7 +26,7 @@ const exceptions: readonly (readonly [reason: string, paths: RegExp, providers: 
   ['every saved simulator state has these', /simulator\/state-file/, 'neon vercel clerk'],
   [
     'fixed lists of the plan format',
-    /^shared\/plan\/(reserved-ops|unsupported)/,
+    /^shared\/plan\/(read\/reserved-ops|unsupported)/,
     'cloudflare launchdarkly netlify planetscale supabase vercel',
   ],
   [
@@ -34,6 +34,7 @@ const exceptions: readonly (readonly [reason: string, paths: RegExp, providers: 
     /model\/ledger\/op-shapes/,
     'cloudflare launchdarkly neon netlify planetscale supabase vercel',
   ],
+  ['an `http` line can call these APIs too', /^shared\/adapters\/servers\//, 'cloudflare neon supabase vercel'],
   ['the recipe for Cloudflare DNS', /recipes\/builtin\/|simulator\/apis\/|provider-checks/, 'cloudflare'],
   ['deployment events come from the Vercel bot', /simulator\/github\/webhook/, 'vercel'],
   ['as the host of the state, Neon refuses a hashed password', /postgres\/roles\/logins/, 'neon'],

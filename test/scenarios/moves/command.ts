@@ -92,7 +92,7 @@ import { purposeOfCommand } from '../../../shared/model/run/command-purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { loginForPrincipal } from '../../../shared/policy/policy.ts';
-import { policyFrom, readPolicy } from '../../../shared/policy/read.ts';
+import { policyFrom, readPolicy } from '../../../shared/policy/read/read.ts';
 import { unmappedPrincipalError } from '../../../shared/policy/unmapped-principal.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';

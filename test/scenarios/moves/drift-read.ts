@@ -16,7 +16,7 @@ import type { Store } from '../../../functions/queries/view.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
-import { readPlan } from '../../../shared/plan/read.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { createRedactor, type Redactor } from '../../../shared/redact/redactor.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';

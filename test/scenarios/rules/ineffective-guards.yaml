@@ -17,5 +17,5 @@ steps:
     expect:
       status: awaiting
       warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL, GATE_BYPASSED]
-      check: { says: [no settings, not as a list, passes midnight] }
+      check: { says: [no settings, matches nothing, passes midnight] }
       card: [no settings, passes midnight]

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { SimState } from '../../../infra/simulator/registry/state.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
-import { valueAt } from '../../../shared/adapters/http-api/pointer.ts';
+import { valueAt } from '../../../shared/json/pointer.ts';
 import { fencesOf } from '../../repository/docs/fences.ts';
 import { closed, failingLine, netlifyVariable, opened, usePlayer } from './fixture.ts';
 

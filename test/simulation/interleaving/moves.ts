@@ -1,7 +1,7 @@
 /** Actions other than issue edits: provider changes, pushes, schedules and webhooks. */
 
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { sendIssueEvent } from '../../../shared/reporting/dashboard/dashboard.fixture.ts';
 import { queueDueScans } from '../../../shared/store/scans/queue-due-scans.ts';
 import { repository } from '../../support/harness/harness.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { policyFrom } from '../../../../shared/policy/read.ts';
+import { policyFrom } from '../../../../shared/policy/read/read.ts';
 import { entryFor } from '../../../../test/support/harness/notifications.ts';
 import { workflowNeeds } from '../../github-settings/workflow-needs.ts';
 import { initCi, shopPlan } from '../create-workflow.fixture.ts';

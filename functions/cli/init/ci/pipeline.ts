@@ -10,10 +10,10 @@ import type {
   Soak,
 } from '../../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
+import { requiredChecks } from '../../../../shared/policy/checks/wait-for.ts';
 import { notifySecrets } from '../../../../shared/policy/notify.ts';
 import { environmentPolicy, isProtected } from '../../../../shared/policy/policy.ts';
 import { soakIn } from '../../../../shared/policy/promotion.ts';
-import { requiredChecks } from '../../../../shared/policy/wait-for.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
 import { stateVariable } from '../../checkout/state-variables.ts';
 import { type Runtime, runtimesOf } from '../../ci/runtimes.ts';

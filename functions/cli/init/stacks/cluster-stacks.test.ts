@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
-import { readPlan } from '../../../../shared/plan/read.ts';
+import { readPlan } from '../../../../shared/plan/read/read.ts';
 import { environmentPolicy, policyOf } from '../../../../shared/policy/policy.ts';
 import { scratchFolder } from '../../../../test/support/tools/git/repository.ts';
 import { programsOf } from '../ci/programs.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readPolicy } from '../../../../shared/policy/read.ts';
+import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import { scratchFolder } from '../../../../test/support/tools/git/repository.ts';
 import { backend, init } from '../init.fixture.ts';
 import { environmentsOf } from './environments.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { localSourcePath } from '../../../../shared/iac/checkout/mentions.ts';
+import { localSourcePath } from '../../../../shared/iac/hcl/module-source.ts';
 import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
 import {
   attributesIn,

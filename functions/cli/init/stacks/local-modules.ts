@@ -1,6 +1,6 @@
 /** Follows a configuration's calls of local modules, with the values that each call passes. */
 import { posix } from 'node:path';
-import { localSourcePath } from '../../../../shared/iac/checkout/mentions.ts';
+import { localSourcePath } from '../../../../shared/iac/hcl/module-source.ts';
 import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
 import { type Block, type Body, blocksOf, mergeBodies, outlineOf } from '../../../../shared/iac/hcl/syntax.ts';
 import { isConfigurationFile, overridesLast } from '../../../../shared/iac/terraform/declarations.ts';

@@ -9,7 +9,7 @@ import { spellReport } from '../../../../shared/advice/report.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath, type Plan } from '../../../../shared/model/config/plan.ts';
-import { readPlan } from '../../../../shared/plan/read.ts';
+import { readPlan } from '../../../../shared/plan/read/read.ts';
 import { renderTerminal } from '../../../../shared/render/terminal/terminal.ts';
 import { readerOf } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';

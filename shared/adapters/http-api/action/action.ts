@@ -14,11 +14,11 @@ import { entriesAt, literalAt, numbersAt, partAt, textAt, toJsonValue } from '..
 import { actionAliases } from '../aliases.ts';
 import { apiOf, httpOp } from '../api-block.ts';
 import { sigv4Of } from '../auth.ts';
+import { confirmGone } from '../confirm-gone.ts';
 import type { SendOptions } from '../graphql.ts';
 import { rootField } from '../graphql-document.ts';
 import { displayPath, expandJson, expandPath, placeholdersIn, variablesOf } from '../placeholders.ts';
-import { requireVisibleOwner } from '../resource/hidden.ts';
-import { outputsFor } from '../resource/params.ts';
+import { outputsFor } from '../resource/line/params.ts';
 import { orGone, statusOf } from '../status-errors.ts';
 import { bodyAt, graphqlAt, orPlainText, sendWrite } from '../write.ts';
 import { params, validateActionParams } from './params.ts';
@@ -170,7 +170,7 @@ async function sendUndo(request: StoredRequest, call: OpCall, key: string): Prom
   const body: unknown = request.body === undefined ? undefined : JSON.parse(request.body);
   const isSent = await orGone(deliver(request, body, call, key).then(() => true));
   if (isSent) return undefined;
-  await requireVisibleOwner(request.path, call);
+  await confirmGone({ path: request.path }, call);
   return 'not-found';
 }
 

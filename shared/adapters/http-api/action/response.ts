@@ -1,9 +1,9 @@
 import { codedError } from '../../../errors/error.ts';
+import { valueAt } from '../../../json/pointer.ts';
 import { FailedCheck } from '../../../model/op/failed-check.ts';
 import type { Outputs } from '../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../model/op/value.ts';
 import { asScalar, entriesAt, sameJson, textAt, toJsonValue } from '../../params/value-tree.ts';
-import { valueAt } from '../pointer.ts';
 import { isRoundedAt, outputProblem } from '../rounded.ts';
 
 /** Outputs are stored in the line's ledger item. */

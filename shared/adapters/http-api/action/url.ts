@@ -1,11 +1,11 @@
 /** An action with `request.url` runs as a request to an implicit API without credentials, so the host policy applies to it unchanged. */
 import { z } from 'zod';
+import { valueAt } from '../../../json/pointer.ts';
 import type { Params, ProviderBlock } from '../../../model/config/plan.ts';
 import { fromForm } from '../../../plan/value-forms.ts';
 import { invalid } from '../../params/param.ts';
 import { providerFor } from '../api-block.ts';
 import { isAddress } from '../block-values.ts';
-import { valueAt } from '../pointer.ts';
 
 const implicitApi = 'url';
 

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { isPlainMap } from '../../../json/json-value.ts';
+import { valueAt } from '../../../json/pointer.ts';
 import { isKeep } from '../../../model/config/plan.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
 import { quoted } from '../../../text/quoted.ts';
 import { valueTree } from '../../params/value-tree.ts';
-import { valueAt } from '../pointer.ts';
 import {
   addIssues,
   apiName,

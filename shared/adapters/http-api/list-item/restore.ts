@@ -1,6 +1,6 @@
+import { childPointer } from '../../../json/pointer.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, OriginalComparison, Previous } from '../../../model/op/resource.ts';
-import { childPointer } from '../pointer.ts';
 import { isRoundedAt } from '../rounded.ts';
 import { fieldStates, withWritten } from '../unmanaged/written-fields.ts';
 import { findItem, type Item, itemMatches } from './collection.ts';

@@ -1,7 +1,8 @@
 /** Builds the update of a parent that adds, changes or removes one item. */
+
+import { childPointer, parsePointer, valueAt, withValueAt } from '../../../json/pointer.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { apiOf } from '../api-block.ts';
-import { childPointer, parsePointer, valueAt, withValueAt } from '../pointer.ts';
 import type { Update } from '../unmanaged/body.ts';
 import { type Item, withItem, withoutItem } from './collection.ts';
 import type { ItemRecall } from './spec.ts';

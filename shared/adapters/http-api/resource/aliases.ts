@@ -1,8 +1,8 @@
 import type { StoredRequest } from '../../../model/op/kinds.ts';
 import { type AliasesOf, aliasesOf } from '../aliases.ts';
-import { jsonWith, pathWith } from './locate.ts';
-import { recallOf } from './recall.ts';
-import { providerId } from './requests.ts';
+import { jsonWith, pathWith } from './find/locate.ts';
+import { recallOf } from './line/recall.ts';
+import { providerId } from './write/requests.ts';
 
 /** An object that is kept has no delete request, so its `read` path counts as one. */
 export const resourceAliases: AliasesOf = (resource) => {

@@ -2,14 +2,20 @@
 import { advised } from '../../../errors/advice.ts';
 import { adviceOf, LockkeeperError, type Problem } from '../../../errors/error.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
+import {
+  descendantsOf,
+  isEmpty,
+  type Member,
+  missingFrom,
+  withMembers,
+  withWholeLists,
+} from '../../../json/members.ts';
+import { isWithin, overlaps, parsePointer, valueAt, withoutFields } from '../../../json/pointer.ts';
 import { listed } from '../../../text/quoted.ts';
 import { sameJson } from '../../params/value-tree.ts';
-import { isWithin, overlaps, parsePointer, valueAt, withoutFields } from '../pointer.ts';
+import { serverProfiles } from '../../servers/profiles.ts';
 import type { Endpoint } from '../write.ts';
-import { requireAuthorizationKept, requireRestorable } from './keycloak-client.ts';
-import { isErasedByPatch, isRekeyedByUpdate, mayBeInherited } from './known-objects.ts';
 import { echoedMasks } from './masks.ts';
-import { descendantsOf, isEmpty, type Member, missingFrom, withMembers, withWholeLists } from './members.ts';
 import { isGenerated } from './refusal.ts';
 import type { Section, UnmanagedSettings } from './settings.ts';
 
@@ -35,7 +41,7 @@ export interface UpdateBody {
 
 /** @throws LockkeeperError PARAM_INVALID if a masked value can be neither sent nor left out, or if no body can keep a field. */
 export function completeBody(update: Update): UpdateBody {
-  requireAuthorizationKept(update);
+  for (const profile of serverProfiles) profile.beforeWrite?.(update);
   const {
     live,
     managed,
@@ -49,7 +55,7 @@ export function completeBody(update: Update): UpdateBody {
   const atRisk = (from: unknown): Member[] =>
     omit === 'all'
       ? []
-      : missingFrom(own, withoutFields(from, omitted), managed).filter((one) => mayErase(update, one));
+      : missingFrom(own, withoutFields(from, omitted), managed).filter((member) => mayErase(update, member));
   const masked = masksToOmit(update, withMembers(own, atRisk(live)));
   return {
     own: withMembers(withoutFields(own, masked), removals(update)),
@@ -71,8 +77,9 @@ function mayErase(
   { endpoint: { method, contentType }, encoding, own, settings, live }: Update,
   { pointer, value }: Member,
 ): boolean {
-  if ((settings.omit === 'none' || isErasedByPatch(live)) && value !== null) return true;
-  if (mayBeInherited(live, pointer)) return false;
+  const erasesOnPatch = settings.omit === 'none' || serverProfiles.some((profile) => profile.erasesOnPatch?.(live));
+  if (erasesOnPatch && value !== null) return true;
+  if (serverProfiles.some((profile) => profile.mayInherit?.(live, pointer))) return false;
   if (encoding === 'form') return method === 'PUT' && value !== null;
   if (contentType?.includes('merge-patch')) return false;
   if (method !== 'PATCH') return true;
@@ -151,13 +158,9 @@ export function lossWarnings(label: string, managed: readonly string[], before: 
 /** For a plan: warns that the update will be refused, or that it will replace a secret. */
 export function maskWarnings(update: Update): Problem[] {
   try {
-    requireRestorable(update);
+    for (const profile of serverProfiles) profile.beforeUpdate?.(update);
     completeBody(update);
-    if (!isRekeyedByUpdate(update.live)) return [];
-    const message = `Gitea replaces the client secret whenever its API updates ${update.endpoint.path}.`;
-    const hint =
-      'To keep the secret, make the change in Gitea’s settings. After an apply, generate a new secret there, or recreate this line if other lines use the secret.';
-    return [{ code: 'FIELD_NOT_KEPT', message, hint }];
+    return serverProfiles.flatMap((profile) => profile.updateWarning?.(update.live, update.endpoint.path) ?? []);
   } catch (thrown) {
     // A drift scan reads the line too, and must not fail because of a write that it will not send.
     if (thrown instanceof LockkeeperError)

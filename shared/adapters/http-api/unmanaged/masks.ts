@@ -1,7 +1,8 @@
 /** Recognizes values that were not read as they are stored, so that sending them back would overwrite the real ones. */
-import { valueAt } from '../pointer.ts';
+
+import { descendantsOf, type Member } from '../../../json/members.ts';
+import { valueAt } from '../../../json/pointer.ts';
 import { isRoundedAt } from '../rounded.ts';
-import { descendantsOf, type Member } from './members.ts';
 
 const secretName = /secret|passw|token|key|credential|authorization/i;
 const maskPattern =
@@ -34,6 +35,6 @@ export function echoedMasks(body: unknown, live: unknown, declared: unknown): Me
   const read = new Set(masksIn(live).map(({ value }) => value));
   const literal = new Set(descendantsOf([declared]).map(({ value }) => value));
   // The body is a copy, so only `live` knows which decimals were rounded.
-  const candidates = descendantsOf(body).filter((one) => typeof one.value === 'number' || isMasked(one, body));
+  const candidates = descendantsOf(body).filter((member) => typeof member.value === 'number' || isMasked(member, body));
   return candidates.filter(({ name, value }) => read.has(value) && (secretName.test(name) || !literal.has(value)));
 }

@@ -1,10 +1,10 @@
 /** Works out from an API's refusal which of the fields that were sent back it does not accept. */
 import { LockkeeperError, withAdvice } from '../../../errors/error.ts';
 import { ProviderError } from '../../../http/provider-error.ts';
+import { descendantsOf, isEmpty, type Member } from '../../../json/members.ts';
+import { withoutFields } from '../../../json/pointer.ts';
 import { createRedactor } from '../../../redact/redactor.ts';
-import { withoutFields } from '../pointer.ts';
 import { statusOf } from '../status-errors.ts';
-import { descendantsOf, isEmpty, type Member } from './members.ts';
 import type { Section } from './settings.ts';
 
 const readOnly =
@@ -46,7 +46,7 @@ function namedIn(text: string, carried: readonly Member[]): Member[] {
   const outer = carried.filter(isNamed);
   return outer.length === 0
     ? carried.flatMap(inner)
-    : outer.flatMap((one) => (inner(one).length > 0 ? inner(one) : [one]));
+    : outer.flatMap((member) => (inner(member).length > 0 ? inner(member) : [member]));
 }
 
 /** The field that an error calls read-only. Of several names it takes the nearest to that phrase, because the others may be ordinary words. */
@@ -59,7 +59,7 @@ function readOnlyIn(text: string, named: readonly Member[]): Member[] {
     Math.max(phrase.index - index - word.length, index - phrase.index - phrase[0].length);
   const [nearest] = [...text.matchAll(wordPattern)]
     .filter(([word]) => named.some(({ name }) => name === word))
-    .sort((one, other) => distance(one) - distance(other));
+    .sort((word, other) => distance(word) - distance(other));
   const fields = named.filter(({ name }) => name === nearest?.[0]);
   const places = new Set(fields.map(({ pointer }) => pointer.replaceAll(/\/\d+(?=\/)/g, '/*')));
   return places.size === 1 ? fields : [];

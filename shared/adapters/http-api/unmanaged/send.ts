@@ -1,12 +1,12 @@
 /** Sends an update together with the fields that the line does not manage. */
-import { advised } from '../../../errors/advice.ts';
-import { LockkeeperError } from '../../../errors/error.ts';
+import { hasCode } from '../../../errors/error.ts';
+import { ProviderError } from '../../../http/provider-error.ts';
+import { type Member, withMembers } from '../../../json/members.ts';
+import { isWithin, valueAt } from '../../../json/pointer.ts';
 import { sameJson } from '../../params/value-tree.ts';
-import { isWithin, valueAt } from '../pointer.ts';
+import { askProfiles, explained, serverProfiles } from '../../servers/profiles.ts';
 import { statusOf } from '../status-errors.ts';
 import { completeBody, type Update } from './body.ts';
-import { inWriteForm, isVersionRefusal, withRequiredVersion } from './known-objects.ts';
-import { type Member, withMembers } from './members.ts';
 import { type Attempt, afterRefusal, reportable } from './refusal.ts';
 
 export interface Target {
@@ -17,33 +17,35 @@ export interface Target {
 
 type Send = (fields: readonly Member[]) => Promise<unknown>;
 
-/** Sends the whole body first. A refusal changes nothing, and is followed only by a body that lacks nothing but read-only or unset fields. */
+/**
+ * Sends the line's values with every unmanaged field that the write could erase. If the API refuses that, the write is repeated without
+ * the fields that are read-only or empty. Leaving those out erases nothing, and the refused write has changed nothing.
+ */
 export async function sendKeepingUnmanaged(update: Update, target: Target): Promise<void> {
   const { own, carried } = completeBody(update);
-  const send: Send = (fields) => {
-    const body = inWriteForm(withMembers(own, fields), update.live, update.declared);
-    return target.write(body).catch((thrown: unknown) => target.write(withRequiredVersion(thrown, body, update.live)));
-  };
+  const send: Send = (fields) => writeInServerForm(update, target, withMembers(own, fields));
   try {
     await overruleAliases(update, target, send, await sendUntilAccepted(send, { carried, dropped: [] }));
   } catch (thrown) {
+    const known = explained(thrown, { kind: 'update', path: update.endpoint.path });
     // After a lost response, the repeated request has an outdated version number among its fields.
-    const isOutdated = isVersionRefusal(thrown) || (statusOf(thrown) === 409 && carried.length > 0);
+    const isOutdated =
+      known === thrown ? statusOf(thrown) === 409 && carried.length > 0 : hasCode(known, 'PROVIDER_CONFLICT');
     if (isOutdated && hasArrived(update, await target.read())) return;
-    throw isVersionRefusal(thrown) ? versionConflict(update) : reportable(thrown, carried, update.section);
+    throw known === thrown ? reportable(thrown, carried, update.section) : known;
   }
 }
 
-const versionConflict = ({ endpoint: { path } }: Update): LockkeeperError =>
-  new LockkeeperError({
-    code: 'PROVIDER_CONFLICT',
-    message: `Vault refused the write to ${path}, because it did not name the secret’s current version.`,
-    ...advised('Another client may have written the secret meanwhile.', {
-      verb: 'retry',
-      note: 'If this repeats, set `item_path: /data`, and give the update no `cas` of its own.',
-    }),
-    details: { path },
-  });
+async function writeInServerForm({ live, declared }: Update, target: Target, object: unknown): Promise<unknown> {
+  const body = askProfiles((profile) => profile.writeForm?.(object, live, declared)) ?? object;
+  try {
+    return await target.write(body);
+  } catch (thrown) {
+    const again = thrown instanceof ProviderError && askProfiles((profile) => profile.retryForm?.(thrown, body, live));
+    if (!again) throw thrown;
+    return target.write(again);
+  }
+}
 
 const changedFields = ({ managed, own, live }: Update): string[] =>
   managed.filter((field) => !sameJson(valueAt(own, field) ?? null, valueAt(live, field) ?? null));
@@ -63,14 +65,14 @@ async function sendUntilAccepted(send: Send, attempt: Attempt): Promise<readonly
   }
 }
 
-/** Vault returns these settings of a role twice, and prefers the name that starts with `token_`. A guess at other pairs could erase a field. */
-const twiceNamed = ['policies', 'ttl', 'max_ttl', 'explicit_max_ttl', 'period', 'num_uses', 'bound_cidrs'];
+/** Only a profile names such pairs, because a wrong guess could erase a field. */
+const secondNames = serverProfiles.flatMap((profile) => Object.entries(profile.secondNames ?? {}));
 
 /** If the API preferred the old value under its second name, writes again without that name. */
 async function overruleAliases(update: Update, target: Target, send: Send, sent: readonly Member[]): Promise<void> {
-  const changed = twiceNamed.filter((name) => changedFields(update).some((field) => isWithin(field, name)));
+  const changed = secondNames.filter(([name]) => changedFields(update).some((field) => isWithin(field, name)));
   const mirrors = ({ pointer, value }: Member, object: unknown): boolean =>
-    changed.some((name) => pointer === `/token_${name}` && sameJson(valueAt(object, name), value));
+    changed.some(([name, second]) => pointer === `/${second}` && sameJson(valueAt(object, name), value));
   const aliases = sent.filter((member) => mirrors(member, update.live));
   if (aliases.length === 0) return;
   const now = await target.read();

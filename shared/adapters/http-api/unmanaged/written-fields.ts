@@ -5,11 +5,11 @@
 import { z } from 'zod';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
+import { descendantsOf, isEmpty } from '../../../json/members.ts';
+import { childPointer, isWithin, overlaps, parsePointer } from '../../../json/pointer.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { FieldStates, Previous } from '../../../model/op/resource.ts';
-import { childPointer, isWithin, overlaps, parsePointer } from '../pointer.ts';
 import { comparable, type WithSets } from '../sets.ts';
-import { descendantsOf, isEmpty } from './members.ts';
 
 const writtenSchema = z.array(z.object({ field: z.string(), sets: z.array(z.string()), hashes: z.array(z.string()) }));
 type Written = z.infer<typeof writtenSchema>[number];
@@ -31,11 +31,13 @@ export function withWritten(
 ): Previous {
   const earlier = writtenIn(original);
   const added = [...wanted].map(([field, value]): Written => {
-    const isOurs = earlier.some((one) => one.field === field && one.hashes.includes(hashOf(one, field, live)));
+    const isOurs = earlier.some(
+      (record) => record.field === field && record.hashes.includes(hashOf(record, field, live)),
+    );
     const hashes = [() => value, ...(isOurs ? [live] : [])].map((valueIn) => hashOf({ sets }, field, valueIn));
     return { field, sets: sets.filter((name) => isWithin(name, field)), hashes };
   });
-  const others = earlier.filter((one) => !added.some(({ field }) => overlaps(field, one.field)));
+  const others = earlier.filter((record) => !added.some(({ field }) => overlaps(field, record.field)));
   return { ...original, form: { ...original.form, written: JSON.stringify([...others, ...added]) } };
 }
 
@@ -50,7 +52,7 @@ export function fieldStates(
   const written = writtenIn(original);
   const states = { ours: [] as string[], edited: [] as string[] };
   for (const field of fields) {
-    const write = written.find((one) => one.field === field);
+    const write = written.find((record) => record.field === field);
     const hash = hashOf(write ?? {}, field, live);
     if (hash !== hashOf(write ?? {}, field, saved))
       states[write && !write.hashes.includes(hash) ? 'edited' : 'ours'].push(field);
@@ -69,7 +71,7 @@ export const withMembersOf = (field: string, value: unknown): [string, unknown][
 /** The members that someone else has set or removed in a map that Lockkeeper once wrote whole. */
 export function editedMembers(original: Previous, map: string, saved: ValueOf, live: ValueOf): string[] {
   const written = writtenIn(original).filter(({ field }) => isWithin(field, map));
-  if (written.some((one) => one.field === map && one.hashes.includes(hashOf(one, map, live)))) return [];
+  if (written.some((record) => record.field === map && record.hashes.includes(hashOf(record, map, live)))) return [];
   const members = new Set(
     [saved, live].flatMap((valueIn) =>
       withMembersOf(map, valueIn(map))
@@ -79,7 +81,7 @@ export function editedMembers(original: Previous, map: string, saved: ValueOf, l
   );
   return [...members].filter((field) => {
     if (isPlainMap(live(field))) return false;
-    const write = written.find((one) => one.field === field);
+    const write = written.find((record) => record.field === field);
     const hash = hashOf(write ?? {}, field, live);
     return hash !== hashOf(write ?? {}, field, saved) && (write ? !write.hashes.includes(hash) : !isEmpty(live(field)));
   });

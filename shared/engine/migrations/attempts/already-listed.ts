@@ -1,7 +1,6 @@
 /** What follows when the database had already run a new migration, perhaps with other text. */
 
 import { posix } from 'node:path';
-import type { CommandRecord } from '../../model/ledger/command-entry.ts';
 import type { Problem } from '../../../errors/error.ts';
 import type { CommandAttempt, CommandRecord } from '../../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../../model/ledger/migration-record.ts';

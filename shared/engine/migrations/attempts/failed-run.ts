@@ -1,6 +1,3 @@
-/** What follows when a command fails, and its job shows which migrations were rolled back or never started. */
-import type { CommandRecord } from '../../model/ledger/command-entry.ts';
-
 import type { FailedMigrations } from '../../../model/iac/tool-work.ts';
 import type { CommandRecord } from '../../../model/ledger/command-entry.ts';
 import type { MigrationRecord } from '../../../model/ledger/migration-record.ts';

@@ -1,11 +1,4 @@
 import { expect, test } from 'vitest';
-import type { CommandRecord } from '../../model/ledger/command-entry.ts';
-import { doubtAlternatives } from './alternatives.ts';
-import { findDoubts } from './conflicts.ts';
-import { doubtParentChanges } from './parent-changes.ts';
-import { unlistedWarning, warnOfReusedVersion } from './skipped.ts';
-import { warnOfStaleReader } from './stale-readers.ts';
-import { orderWarning } from './unclear-order.ts';
 import { hintOf } from '../../../advice/problem.ts';
 import type { Problem } from '../../../errors/error.ts';
 import { sourceTree } from '../../../iac/checkout/tree.ts';

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { expand } from '../../../iac/checkout/file-sets.ts';
-import { matchAcrossFolders } from '../../../iac/checkout/possible-paths.ts';
+import { matchAcrossFolders } from '../../../iac/checkout/globs.ts';
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../../model/op/kinds.ts';
 import { calledScripts } from '../guesses/index.ts';

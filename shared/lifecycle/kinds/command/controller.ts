@@ -8,7 +8,7 @@ import { possibleTeardowns } from '../../../model/ledger/teardown.ts';
 import type { CommandLine } from '../../../model/op/kinds.ts';
 import type { LineSpec } from '../../../model/run/line-spec.ts';
 import { modeOf } from '../../../model/run/mode.ts';
-import { isSecretAllowed } from '../../../policy/authorize-lines.ts';
+import { isSecretAllowed } from '../../../policy/authorize/authorize-lines.ts';
 import { commandsOf } from '../../../policy/environment-defaults.ts';
 import { environmentPolicy, policyOf } from '../../../policy/policy.ts';
 import type { Ports } from '../../../runtime/ports.ts';

@@ -6,7 +6,7 @@ import { stackEntriesIn } from '../../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
 import { asKind } from '../../../model/op/line-kind.ts';
-import { isSecretAllowed } from '../../../policy/authorize-lines.ts';
+import { isSecretAllowed } from '../../../policy/authorize/authorize-lines.ts';
 import { policyOf } from '../../../policy/policy.ts';
 import { isStack, opOf } from '../../../runtime/line-call.ts';
 import { releasesOfRemoval, withScopeReleases } from '../../prepare/scope-releases.ts';

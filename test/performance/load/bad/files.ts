@@ -1,8 +1,8 @@
 /** Malformed plan and policy files. Every error must have a position. */
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
-import { readPlan } from '../../../../shared/plan/read.ts';
-import { readPolicy } from '../../../../shared/policy/read.ts';
+import { readPlan } from '../../../../shared/plan/read/read.ts';
+import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import { damagedText } from './damage.ts';
 import type { EntryPoint } from './entry-point.ts';
 

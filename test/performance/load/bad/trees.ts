@@ -15,7 +15,7 @@ import {
 } from 'yaml';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
-import { readPlan } from '../../../../shared/plan/read.ts';
+import { readPlan } from '../../../../shared/plan/read/read.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
 import { reportsOf } from '../../../simulation/property/report.ts';
 import { commitOf, createHarness, planPath } from '../../../support/harness/harness.ts';

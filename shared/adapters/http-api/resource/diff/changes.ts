@@ -1,0 +1,74 @@
+import { valueAt } from '../../../../json/pointer.ts';
+import type { FieldChange, ResourceChange } from '../../../../model/op/resource.ts';
+import { fieldHashes, type Resolved, sideOf } from '../../../../model/op/value.ts';
+import { literalValue } from '../../../params/created-fields.ts';
+import { invalid, nothingToKeep } from '../../../params/param.ts';
+import { asScalar, collapseTree, sameJson, toJsonValue } from '../../../params/value-tree.ts';
+import { comparable } from '../../sets.ts';
+import type { LiveObject } from '../find/locate.ts';
+import { asRecall, hashOf } from '../line/recall.ts';
+import { type DesiredField, isKept, type ResourceSpec } from '../line/spec.ts';
+
+/**
+ * Compares the desired object with the live one.
+ * @throws LockkeeperError PARAM_INVALID if they differ and the line has no `update`, or if `keep` is used on a missing object.
+ */
+export function changeOf(spec: ResourceSpec, found: LiveObject | undefined): ResourceChange {
+  const hash = expectedHash(spec);
+  const base = { key: spec.key, label: spec.label, recall: asRecall(spec.recall), ...(hash && { hash }) };
+  if (found === undefined) return { ...base, kind: 'create', fields: createFields(spec) };
+  const different = spec.fields.filter((wanted) => differs(spec, wanted, found.item));
+  if (different.length === 0) return { ...base, kind: 'unchanged', fields: [] };
+  if (spec.update === undefined)
+    throw invalid(
+      `${spec.label} differs in ${different.map(({ field }) => field).join(', ')}, but the line has no \`update\`. Add one, or change \`fields\` to match the live values.`,
+    );
+  const fields = different.map(({ field, tree }) =>
+    fieldChange(field, tree, comparable(spec.recall, field, valueAt(found.item, field))),
+  );
+  if (!found.hidden) return { ...base, kind: 'update', fields };
+  const hidden = fields.map((field): FieldChange => ({ ...field, before: { state: 'sensitive' } }));
+  return { ...base, kind: 'update', unreadable: true, fields: hidden };
+}
+
+/** Lists a new object's identifying, managed and create-only fields. */
+function createFields({ match, fields, create }: ResourceSpec): FieldChange[] {
+  const kept = fields.find(({ tree }) => isKept(tree));
+  if (kept) throw nothingToKeep(`fields.${kept.field}`, 'the object does not exist yet', 'Set a value.');
+  const sent = Object.entries((create.body ?? {}) as Record<string, Resolved>);
+  const prefix = `create.${create.graphql ? 'graphql.variables' : 'body'}`;
+  return [
+    ...match.map(({ field, value }) => fieldChange(field, literalValue(value), undefined)),
+    ...fields.map(({ field, tree }) => fieldChange(field, tree, undefined)),
+    ...sent.map(([name, tree]) => fieldChange(`${prefix}.${name}`, tree, undefined)),
+  ];
+}
+
+/** Any live field could contain a secret, so live values are hidden and compared by hash. */
+export function fieldChange(field: string, tree: Resolved, live: unknown): FieldChange {
+  const after = collapseTree(tree, field);
+  const before = live === undefined || live === null ? undefined : asScalar(live);
+  const state = before === undefined ? 'absent' : 'sensitive';
+  return { path: field, before: { state }, after: sideOf(after), ...fieldHashes(before, after) };
+}
+
+/** A `keep` field never differs. A value that is not yet known always does. */
+function differs({ recall }: ResourceSpec, { field, tree }: DesiredField, item: unknown): boolean {
+  if (isKept(tree)) return false;
+  if (collapseTree(tree, field).kind !== 'known') return true;
+  return !sameJson(
+    comparable(recall, field, valueAt(item, field)),
+    comparable(recall, field, toJsonValue(tree, field)),
+  );
+}
+
+export const differingFields = (spec: ResourceSpec, item: unknown): readonly string[] =>
+  spec.fields.filter((wanted) => differs(spec, wanted, item)).map(({ field }) => field);
+
+/** The hash the object will have; undefined while a field is not known yet. */
+function expectedHash({ fields, recall }: ResourceSpec): string | undefined {
+  const wanted = fields.filter(({ tree }) => !isKept(tree));
+  if (wanted.some(({ field, tree }) => collapseTree(tree, field).kind !== 'known')) return undefined;
+  const values = new Map(wanted.map(({ field, tree }) => [field, toJsonValue(tree, field)]));
+  return hashOf(recall, (field) => values.get(field));
+}

@@ -1,0 +1,160 @@
+/** Follows the references between a checkout's files. */
+import { posix } from 'node:path';
+import type { Gap } from '../checkout/checkout.ts';
+import { foldersUp, matchPaths, namesIn, resolvePath, type SourceTree } from '../checkout/tree.ts';
+import type { Reference } from './mentions.ts';
+import { matchAnywhere, possiblePaths } from './possible-paths.ts';
+import { referencesIn } from './references.ts';
+import { type SourceFile, sourceFile } from './source-file.ts';
+import { referencesInText } from './text-references.ts';
+
+/** The parts of a checkout that a stack uses, according to static analysis. */
+export interface Usage {
+  readonly gaps: Set<Gap>;
+  /** The text of its configuration and scripts by path, without comments. */
+  readonly texts: Map<string, string>;
+  readonly modules: Set<string>;
+  /** Other files and folders. Only an exhaustive search lists them. */
+  readonly used: Set<string>;
+  /** Why references may be missing, as clauses such as "main.tf cannot be parsed". */
+  readonly whyIncomplete: Set<string>;
+}
+
+export interface Scope {
+  readonly tree: SourceTree;
+  /** The stack's folder. */
+  readonly root: string;
+  /** Whether to follow data files and folders too. */
+  readonly exhaustive: boolean;
+  /** Whether to follow uncertain references too. */
+  readonly speculative: boolean;
+}
+
+export interface WalkState extends Usage, Scope {
+  /** Paths that a plain word happens to name. */
+  readonly named: Set<string>;
+}
+
+const moduleFile = /^[^.].*\.(?:tf|tofu)(?:\.json)?$|^terragrunt\.hcl$/s;
+/** Other `.hcl` files may be templates, or belong to tools with another dialect. */
+const loadedFile = /\.(?:tf|tofu|tfvars)(?:\.json)?$|(?:^|\/)terragrunt(?:\.stack)?\.hcl$/;
+const valuesFile = /\.(?:tfvars|ya?ml|json)$/;
+const scriptFile = /\.(?:sh|bash|py|rb|[cm]?[jt]s)$/;
+export const runsPrograms = /"local-exec"|\bdata\s+"?external\b|"external"\s*:|\brun_cmd\(|_hook\s+"/;
+
+export function isGap({ tree, gaps }: WalkState, path: string): boolean {
+  const gap = tree.gaps.get(path);
+  if (gap) gaps.add(gap);
+  return gap !== undefined;
+}
+
+export function useModule(walk: WalkState, folder: string): void {
+  if (walk.modules.has(folder)) return;
+  walk.modules.add(folder);
+  const files = namesIn(walk.tree, folder, moduleFile).map((name) => read(walk, folder, name));
+  follow(walk, files, [folder, walk.root]);
+}
+
+/** Reads a file that the tool loads. */
+export function read(walk: WalkState, folder: string, name: string): SourceFile {
+  const { tree, gaps, texts } = walk;
+  const path = posix.join(folder, name);
+  const target = resolvePath(tree, folder, name);
+  if (target === undefined || isGap(walk, target) || tree.folders.has(target)) return { text: '' };
+  const file = tree.files.get(target);
+  if (file === undefined && tree.files.has(path) && moduleFile.test(name))
+    gaps.add({
+      path,
+      reason: `a symbolic link to ${target}, which is not in the commit. Commit that file, or remove the link.`,
+    });
+  const source = file ? sourceFile(name, new TextDecoder().decode(file.body)) : { text: '' };
+  texts.set(target, source.text);
+  if (source.hcl?.errorLine !== undefined && loadedFile.test(name))
+    walk.whyIncomplete.add(
+      `${path.slice(0, 200)} cannot be parsed${name.endsWith('.json') ? '' : ` at line ${source.hcl.errorLine}`}`,
+    );
+  return source;
+}
+
+/** @param files one file, or those of a module. */
+export function follow(
+  walk: WalkState,
+  files: readonly SourceFile[],
+  folders: readonly string[],
+  isScript = false,
+): void {
+  const runs = files.some(({ text }) => runsPrograms.test(text)) || (isScript && walk.speculative);
+  const { references, isComplete } = referencesIn(files.flatMap(({ hcl }) => hcl ?? []));
+  if (!isComplete) walk.whyIncomplete.add(`the locals in ${folders[0]?.slice(0, 200)} are nested too deeply`);
+  const unparsed = files.filter(({ hcl }) => !hcl || hcl.errorLine !== undefined);
+  followReferences(walk, [...references, ...unparsed.flatMap(({ text }) => referencesInText(text))], folders, runs);
+}
+
+/** @param runs whether the referring code can execute files. */
+export function followReferences(
+  walk: WalkState,
+  references: readonly Reference[],
+  folders: readonly string[],
+  runs = false,
+): void {
+  for (const reference of references)
+    for (const path of pathsOf(walk, [...new Set(folders)], reference)) {
+      useAs(walk, path, reference.kind);
+      if (reference.kind === 'word') continue;
+      followFile(walk, path, runs);
+      // A module's source can come from a variable.
+      if (walk.speculative && /\/.*\w\/?$/.test(reference.pattern) && namesIn(walk.tree, path, moduleFile).length > 0)
+        useModule(walk, path);
+    }
+}
+
+/** Follows a shell command, and the scripts that it names. Its text is listed under `name`. */
+export function followCommand(walk: WalkState, name: string, command: string, folder: string): void {
+  walk.texts.set(`\`${name}\``, command);
+  for (const reference of referencesInText(command))
+    for (const path of pathsOf(walk, [folder], reference)) {
+      useAs(walk, path, reference.kind === 'word' ? 'path' : reference.kind);
+      followFile(walk, path, true);
+    }
+}
+
+function pathsOf({ tree, speculative }: WalkState, folders: readonly string[], { pattern, kind }: Reference): string[] {
+  if (kind === 'guess') return speculative ? matchAnywhere(tree, pattern) : [];
+  return speculative
+    ? possiblePaths(tree, folders, pattern)
+    : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
+}
+
+/** @param runs whether the referring code can execute this file, for example through `local-exec`. */
+function followFile(walk: WalkState, path: string, runs: boolean): void {
+  const file = walk.tree.files.get(path);
+  if (file === undefined || walk.texts.has(path)) return;
+  const isInclude = path.endsWith('.hcl');
+  const isScript = runs && (file.executable || scriptFile.test(path));
+  const holdsValues = valuesFile.test(path) && walk.exhaustive && file.body.length < 256 * 1024;
+  // Terragrunt's functions return the unit's folder or one above it, wherever the included file is.
+  const bases = isInclude && walk.speculative ? foldersUp(walk.root) : [walk.root];
+  if (isInclude || isScript || holdsValues)
+    follow(walk, [read(walk, '.', path)], [posix.dirname(path), ...bases], isScript);
+}
+
+function useAs(walk: WalkState, path: string, kind: Reference['kind']): void {
+  if (kind === 'word') walk.named.add(path);
+  else if (kind === 'files' && !walk.tree.files.has(path)) isGap(walk, path);
+  else if (kind === 'module' && namesIn(walk.tree, path, moduleFile).length > 0) useModule(walk, path);
+  else usePath(walk, path);
+}
+
+export function usePath(walk: WalkState, path: string): void {
+  if (!walk.exhaustive || walk.used.has(path) || isGap(walk, path)) return;
+  walk.used.add(path);
+  for (const below of matchPaths(walk.tree, path, '**')) isGap(walk, below);
+}
+
+const listsFolders = /\bfileset\(\s*(?!path\.|"(?:[^$]|\$\{path\.))\S|readdir|listdir|\bglob|\bwalk\(/i;
+
+/** A call that lists a missing folder returns nothing instead of failing. If the stack has one, any plain word may name its folder. */
+export function useListedFolders(walk: WalkState): void {
+  if ([...walk.texts.values()].some((text) => listsFolders.test(text)))
+    for (const path of walk.named) usePath(walk, path);
+}
