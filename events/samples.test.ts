@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { commandRecord } from './command-record.ts';
-import { controlMessage } from './control-message.ts';
+import { controlMessage } from './control/control-message.ts';
 import {
   checkRunPayload,
   checkSuitePayload,

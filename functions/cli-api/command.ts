@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { OutputsRequest, RetireRequest, RunRequest } from '../../events/cli-request.ts';
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import { usageError } from '../../shared/errors/error.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
 import { absent } from '../../shared/ports/condition.ts';

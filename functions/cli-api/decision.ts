@@ -1,8 +1,8 @@
 import type { DecideRequest } from '../../events/cli-request.ts';
-import { channelRefusal, sessionNameRefusal } from '../../shared/approvals/channel-rules.ts';
+import { channelRefusal, sessionNameRefusal } from '../../shared/approvals/decisions/channel-rules.ts';
+import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/decisions/submit-decision.ts';
+import { withdrawFrom } from '../../shared/approvals/decisions/withdraw-decision.ts';
 import { reviewRefusal } from '../../shared/approvals/review-refusal.ts';
-import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/submit-decision.ts';
-import { withdrawFrom } from '../../shared/approvals/withdraw-decision.ts';
 import { codedError, LockkeeperError } from '../../shared/errors/error.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
 import { hasRequest, type Run, type RunWithRequest } from '../../shared/model/run/run.ts';

@@ -6,7 +6,7 @@ import { checkTarget } from './backends/check-target.ts';
 import { currentCommand } from './backends/current-command.ts';
 import { findLedger } from './backends/local/find-ledger.ts';
 import { withOtherRoleHint, withOtherStateHint } from './backends/other-state.ts';
-import { checkPullRequestUrl } from './checkout/pull-request-url.ts';
+import { checkPullRequestUrl } from './checkout/pull-requests/pull-request-url.ts';
 import { registerStateSecrets } from './checkout/state-variables.ts';
 import { withSharing } from './ci/host-form.ts';
 import { isSharedJob } from './ci/shared-job.ts';

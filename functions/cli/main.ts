@@ -8,7 +8,7 @@ import { createRedactor } from '../../shared/redact/redactor.ts';
 import { Interrupted, interruptedExit, interruptedProblem } from '../queries/interrupted.ts';
 import { readerOf } from '../queries/reader.ts';
 import type { CommandResult } from '../queries/result.ts';
-import { repositoryRoot, resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
+import { repositoryRoot, resolveProjectFolder, resolveStartFolder } from './checkout/project/project-folder.ts';
 import { stateUrlOf, unwrapStateVariables } from './checkout/state-variables.ts';
 import { isSharedJob } from './ci/shared-job.ts';
 import { parseCommandLine, toComplete } from './command-line.ts';

@@ -1,7 +1,7 @@
 /** Turns a button into a request for the controller. The console itself writes no decision, hold or run. */
 import { type ConsoleAction, consoleAction } from '../../events/console-request.ts';
 import { codedError, usageError } from '../../shared/errors/error.ts';
-import { shortDigest } from '../../shared/render/text/approval-text.ts';
+import { shortDigest } from '../../shared/render/text/approval/approval-text.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import type { HostedActions } from '../web-app/model/hosted.ts';

@@ -1,7 +1,7 @@
 /** Which buttons a user gets. This only spares them a refusal: the controller authorizes every action again. */
-import { decidedRun, loadEligibleApprovers } from '../../shared/approvals/eligible-approvers.ts';
-import { checkEligibility, type EligibleApprovers } from '../../shared/approvals/evaluate-decisions.ts';
-import { authorizeHold } from '../../shared/approvals/hold-voters.ts';
+import { decidedRun, loadEligibleApprovers } from '../../shared/approvals/decisions/eligible-approvers.ts';
+import { checkEligibility, type EligibleApprovers } from '../../shared/approvals/decisions/evaluate-decisions.ts';
+import { authorizeHold } from '../../shared/approvals/holds/hold-voters.ts';
 import { hasCode, problemOf } from '../../shared/errors/error.ts';
 import { gatesAhead } from '../../shared/intake/requests/record-hotfix.ts';
 import type { Decision } from '../../shared/model/approval/decision.ts';

@@ -1,10 +1,10 @@
 /** Who may read tool output and complete diffs. Both can hold secrets that Lockkeeper does not know. */
-import { loadEnvironmentApprovers } from '../../shared/approvals/eligible-approvers.ts';
-import { checkEligibility } from '../../shared/approvals/evaluate-decisions.ts';
+import { loadEnvironmentApprovers } from '../../shared/approvals/decisions/eligible-approvers.ts';
+import { checkEligibility } from '../../shared/approvals/decisions/evaluate-decisions.ts';
 import type { RequiredReview } from '../../shared/model/approval/ruling.ts';
 import type { Policy } from '../../shared/model/config/policy.ts';
-import { hasPurpose } from '../../shared/model/run/purpose.ts';
-import { traitsOf } from '../../shared/model/run/purpose-traits.ts';
+import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
+import { traitsOf } from '../../shared/model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { protectedIn } from '../../shared/model/run/run-settings.ts';

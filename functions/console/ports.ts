@@ -1,5 +1,5 @@
-import type { GithubTransport } from '../../shared/platform/github/send.ts';
-import type { OauthClient } from '../../shared/platform/github/signed-in-user.ts';
+import type { GithubTransport } from '../../shared/platform/github/client/send.ts';
+import type { OauthClient } from '../../shared/platform/github/client/signed-in-user.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
 import type { HintFlags } from '../queries/reader.ts';
 import type { Store } from '../queries/view.ts';

@@ -1,7 +1,7 @@
 import { hasCode } from '../../shared/errors/error.ts';
-import { hasPurpose } from '../../shared/model/run/purpose.ts';
+import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
 import { hasRequest } from '../../shared/model/run/run.ts';
-import { githubSiteUrl } from '../../shared/platform/github/urls.ts';
+import { githubSiteUrl } from '../../shared/platform/github/client/urls.ts';
 import { policyOf } from '../../shared/policy/policy.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';

@@ -1,6 +1,6 @@
 /** Who may see what a drift scan found. Every query that can reach a scan asks here. A reader gets its status and its counts. */
 
-import { hasPurpose } from '../../shared/model/run/purpose.ts';
+import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import type { RunView } from '../web-app/model/views.ts';

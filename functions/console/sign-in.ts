@@ -1,9 +1,9 @@
 /** GitHub's web application flow for the App: an authorization code, with `state` and PKCE. */
 import * as oauth from 'oauth4webapi';
 import { problemOf } from '../../shared/errors/error.ts';
-import { githubSend } from '../../shared/platform/github/send.ts';
-import { readUser, revokeToken } from '../../shared/platform/github/signed-in-user.ts';
-import { githubSiteUrl, isLoopback } from '../../shared/platform/github/urls.ts';
+import { githubSend } from '../../shared/platform/github/client/send.ts';
+import { readUser, revokeToken } from '../../shared/platform/github/client/signed-in-user.ts';
+import { githubSiteUrl, isLoopback } from '../../shared/platform/github/client/urls.ts';
 import type { SignedOutReason } from '../web-app/model/hosted.ts';
 import { type Cookies, type Session, sessionCookie, signInCookie } from './cookies.ts';
 import type { ConsolePorts, SignInSecrets } from './ports.ts';

@@ -1,5 +1,5 @@
 import { type ConsoleAction, type ConsoleRequest, consoleRequest } from '../../events/console-request.ts';
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import type { Code } from '../../shared/errors/codes.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { sha256 } from '../../shared/json/sha256.ts';

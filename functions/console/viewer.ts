@@ -1,11 +1,11 @@
 /** What GitHub and the policy say about a signed-in user. Every answer comes from their own token. */
-import type { ApproverPorts } from '../../shared/approvals/eligible-approvers.ts';
+import type { ApproverPorts } from '../../shared/approvals/decisions/eligible-approvers.ts';
 import { sha256 } from '../../shared/json/sha256.ts';
 import type { Person } from '../../shared/model/approval/decision.ts';
 import type { Policy } from '../../shared/model/config/policy.ts';
+import { githubSend } from '../../shared/platform/github/client/send.ts';
+import { type Collaboration, listCollaborations } from '../../shared/platform/github/client/signed-in-user.ts';
 import { githubCodeHost } from '../../shared/platform/github/code-host.ts';
-import { githubSend } from '../../shared/platform/github/send.ts';
-import { type Collaboration, listCollaborations } from '../../shared/platform/github/signed-in-user.ts';
 import { everyRepository } from '../../shared/store/repositories/known-repository.ts';
 import { loadPolicy } from '../../shared/store/repositories/load-policy.ts';
 import { hadListedName } from '../../shared/store/repositories/served-repository.ts';

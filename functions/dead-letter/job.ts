@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { controlMessage } from '../../events/control-message.ts';
+import { controlMessage } from '../../events/control/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
 import { handleDeadLine, handleDeadStep } from '../../shared/dispatch/dead-letter.ts';
 import type { Log } from '../../shared/ports/log.ts';

@@ -7,7 +7,7 @@ import { findRun } from '../../shared/store/runs/find-run.ts';
 import { anyCheckout, sendCommand, waitForRunId } from '../cli/backends/remote/command.ts';
 import { decideThroughApi } from '../cli/backends/remote/decisions.ts';
 import { findRepository } from '../cli/backends/remote/installation.ts';
-import { recordOrFindDecision } from '../cli/commands/decide.ts';
+import { recordOrFindDecision } from '../cli/commands/approval/decide.ts';
 import { startUiServer, type UiServer } from '../cli/ui/server.ts';
 import { loadRunReport } from '../queries/run-report.ts';
 import { createRoutes } from '../web-app/routes.ts';

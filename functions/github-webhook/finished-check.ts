@@ -2,7 +2,7 @@
  * CI sends an event for every job, so these are not recorded: one read finds the runs that wait for the check (P18).
  * A run asks GitHub for the result, and the sweep makes up for a lost event.
  */
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import { completedCheckPayload, completedSuitePayload, statusPayload } from '../../events/github.ts';
 import type { Queues } from '../../shared/ports/queue.ts';
 import type { Table } from '../../shared/ports/table.ts';

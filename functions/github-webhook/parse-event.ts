@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod/mini';
 import { parseButtonId } from '../../events/check-button.ts';
-import { type CommentCommand, parseComment } from '../../events/comment-commands.ts';
+import { type CommentCommand, parseComment } from '../../events/comments/comment-commands.ts';
 import { ownDeploymentTask } from '../../events/deployment-task.ts';
 import {
   type CommonPayload,

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import type { InboundEvent } from '../../events/inbound-event.ts';
 import { inboundEventCodec } from '../../shared/model/event/codec.ts';
 import { runKey } from '../../shared/table/keys.ts';

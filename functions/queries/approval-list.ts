@@ -3,7 +3,7 @@ import type { Step } from '../../shared/errors/advice.ts';
 import type { Approvals } from '../../shared/model/approval/approvals.ts';
 import type { Freeze } from '../../shared/model/approval/freeze.ts';
 import { defaultPlanName } from '../../shared/model/config/plan.ts';
-import { traitsOf } from '../../shared/model/run/purpose-traits.ts';
+import { traitsOf } from '../../shared/model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { plain } from '../../shared/render/text/escape.ts';
 import { formatUtc } from '../../shared/render/text/labels.ts';

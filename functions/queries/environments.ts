@@ -2,7 +2,7 @@ import { spellStatus } from '../../shared/advice/status.ts';
 import { usageError } from '../../shared/errors/error.ts';
 import type { Policy } from '../../shared/model/config/policy.ts';
 import type { CommitSummary } from '../../shared/model/run/commit-summary.ts';
-import type { EnvironmentStatus } from '../../shared/model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../shared/model/run/status/environment-status.ts';
 import { planSpellings } from '../../shared/plan/plan-path.ts';
 import { alwaysProtected } from '../../shared/policy/policy.ts';
 import { statusRows } from '../../shared/render/text/status-rows.ts';

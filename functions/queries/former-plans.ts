@@ -7,9 +7,9 @@ import { type StoredPlan, storedPlans } from '../../shared/intake/requests/store
 import { definedFields } from '../../shared/json/defined-fields.ts';
 import { defaultPlanName } from '../../shared/model/config/plan.ts';
 import { countManaged } from '../../shared/model/ledger/entry.ts';
-import type { EnvironmentStatus, FormerPlan } from '../../shared/model/run/environment-status.ts';
-import type { PlanSource } from '../../shared/model/run/plan-source.ts';
-import { scopeOfPlan } from '../../shared/model/run/run-steps.ts';
+import { scopeOfPlan } from '../../shared/model/run/advice/run-steps.ts';
+import type { PlanSource } from '../../shared/model/run/purpose/plan-source.ts';
+import type { EnvironmentStatus, FormerPlan } from '../../shared/model/run/status/environment-status.ts';
 import { planWithPath } from '../../shared/plan/plan-path.ts';
 import { mainScope } from '../../shared/plan/scope.ts';
 import { count } from '../../shared/render/text/labels.ts';

@@ -1,7 +1,7 @@
 /** The JSON of `status --history`. docs/reference/events.md#history-as-json describes the fields: add to them, never rename. */
 
+import type { ReleaseRef } from '../../shared/model/run/purpose/rollback.ts';
 import type { RunReport } from '../../shared/model/run/report.ts';
-import type { ReleaseRef } from '../../shared/model/run/rollback.ts';
 import type { PastRelease } from '../../shared/store/receipts/releases.ts';
 
 export interface ListedRelease extends ReleaseRef, Pick<PastRelease, 'takenBackBy'> {

@@ -1,6 +1,6 @@
 import { definedFields } from '../../shared/json/defined-fields.ts';
 import type { CommitSummary } from '../../shared/model/run/commit-summary.ts';
-import type { EnvironmentStatus } from '../../shared/model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../shared/model/run/status/environment-status.ts';
 import { mainScope } from '../../shared/plan/scope.ts';
 import { leftChanges, type PastRelease, releasesOf } from '../../shared/store/receipts/releases.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';

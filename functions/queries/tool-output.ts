@@ -1,7 +1,7 @@
 import { codedError, usageError } from '../../shared/errors/error.ts';
-import { outputsSoFar } from '../../shared/model/run/job-outputs.ts';
-import { runningLine } from '../../shared/model/run/line-progress.ts';
-import { storedToolOutput } from '../../shared/model/run/run-line.ts';
+import { outputsSoFar } from '../../shared/model/run/lines/job-outputs.ts';
+import { runningLine } from '../../shared/model/run/lines/line-progress.ts';
+import { storedToolOutput } from '../../shared/model/run/lines/run-line.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../shared/store/runs/run-store.ts';
 import type { CommandResult } from './result.ts';

@@ -1,4 +1,4 @@
-import { type ControlMessage, controlMessage } from '../../events/control-message.ts';
+import { type ControlMessage, controlMessage } from '../../events/control/control-message.ts';
 import { controlStep } from '../../shared/dispatch/control-step.ts';
 import { modeTraits } from '../../shared/model/run/mode.ts';
 import type { Log } from '../../shared/ports/log.ts';

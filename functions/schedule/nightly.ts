@@ -1,4 +1,4 @@
-import { controlHeader } from '../../events/control-codec.ts';
+import { controlHeader } from '../../events/control/control-codec.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
 
 /** Asks the controller to clean up after closed pull requests and deleted branches. This function has no GitHub access. */

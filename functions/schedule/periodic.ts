@@ -1,4 +1,4 @@
-import { controlHeader } from '../../events/control-codec.ts';
+import { controlHeader } from '../../events/control/control-codec.ts';
 import { together } from '../../shared/async/together.ts';
 import { sweep } from '../../shared/dispatch/sweep.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';

@@ -6,7 +6,7 @@ import type { EventBus } from 'aws-cdk-lib/aws-events';
 import type { Bucket } from 'aws-cdk-lib/aws-s3';
 import type { Topic } from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
-import { githubApiUrl } from '../../shared/platform/github/urls.ts';
+import { githubApiUrl } from '../../shared/platform/github/client/urls.ts';
 import { addInstallation } from '../constructs/installation.ts';
 import { checkAllowListFits, checkSetting, defaultSecretsPrefix } from '../constructs/settings.ts';
 import { awsTiming } from '../constructs/timing.ts';

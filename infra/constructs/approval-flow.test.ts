@@ -1,7 +1,7 @@
 import { StateMachine } from 'aws-local-stepfunctions';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { controlMessage } from '../../events/control-message.ts';
+import { controlMessage } from '../../events/control/control-message.ts';
 import { idOf, propertiesOf } from '../../test/support/template/reading.ts';
 import { definitionProblems } from '../../test/support/template/states-language.ts';
 import { kindsByType } from '../local/resources/kinds.ts';

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 
 const HOUR_SECONDS = 3600;
 /** Timeout for the approval check and for replanning. After it, the sweep starts a new execution. */

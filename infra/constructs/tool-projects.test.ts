@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { controlMessage } from '../../events/control-message.ts';
+import { controlMessage } from '../../events/control/control-message.ts';
 import {
   actionsOf,
   idOf,

@@ -8,7 +8,7 @@ import type { CfnBucket } from 'aws-cdk-lib/aws-s3';
 import { Asset } from 'aws-cdk-lib/aws-s3-assets';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import { bucketVariable, purposeVariable } from '../../shared/iac/jobs/job-environment.ts';
 import type { LockkeeperBucket } from './bucket.ts';
 import { bundlesOf, type CodeSource } from './entry-function.ts';

@@ -1,8 +1,8 @@
 /** Descriptions of statuses, drift kinds and input states for the reference pages. */
 
 import type { DriftKind } from '../../shared/model/ledger/drift.ts';
-import { exitCodeByStatus } from '../../shared/model/run/exit-code.ts';
 import type { AppliedStatus, InputState, PlannedStatus, RunStatus } from '../../shared/model/run/report.ts';
+import { exitCodeByStatus } from '../../shared/model/run/status/exit-code.ts';
 import { driftLabels, statusStyles } from '../../shared/render/text/labels.ts';
 import { code, table } from './markdown.ts';
 

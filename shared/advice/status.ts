@@ -1,5 +1,5 @@
 import type { Advice } from '../errors/advice.ts';
-import type { EnvironmentStatus } from '../model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../model/run/status/environment-status.ts';
 import type { Reader } from './reader.ts';
 import { say } from './sentences.ts';
 

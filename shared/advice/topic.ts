@@ -1,9 +1,9 @@
 /** What the messages of a run are about. */
 
 import { defaultPlanPath } from '../model/config/plan.ts';
+import { isRemoval } from '../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../model/run/report.ts';
 import { isDashboardRun, type Run } from '../model/run/run.ts';
-import { isRemoval } from '../model/run/run-kind.ts';
 import { protectedIn } from '../model/run/run-settings.ts';
 import { mainScope, scopeOwner } from '../plan/scope.ts';
 import type { Topic } from './reader.ts';

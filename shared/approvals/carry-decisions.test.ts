@@ -24,8 +24,8 @@ import { readDecisions, recordDecision } from '../store/approvals/decision.ts';
 import { listOpenReviews } from '../store/approvals/find-request.ts';
 import { listHolds } from '../store/holds/holds.ts';
 import { isoNow, isoTime } from '../time/timestamps.ts';
-import { holdLateRejection } from './unread-rejection.ts';
-import { withdrawDecisionByDigest, withdrawFrom } from './withdraw-decision.ts';
+import { withdrawDecisionByDigest, withdrawFrom } from './decisions/withdraw-decision.ts';
+import { holdLateRejection } from './holds/unread-rejection.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const hour = 3_600_000;

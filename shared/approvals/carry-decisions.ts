@@ -8,14 +8,14 @@ import type { Hold } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { CarrySource } from '../model/approval/review.ts';
 import { compareTerms, type Terms } from '../model/approval/terms.ts';
-import { traitsOf } from '../model/run/purpose-traits.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
+import { runsUncommitted } from '../model/run/lines/uncommitted.ts';
+import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
 import type { ReportedApprovalRequest } from '../model/run/report.ts';
 import { isReviewed, isUnconsumed, type RunWithRequest } from '../model/run/run.ts';
 import type { RequestedApproval, RunApproval } from '../model/run/run-approval.ts';
-import type { RunLine } from '../model/run/run-line.ts';
-import { runsUncommitted } from '../model/run/uncommitted.ts';
 import { mainScope } from '../plan/scope.ts';
-import { placeText } from '../render/text/review-text.ts';
+import { placeText } from '../render/text/approval/review-text.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { closeApprovalRequest, readApprovalRequest } from '../store/approvals/approval-request.ts';
 import {

@@ -5,10 +5,10 @@ import { areEffectsApproved, type Effect } from '../model/approval/effect.ts';
 import { findEffects, type LineEffects, normalizeWrites } from '../model/approval/effects-document.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { RequestedChanges } from '../model/dashboard/requested-changes.ts';
-import { isAppliedWhole } from '../model/run/line-spec.ts';
-import { dashboardRequestOf } from '../model/run/purpose.ts';
+import { isAppliedWhole } from '../model/run/lines/line-spec.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
+import { dashboardRequestOf } from '../model/run/purpose/purpose.ts';
 import type { Run } from '../model/run/run.ts';
-import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { listed } from '../text/quoted.ts';
 

@@ -5,12 +5,12 @@ import type { Decision } from '../model/approval/decision.ts';
 import { findingsOf } from '../model/approval/gate-findings.ts';
 import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { runsUncommitted } from '../model/run/lines/uncommitted.ts';
 import { modeOf } from '../model/run/mode.ts';
-import { hasPurpose } from '../model/run/purpose.ts';
-import { traitsOf } from '../model/run/purpose-traits.ts';
+import { hasPurpose } from '../model/run/purpose/purpose.ts';
+import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
+import { isRemoval } from '../model/run/purpose/run-kind.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
-import { isRemoval } from '../model/run/run-kind.ts';
-import { runsUncommitted } from '../model/run/uncommitted.ts';
 import { isProtected, policyOf } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { consumeOrigins, readCurrentDecisions } from '../store/approvals/carried-decisions.ts';
@@ -18,13 +18,13 @@ import { consumeDecisions, markDecisionIgnored } from '../store/approvals/decisi
 import { loadPolicy } from '../store/repositories/load-policy.ts';
 import { logEvent } from '../store/runs/run-log.ts';
 import { readRunLines } from '../store/runs/run-store.ts';
-import { denialOf, withAllowRules } from './apply-ruling.ts';
-import { withCarriedApprovals } from './carried-authors.ts';
-import { decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
-import { type DecisionOutcome, type EligibleApprovers, evaluateDecisions } from './evaluate-decisions.ts';
+import { denialOf, withAllowRules } from './decisions/apply-ruling.ts';
+import { withCarriedApprovals } from './decisions/carried-authors.ts';
+import { decidedRun, loadEligibleApprovers } from './decisions/eligible-approvers.ts';
+import { type DecisionOutcome, type EligibleApprovers, evaluateDecisions } from './decisions/evaluate-decisions.ts';
+import { reportedApprovers, vouchedBy } from './decisions/reported-approvers.ts';
 import { bindingHolds, holdsOfRun } from './gate/holds-of-run.ts';
 import { judgePlan, matchedReviews } from './judge-plan.ts';
-import { reportedApprovers, vouchedBy } from './reported-approvers.ts';
 import { evaluateUnprotected } from './window-gate.ts';
 
 /** A denied removal has no commit to revert. */

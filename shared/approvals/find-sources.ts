@@ -3,8 +3,8 @@
 import type { Decision } from '../model/approval/decision.ts';
 import type { UnreleasedCommit } from '../model/approval/unreleased.ts';
 import { hasEnded } from '../model/phase/phase.ts';
-import { among } from '../model/run/possible-approvers.ts';
 import { hasRequest, isCancelled, isReviewed, isUnconsumed, type Run, type RunWithRequest } from '../model/run/run.ts';
+import { among } from '../model/run/status/possible-approvers.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';
 import { markReviewTaken, readReview } from '../store/approvals/review.ts';

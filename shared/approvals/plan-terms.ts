@@ -4,10 +4,10 @@ import { type Effect, isWrite, withoutSavedPlan } from '../model/approval/effect
 import type { PlanDocument, PlannedLine } from '../model/approval/plan-document.ts';
 import { putByDigest } from '../model/approval/put-by-digest.ts';
 import type { LineTerms, Terms } from '../model/approval/terms.ts';
-import { overwritesOf } from '../model/run/overwrites.ts';
-import { traitsOf } from '../model/run/purpose-traits.ts';
+import { overwritesOf } from '../model/run/lines/overwrites.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
+import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
-import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
 
 const termsKey = (run: string, digest: string): string => `runs/${run}/terms-${digest}.json`;

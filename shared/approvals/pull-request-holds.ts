@@ -6,7 +6,7 @@ import type { Hold } from '../model/approval/hold.ts';
 import { findPlanDocument } from '../model/approval/plan-document.ts';
 import type { ReviewedRun, Run } from '../model/run/run.ts';
 import { mainScope } from '../plan/scope.ts';
-import { announceHolds } from '../reporting/publish/announce-holds.ts';
+import { announceHolds } from '../reporting/publish/notifications/announce-holds.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { setHold, updateHold } from '../store/holds/holds.ts';
 import { mergedPullRequests } from './find-sources.ts';

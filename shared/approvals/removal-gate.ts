@@ -2,7 +2,7 @@ import { advised } from '../errors/advice.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { LedgerLine } from '../model/ledger/entry.ts';
-import { traitsOf } from '../model/run/purpose-traits.ts';
+import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import { environmentsOf } from '../model/run/run-scope.ts';
 import { alwaysProtected, isProtected } from '../policy/policy.ts';

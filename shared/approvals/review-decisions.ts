@@ -5,7 +5,7 @@ import type { ReviewedRun, Run } from '../model/run/run.ts';
 import { requestKeyOf } from '../model/run/run.ts';
 import { changedRun } from '../model/run/run-change.ts';
 import { runScope } from '../model/run/run-scope.ts';
-import { showReportOnCheck } from '../reporting/publish/run-check.ts';
+import { showReportOnCheck } from '../reporting/publish/github/run-check.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';
 import { markDecisionIgnored, readDecisionHistory, readDecisions } from '../store/approvals/decision.ts';

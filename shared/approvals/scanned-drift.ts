@@ -2,10 +2,10 @@
 import { resourceOf } from '../model/approval/differences.ts';
 import type { DriftItem } from '../model/ledger/drift.ts';
 import { stackOpOf } from '../model/op/line-kind.ts';
-import type { LineSpec } from '../model/run/line-spec.ts';
+import type { LineSpec } from '../model/run/lines/line-spec.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
 import { isDashboardRun, isRechecking, type Run, reconciles } from '../model/run/run.ts';
 import type { KnownScans } from '../model/run/run-approval.ts';
-import type { RunLine } from '../model/run/run-line.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { overwrittenByPlan, type ScannedEdits } from '../model/scan/scanned-edits.ts';
 import type { Ports } from '../runtime/ports.ts';

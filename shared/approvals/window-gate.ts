@@ -6,14 +6,14 @@
 import type { Problem } from '../errors/error.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
-import { hasPurpose } from '../model/run/purpose.ts';
+import { hasPurpose } from '../model/run/purpose/purpose.ts';
 import { followsBranch, type Run } from '../model/run/run.ts';
 import { windowsOf } from '../policy/windows.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { closedWindow } from '../store/freezes/closed-window.ts';
-import { maxUnattendedRequests } from './apply-ruling.ts';
-import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
-import { type DecisionOutcome, evaluateDecisions } from './evaluate-decisions.ts';
+import { maxUnattendedRequests } from './decisions/apply-ruling.ts';
+import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './decisions/eligible-approvers.ts';
+import { type DecisionOutcome, evaluateDecisions } from './decisions/evaluate-decisions.ts';
 
 /** Whether a run that needs no approval plans first and waits. Its later rounds go the way of its first. */
 export function mustPlanForWindow({ clock }: Pick<Ports, 'clock'>, run: Run, policy: Policy): boolean {

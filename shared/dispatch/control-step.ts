@@ -1,5 +1,5 @@
-import { controlFormat } from '../../events/control-format.ts';
-import type { ControlMessage } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
+import type { ControlMessage } from '../../events/control/control-message.ts';
 import { readerAt } from '../advice/reader.ts';
 import { say } from '../advice/sentences.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
@@ -21,7 +21,7 @@ import type { Run } from '../model/run/run.ts';
 import { damagedRunAdvice, isDamagedRun, parseRun, runIdOfItem } from '../model/run/run-codec.ts';
 import { present } from '../ports/condition.ts';
 import { type Item, ResponseLost } from '../ports/table.ts';
-import { publishDamagedRun } from '../reporting/publish/damaged-run.ts';
+import { publishDamagedRun } from '../reporting/publish/github/damaged-run.ts';
 import { outboxStep } from '../reporting/publish/outbox-step.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';

@@ -5,7 +5,7 @@ import { commandLine, createCommandHarness } from '../../test/support/harness/co
 import { holdBack, pass } from '../../test/support/harness/deliver-until.ts';
 import type { Harness } from '../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../test/support/harness/stacks.ts';
-import type { RunLine } from '../model/run/run-line.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
 import { lineMessageOf, queueLines, queueStep } from '../store/runs/phase.ts';
 import { claimLine } from '../store/runs/run-store.ts';
 import { handleDeadLine, handleDeadStep } from './dead-letter.ts';

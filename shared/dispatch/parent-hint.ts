@@ -5,13 +5,13 @@ import { requestOf } from '../errors/details.ts';
 import { type Problem, withAdvice } from '../errors/error.ts';
 import { type Entry, isIntent } from '../model/ledger/entry.ts';
 import { isRollingBack } from '../model/phase/phase.ts';
-import type { LineResult } from '../model/run/line-result.ts';
-import type { LineSpec } from '../model/run/line-spec.ts';
-import { hasPurpose, purposeIf } from '../model/run/purpose.ts';
+import { stepScope } from '../model/run/advice/run-steps.ts';
+import type { LineResult } from '../model/run/lines/line-result.ts';
+import type { LineSpec } from '../model/run/lines/line-spec.ts';
+import { hasPurpose, purposeIf } from '../model/run/purpose/purpose.ts';
+import { isRemoval } from '../model/run/purpose/run-kind.ts';
 import type { Run } from '../model/run/run.ts';
-import { isRemoval } from '../model/run/run-kind.ts';
 import { runScope } from '../model/run/run-scope.ts';
-import { stepScope } from '../model/run/run-steps.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 

@@ -1,5 +1,5 @@
-import { usesToolJob } from '../model/run/line-spec.ts';
-import type { RunLine } from '../model/run/run-line.ts';
+import { usesToolJob } from '../model/run/lines/line-spec.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
 import type { Table } from '../ports/table.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { providerPauseKey } from '../runtime/provider-pause.ts';

@@ -2,7 +2,7 @@ import { advised } from '../errors/advice.ts';
 import { LockkeeperError, permanentError } from '../errors/error.ts';
 import { stillReachable } from '../intake/cli/retire.ts';
 import { findOnCodeHost } from '../intake/requests/find-repository.ts';
-import { traitsOf } from '../model/run/purpose-traits.ts';
+import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import type { CodeHost } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';

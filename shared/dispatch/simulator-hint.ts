@@ -1,7 +1,7 @@
 import type { Code } from '../errors/codes.ts';
 import { withAdvice } from '../errors/error.ts';
-import type { LineResult } from '../model/run/line-result.ts';
-import type { LineSpec } from '../model/run/line-spec.ts';
+import type { LineResult } from '../model/run/lines/line-result.ts';
+import type { LineSpec } from '../model/run/lines/line-spec.ts';
 
 /** Failures that a difference between the real API and the simulated one can cause. */
 const mismatches: ReadonlySet<Code> = new Set([

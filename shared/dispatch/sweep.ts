@@ -1,9 +1,9 @@
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import { runIdOfItem } from '../model/run/run-codec.ts';
 import { maxQueueDelaySeconds } from '../ports/queue.ts';
 import type { Item } from '../ports/table.ts';
 import { sweepDashboards } from '../reporting/dashboard/sweep-dashboards.ts';
-import { sweepOutbox } from '../reporting/publish/sweep-outbox.ts';
+import { sweepOutbox } from '../reporting/publish/outbox/sweep-outbox.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
 import { isStageItem } from '../store/promotion/stage.ts';
 import { isText } from '../table/damaged.ts';

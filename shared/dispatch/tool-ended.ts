@@ -1,4 +1,4 @@
-import type { ToolEndedMessage } from '../../events/control-message.ts';
+import type { ToolEndedMessage } from '../../events/control/control-message.ts';
 import { tokenVariable } from '../iac/jobs/job-environment.ts';
 import { parseToolToken } from '../iac/jobs/tool-token.ts';
 import type { Ports } from '../runtime/ports.ts';

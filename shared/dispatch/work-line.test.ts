@@ -3,7 +3,7 @@ import { createHarness, type Harness } from '../../test/support/harness/harness.
 import { consistencyViolations } from '../../test/support/invariants/consistency.ts';
 import { written } from '../../test/support/ports/memory-table.ts';
 import { RetryLater } from '../errors/retry-later.ts';
-import type { RunLine } from '../model/run/run-line.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
 import { completeLine } from '../store/runs/phase.ts';
 import { claimLine, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { openKey } from '../table/keys.ts';

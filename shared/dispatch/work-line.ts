@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-format.ts';
+import { controlFormat } from '../../events/control/control-format.ts';
 import type { LineMessage } from '../../events/line-message.ts';
 import { together } from '../async/together.ts';
 import { withoutSecretNames } from '../engine/inspect/effects.ts';
@@ -14,11 +14,11 @@ import { definedFields } from '../json/defined-fields.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import { isPlanning } from '../model/phase/phase.ts';
-import type { JobOutcome, LineResult, Requeue } from '../model/run/line-result.ts';
-import { usesToolJob } from '../model/run/line-spec.ts';
+import type { JobOutcome, LineResult, Requeue } from '../model/run/lines/line-result.ts';
+import { usesToolJob } from '../model/run/lines/line-spec.ts';
+import type { RunLine } from '../model/run/lines/run-line.ts';
+import { appliesPlan } from '../model/run/purpose/run-kind.ts';
 import type { Run } from '../model/run/run.ts';
-import { appliesPlan } from '../model/run/run-kind.ts';
-import type { RunLine } from '../model/run/run-line.ts';
 import { ResponseLost } from '../ports/table.ts';
 import { maskedResult } from '../reporting/report/mask-lines.ts';
 import { maskProblem } from '../runtime/line-call.ts';
@@ -27,8 +27,8 @@ import { overdueLine } from '../runtime/wait-limits.ts';
 import { ParentBusy } from '../store/lease/parent-lock.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { limitDeployWait } from '../store/runs/deploy-wait.ts';
-import type { DetailPorts } from '../store/runs/detail.ts';
-import { detachResult, withApproved } from '../store/runs/line-detail.ts';
+import type { DetailPorts } from '../store/runs/lines/detail.ts';
+import { detachResult, withApproved } from '../store/runs/lines/line-detail.ts';
 import { completeLine, isReplacedPoll, queuePoll } from '../store/runs/phase.ts';
 import {
   claimLine,

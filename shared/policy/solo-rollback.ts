@@ -1,5 +1,5 @@
 import type { Policy } from '../model/config/policy.ts';
-import { hasPurpose, purposeIf, type WithPurpose } from '../model/run/purpose.ts';
+import { hasPurpose, purposeIf, type WithPurpose } from '../model/run/purpose/purpose.ts';
 import { environmentPolicy } from './policy.ts';
 
 /** With `--include`, a rollback may delete data or run a migration, which no policy leaves to one person by this key. */

@@ -1,4 +1,4 @@
-import type { ControlMessage } from '../../events/control-message.ts';
+import type { ControlMessage } from '../../events/control/control-message.ts';
 import type { LineMessage } from '../../events/line-message.ts';
 
 /**

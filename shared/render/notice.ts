@@ -5,7 +5,7 @@ import type { RunReport } from '../model/run/report.ts';
 import { type DriftNotice, driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';
 import { count } from './text/labels.ts';
-import { outcomeOf, releasedText } from './text/outcome.ts';
+import { outcomeOf, releasedText } from './text/run/outcome.ts';
 import { type ReadReport, readIn, type ShownReport } from './text/shown-report.ts';
 import { type Parts, plainItems } from './view/plain-view.ts';
 import { omissionsText, shortenView, titledRows } from './view/shorten.ts';

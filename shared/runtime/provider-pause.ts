@@ -1,5 +1,5 @@
 import { sha256 } from '../json/sha256.ts';
-import type { LineSpec } from '../model/run/line-spec.ts';
+import type { LineSpec } from '../model/run/lines/line-spec.ts';
 import { absent, any, below } from '../ports/condition.ts';
 import type { Key } from '../ports/table.ts';
 import { pauseKey } from '../table/keys.ts';

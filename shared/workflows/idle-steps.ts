@@ -11,7 +11,7 @@ import { hasRequest, isCancelled, isReviewed, isUnconsumed, type Run, requestKey
 import { wakeDashboardRequests } from '../reporting/dashboard/finish-request.ts';
 import { rescanFromStoredReport } from '../reporting/dashboard/rescan-after-run.ts';
 import { republish } from '../reporting/publish/republish.ts';
-import { repairCard } from '../reporting/publish/slack-card.ts';
+import { repairCard } from '../reporting/publish/slack/slack-card.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { closeApprovalRequest } from '../store/approvals/approval-request.ts';
 import { addDeadlineToStoredWait } from '../store/runs/deploy-wait.ts';

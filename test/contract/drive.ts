@@ -6,7 +6,7 @@ import { parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
-import { hasPurpose } from '../../shared/model/run/purpose.ts';
+import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';

@@ -1,6 +1,6 @@
 /** The CLI's in-process ports, held to the same contracts as the AWS ones. */
 import { vi } from 'vitest';
-import type { ControlMessage } from '../../events/control-message.ts';
+import type { ControlMessage } from '../../events/control/control-message.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { createDatabase, type Database } from '../../shared/platform/sqlite/database.ts';
 import { sqliteObjects } from '../../shared/platform/sqlite/objects.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { controlMessage } from '../../events/control-message.ts';
+import { controlMessage } from '../../events/control/control-message.ts';
 import type { StateMachine } from '../../shared/ports/state-machine.ts';
 import { testGuarantee, type Unkept } from './guarantees.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { ControlMessage } from '../../events/control-message.ts';
+import type { ControlMessage } from '../../events/control/control-message.ts';
 import { localStateMachine } from '../../functions/cli/backends/local/workers/state-machine.ts';
 import { startEmulator } from '../../infra/local/emulator.ts';
 import { createFaultInjector } from '../support/faults/injector.ts';

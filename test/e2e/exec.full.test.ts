@@ -1,4 +1,3 @@
-/** `lockkeeper exec` as a process with a real program, locally and against the emulated installation. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -7,7 +6,7 @@ import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { roleOf } from '../../functions/demo/actions/plans.ts';
 import { tag } from '../../infra/local/wire/xml.ts';
 import { demo } from '../../infra/simulator/seed.ts';
-import { hasPurpose } from '../../shared/model/run/purpose.ts';
+import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
 import { listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { signedIn } from '../contract/signed-in.ts';
 import { visitor } from '../support/ui/visitor.ts';

@@ -5,7 +5,7 @@ import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import { latestChecks } from '../../infra/simulator/github/checks.ts';
 import type { CheckRun } from '../../infra/simulator/github/state.ts';
 import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
-import { submitDecision } from '../../shared/approvals/submit-decision.ts';
+import { submitDecision } from '../../shared/approvals/decisions/submit-decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import type { RequestedApproval } from '../../shared/model/run/run-approval.ts';
 import { systemClock } from '../../shared/platform/clock.ts';

@@ -6,7 +6,7 @@ import { attachHarness, type InstallationHarness, isPausedOrDone } from '../../f
 import { until } from '../../functions/demo/harness/until.ts';
 import type { Emulator } from '../../infra/local/emulator.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
-import { unsent } from '../../shared/reporting/publish/outbox.ts';
+import { unsent } from '../../shared/reporting/publish/outbox/outbox.ts';
 import type { Deployed } from './cdk.ts';
 import type { Clients } from './clients.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';

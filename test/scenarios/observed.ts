@@ -5,7 +5,7 @@ import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 import { problemSentences } from '../../shared/advice/problem.ts';
 import { anyReader } from '../../shared/advice/reader.ts';
-import { hasPurpose, scanOf, selectedBy } from '../../shared/model/run/purpose.ts';
+import { hasPurpose, scanOf, selectedBy } from '../../shared/model/run/purpose/purpose.ts';
 import type { LineReport, RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { runScope } from '../../shared/model/run/run-scope.ts';

@@ -3,7 +3,7 @@
 import { covers } from '../../infra/simulator/wire/glob.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { retryRun } from '../../shared/lifecycle/control/retry.ts';
-import { dashboardRequestOf } from '../../shared/model/run/purpose.ts';
+import { dashboardRequestOf } from '../../shared/model/run/purpose/purpose.ts';
 import type { ClockedCloud } from '../support/harness/cloud.ts';
 import type { TableCall } from '../support/ports/memory-table.ts';
 import { wrongAdvice } from './advice/check.ts';

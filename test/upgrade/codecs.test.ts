@@ -5,7 +5,7 @@ import type { Codec } from '../../shared/json/codec.ts';
 import { decisionCodec } from '../../shared/model/approval/decision.ts';
 import { commandCodec, inboundEventCodec, runRequestCodec, slackClickCodec } from '../../shared/model/event/codec.ts';
 import { ledgerLineCodec } from '../../shared/model/ledger/codec.ts';
-import { runLineCodec } from '../../shared/model/run/run-line-codec.ts';
+import { runLineCodec } from '../../shared/model/run/lines/run-line-codec.ts';
 import { requestCodec, rowCodec } from '../../shared/store/dashboard/codec.ts';
 import { headCodec } from '../../shared/store/ledger/head.ts';
 import { receiptCodec } from '../../shared/store/receipts/codec.ts';

@@ -1,7 +1,7 @@
 import type { Context, SQSEvent, SQSRecord } from 'aws-lambda';
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { controlMessage } from '../../events/control-message.ts';
+import { controlMessage } from '../../events/control/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
 import { queueJob } from '../../functions/runtime/queue-job.ts';
 import { createHarness } from '../support/harness/harness.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { controlMessage } from '../../events/control-message.ts';
+import { controlMessage } from '../../events/control/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import { createHarness, type Harness } from '../support/harness/harness.ts';

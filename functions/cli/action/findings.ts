@@ -2,9 +2,9 @@ import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Position, Problem } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { failedLines, isProblemOf } from '../../../shared/render/text/outcome.ts';
+import { failedLines, isProblemOf } from '../../../shared/render/text/run/outcome.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { readPlanFile } from '../checkout/plan-file.ts';
+import { readPlanFile } from '../checkout/project/plan-file.ts';
 import type { Findings } from '../output/markdown.ts';
 
 /** Lists each problem of a result once. A failed line's problem gets the line's position in the plan file under `root`. */

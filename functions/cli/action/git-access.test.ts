@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { cloned } from '../checkout/clone.fixture.ts';
-import { gitWith } from '../checkout/git.ts';
+import { gitWith } from '../checkout/git/git.ts';
 import { gitAccess } from './git-access.ts';
 
 it('sends the job’s token only to its repository on GitHub, once, and stores it nowhere [SEC-435]', async () => {

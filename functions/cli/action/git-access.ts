@@ -1,4 +1,4 @@
-import { git } from '../checkout/git.ts';
+import { git } from '../checkout/git/git.ts';
 import { githubToken } from '../ci/github-api.ts';
 import type { Context } from '../model/context.ts';
 

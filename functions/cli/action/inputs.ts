@@ -5,9 +5,9 @@ import { type LockkeeperError, usageError } from '../../../shared/errors/error.t
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { ciFacts, isForkEvent } from '../checkout/ci-variables.ts';
-import { planReference } from '../checkout/plan-name.ts';
-import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';
+import { ciFacts, isForkEvent } from '../checkout/git/ci-variables.ts';
+import { planReference } from '../checkout/project/plan-name.ts';
+import { repositoryRoot, resolveProjectFolder } from '../checkout/project/project-folder.ts';
 import { parseInvocation } from '../command-line.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';

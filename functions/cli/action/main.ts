@@ -14,7 +14,7 @@ import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { Interrupted, interruptedExit } from '../../queries/interrupted.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { ciFacts, isForkEvent } from '../checkout/ci-variables.ts';
+import { ciFacts, isForkEvent } from '../checkout/git/ci-variables.ts';
 import { stateUrlOf, unwrapStateVariables } from '../checkout/state-variables.ts';
 import type { CommentOutcome } from '../ci/comment-result.ts';
 import { withSharing } from '../ci/host-form.ts';

@@ -6,7 +6,7 @@ import type { CommandResult, Screen } from '../../queries/result.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandContext } from '../commands/command.ts';
-import { receiptCommand } from '../commands/receipt.ts';
+import { receiptCommand } from '../commands/inspection/receipt.ts';
 import type { Invocation } from '../model/input.ts';
 import type { AuditRecord } from './record.ts';
 

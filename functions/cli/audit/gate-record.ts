@@ -1,6 +1,6 @@
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { channelOf } from '../../../shared/model/run/decision-channel.ts';
 import type { ReportedDecision } from '../../../shared/model/run/report.ts';
+import { channelOf } from '../../../shared/model/run/status/decision-channel.ts';
 import type { GateEvent } from '../../../shared/store/receipts/gate-event.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { type GateEntry, unreadableEvent } from './gate-trail.ts';

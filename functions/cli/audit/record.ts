@@ -1,11 +1,11 @@
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { ShownChange } from '../../../shared/model/op/resource.ts';
 import type { Evidence } from '../../../shared/model/promotion/promotion.ts';
-import { channelOf } from '../../../shared/model/run/decision-channel.ts';
+import type { ReportedRollback } from '../../../shared/model/run/purpose/rollback.ts';
+import type { ReportedSelection } from '../../../shared/model/run/purpose/selection.ts';
 import type { LineReport, LineStatus, ReportedDecision, RunReport } from '../../../shared/model/run/report.ts';
 import type { ReportedHotfix } from '../../../shared/model/run/reported-hotfixes.ts';
-import type { ReportedRollback } from '../../../shared/model/run/rollback.ts';
-import type { ReportedSelection } from '../../../shared/model/run/selection.ts';
+import { channelOf } from '../../../shared/model/run/status/decision-channel.ts';
 import type { AuditedReport } from '../../../shared/store/receipts/ended-run.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { TrailEntry } from './trail.ts';

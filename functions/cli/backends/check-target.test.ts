@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Clone, cloned } from '../checkout/clone.fixture.ts';
-import { wrongTargetError } from '../checkout/configured-installation.ts';
+import { wrongTargetError } from '../checkout/project/configured-installation.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandSpec } from '../command-specs/spec.ts';
 import type { CommandName } from '../command-table.ts';

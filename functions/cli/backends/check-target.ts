@@ -1,5 +1,5 @@
 import { usageError } from '../../../shared/errors/error.ts';
-import { configuredInstallation, wrongTargetError } from '../checkout/configured-installation.ts';
+import { configuredInstallation, wrongTargetError } from '../checkout/project/configured-installation.ts';
 import type { Target } from '../model/input.ts';
 
 /**

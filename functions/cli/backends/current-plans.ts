@@ -2,9 +2,9 @@ import { realpathSync } from 'node:fs';
 import { defaultPlanName, defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { CurrentPlans } from '../../queries/former-plans.ts';
 import type { State } from '../../queries/view.ts';
-import { listedPlans } from '../checkout/listed-plans.ts';
-import { isFile, isPlanName } from '../checkout/plan-name.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
+import { listedPlans } from '../checkout/project/listed-plans.ts';
+import { isFile, isPlanName } from '../checkout/project/plan-name.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Target } from '../model/input.ts';
 
 /** Undefined if the policy is too broken to tell. */

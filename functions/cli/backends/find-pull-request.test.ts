@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runGh } from '../checkout/gh.ts';
+import { runGh } from '../checkout/git/gh.ts';
 import { pluginProject } from '../plugins/project.fixture.ts';
 
 /** An entry as gh 2.102 prints it. */

@@ -1,6 +1,6 @@
 import { remoteOf } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
-import { git, gitFetch, isShallow } from './git.ts';
+import { git, gitFetch, isShallow } from './git/git.ts';
 import type { Release } from './release.ts';
 
 /** Usually reaches the point where a pull request left the default branch. */

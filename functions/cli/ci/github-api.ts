@@ -1,8 +1,8 @@
 import { codedError } from '../../../shared/errors/error.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
-import { type RepositoryApi, repositoryApi } from '../../../shared/platform/github/api.ts';
-import { githubIdentity } from '../../../shared/platform/github/identity.ts';
-import { githubSend } from '../../../shared/platform/github/send.ts';
+import { type RepositoryApi, repositoryApi } from '../../../shared/platform/github/client/api.ts';
+import { githubIdentity } from '../../../shared/platform/github/client/identity.ts';
+import { githubSend } from '../../../shared/platform/github/client/send.ts';
 import type { Context } from '../model/context.ts';
 
 /** The Action's input comes first, so that a step's own `GITHUB_TOKEN` stays with the plan that names it. */

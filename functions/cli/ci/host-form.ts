@@ -2,8 +2,8 @@
 
 import type { CiForm } from '../../../shared/advice/reader.ts';
 import type { HintFlags } from '../../queries/reader.ts';
-import { ciFacts } from '../checkout/ci-variables.ts';
-import { fileAt } from '../checkout/git.ts';
+import { ciFacts } from '../checkout/git/ci-variables.ts';
+import { fileAt } from '../checkout/git/git.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
 import { sharingOf } from './shared-job.ts';

@@ -7,7 +7,7 @@ import { codedError, hasCode, type LockkeeperError, problemOf } from '../../../s
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { CiReport, Person } from '../../../shared/model/approval/decision.ts';
 import { capitalize, listed } from '../../../shared/text/quoted.ts';
-import { ciActor, ciFacts, detachedCiFacts, githubEvent } from '../checkout/ci-variables.ts';
+import { ciActor, ciFacts, detachedCiFacts, githubEvent } from '../checkout/git/ci-variables.ts';
 import type { Context } from '../model/context.ts';
 
 type Environment = Context['environment'];

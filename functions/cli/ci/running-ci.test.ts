@@ -4,7 +4,7 @@ import { startSim } from '../../../infra/simulator/sim.ts';
 import { readChecks } from '../../../shared/lifecycle/control/read-checks.ts';
 import type { RequiredCheck } from '../../../shared/model/config/policy.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
-import { foundText, unmetText } from '../../../shared/render/text/check-wait.ts';
+import { foundText, unmetText } from '../../../shared/render/text/approval/check-wait.ts';
 import { pushWaiting } from '../../../shared/workflows/checks/ci.fixture.ts';
 import { type GitlabStatus, gitlabTokens, startFakeGitlab } from '../../../test/support/ci/gitlab-api.ts';
 import { createHarness } from '../../../test/support/harness/harness.ts';

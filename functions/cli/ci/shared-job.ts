@@ -1,5 +1,5 @@
 import type { HintFlags } from '../../queries/reader.ts';
-import { inCi } from '../checkout/ci-variables.ts';
+import { inCi } from '../checkout/git/ci-variables.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';

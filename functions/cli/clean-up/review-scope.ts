@@ -5,7 +5,7 @@ import { touchesProtectedEnvironment } from '../../../shared/intake/schedule/aba
 import { reviewActivePreview } from '../../../shared/intake/schedule/active-preview.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { isWithheld } from '../../../shared/model/run/preview-state.ts';
-import type { PurposeOf } from '../../../shared/model/run/purpose.ts';
+import type { PurposeOf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run, RunTarget } from '../../../shared/model/run/run.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';

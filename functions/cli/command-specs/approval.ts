@@ -22,7 +22,7 @@ export const approvalCommands = {
     options: [...waiting, ...jobOutput, digestFile],
     selectors: asFilters,
     examples: ['3f2a9c81e4d0'],
-    load: async () => (await import('../commands/decide.ts')).decideCommand('approve'),
+    load: async () => (await import('../commands/approval/decide.ts')).decideCommand('approve'),
   },
   reject: {
     summary: 'Reject a plan and end its run',
@@ -30,7 +30,7 @@ export const approvalCommands = {
     options: [markdown],
     selectors: asFilters,
     examples: ['3f2a9c81e4d0'],
-    load: async () => (await import('../commands/decide.ts')).decideCommand('reject'),
+    load: async () => (await import('../commands/approval/decide.ts')).decideCommand('reject'),
   },
   withdraw: {
     summary: 'Withdraw your approval or rejection',
@@ -38,14 +38,14 @@ export const approvalCommands = {
     arguments: [digest],
     selectors: ofNamedRun,
     examples: ['3f2a9c81e4d0'],
-    load: async () => (await import('../commands/withdraw.ts')).withdrawCommand,
+    load: async () => (await import('../commands/approval/withdraw.ts')).withdrawCommand,
   },
   confirm: {
     summary: 'Confirm that a manual step is done, and resume its run',
     arguments: [line],
     selectors: ofRelease,
     examples: ['dns'],
-    load: async () => (await import('../commands/run.ts')).applyLineCommand('confirm'),
+    load: async () => (await import('../commands/release/run.ts')).applyLineCommand('confirm'),
   },
   hotfix: {
     summary: 'Let one run skip the promotion order or a release window',
@@ -57,7 +57,7 @@ export const approvalCommands = {
     ],
     selectors: ofNamedRun,
     examples: ['5d41402abc4b --reason "Checkout is down"'],
-    load: async () => (await import('../commands/hotfix.ts')).hotfixCommand,
+    load: async () => (await import('../commands/approval/hotfix.ts')).hotfixCommand,
   },
   hold: {
     summary: 'Stop releases in an environment until approvers decide',
@@ -67,7 +67,7 @@ export const approvalCommands = {
     options: [required('--reason <text>', 'what is wrong')],
     selectors: { uses: ['plan', 'env', 'sha'], because: 'it holds the default branch' },
     examples: ['production --reason "Error rate is up in staging"'],
-    load: async () => (await import('../commands/hold.ts')).holdCommand('hold'),
+    load: async () => (await import('../commands/approval/hold.ts')).holdCommand('hold'),
   },
   unhold: {
     summary: 'Vote to lift the holds of an environment',
@@ -85,7 +85,7 @@ export const approvalCommands = {
       ],
     },
     examples: ['production'],
-    load: async () => (await import('../commands/hold.ts')).holdCommand('unhold'),
+    load: async () => (await import('../commands/approval/hold.ts')).holdCommand('unhold'),
   },
   freeze: {
     summary: 'Block applies in an environment until a given time',
@@ -97,13 +97,13 @@ export const approvalCommands = {
     ],
     selectors: ofEnvironment,
     examples: ['production --until 3d --reason "Year-end close"'],
-    load: async () => (await import('../commands/freeze.ts')).freezeCommand('freeze'),
+    load: async () => (await import('../commands/approval/freeze.ts')).freezeCommand('freeze'),
   },
   unfreeze: {
     summary: 'Lift a freeze and resume approved runs',
     arguments: [environment],
     selectors: ofEnvironment,
     examples: ['production'],
-    load: async () => (await import('../commands/freeze.ts')).freezeCommand('unfreeze'),
+    load: async () => (await import('../commands/approval/freeze.ts')).freezeCommand('unfreeze'),
   },
 } satisfies Record<string, CommandSpec>;

@@ -41,14 +41,14 @@ export const driftCommands = {
       '--env production --all-plans --fail-on-drift',
       '--env production --member network --read plan',
     ],
-    load: async () => (await import('../commands/drift.ts')).driftCommand,
+    load: async () => (await import('../commands/release/drift.ts')).driftCommand,
   },
   reconcile: {
     summary: 'Apply, overwriting the drift of one line',
     arguments: [line],
     selectors: ofRelease,
     examples: ['web'],
-    load: async () => (await import('../commands/run.ts')).applyLineCommand('reconcile'),
+    load: async () => (await import('../commands/release/run.ts')).applyLineCommand('reconcile'),
   },
   absorb: {
     summary: 'Copy the live values of one line into the plan file',
@@ -56,7 +56,7 @@ export const driftCommands = {
     arguments: [line],
     selectors: ofRelease,
     examples: ['web'],
-    load: async () => (await import('../commands/absorb.ts')).absorbCommand,
+    load: async () => (await import('../commands/release/absorb.ts')).absorbCommand,
   },
   accept: {
     summary: 'Keep the drift of one line until a given time, then apply',
@@ -67,7 +67,7 @@ export const driftCommands = {
     ],
     selectors: ofRelease,
     examples: ['web --until 7d --reason "Hotfix"'],
-    load: async () => (await import('../commands/run.ts')).applyLineCommand('accept'),
+    load: async () => (await import('../commands/release/run.ts')).applyLineCommand('accept'),
   },
   adopt: {
     summary: 'Let one line take over existing resources, then apply',
@@ -75,7 +75,7 @@ export const driftCommands = {
     arguments: [line],
     selectors: ofRelease,
     examples: ['web'],
-    load: async () => (await import('../commands/run.ts')).applyLineCommand('adopt'),
+    load: async () => (await import('../commands/release/run.ts')).applyLineCommand('adopt'),
   },
   simulate: {
     summary: 'Edit a simulated provider, to try drift with --sim',
@@ -87,7 +87,7 @@ export const driftCommands = {
     selectors: noSelectors,
     examples: ['', 'vercel.set "{ project: storefront, key: BANNER, value: Sale }"'],
     access: 'read',
-    load: async () => (await import('../commands/simulate.ts')).simulateCommand,
+    load: async () => (await import('../commands/release/simulate.ts')).simulateCommand,
   },
   'drift ingest': {
     summary: 'Convert the output of another tool to drift records',
@@ -103,6 +103,6 @@ export const driftCommands = {
     selectors: { uses: ['env'], because: 'it reads only the file that you name' },
     examples: ['plan.json --member network'],
     access: 'files',
-    load: async () => (await import('../commands/drift-ingest.ts')).ingestCommand,
+    load: async () => (await import('../commands/release/drift-ingest.ts')).ingestCommand,
   },
 } satisfies Record<string, CommandSpec>;

@@ -21,6 +21,6 @@ export const execCommands = {
       `--pr 42 --with URL=db.connection_string -- sh -c 'psql "$URL"'`,
       '--log --installation Lockkeeper',
     ],
-    load: async () => (await import('../commands/exec.ts')).execCommand,
+    load: async () => (await import('../commands/release/exec.ts')).execCommand,
   },
 } satisfies Record<string, CommandSpec>;

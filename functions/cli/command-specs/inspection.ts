@@ -9,7 +9,7 @@ const toolOutput = {
   selectors: ofNamedRun,
   examples: ['5d41402abc4b network'],
   access: 'read',
-  load: async () => (await import('../commands/tool-output.ts')).toolOutputCommand,
+  load: async () => (await import('../commands/inspection/tool-output.ts')).toolOutputCommand,
 } satisfies CommandSpec;
 
 export const inspectionCommands = {
@@ -28,7 +28,7 @@ export const inspectionCommands = {
     },
     examples: ['', '--env production --installation Lockkeeper --json', '--history --env production'],
     access: 'read',
-    load: async () => (await import('../commands/status.ts')).statusCommand,
+    load: async () => (await import('../commands/inspection/status.ts')).statusCommand,
   },
   ui: {
     summary: 'Serve the web console on this machine',
@@ -38,7 +38,7 @@ export const inspectionCommands = {
     selectors: { uses: ['plan'], readsPlanFile: true, because: 'it shows every environment and scope' },
     examples: ['--sim', '--installation Lockkeeper', 'drift.json'],
     access: 'read',
-    load: async () => (await import('../commands/ui.ts')).uiCommand,
+    load: async () => (await import('../commands/servers/ui.ts')).uiCommand,
   },
   show: {
     summary: 'Show the resources and open runs of a scope, or a saved plan',
@@ -47,7 +47,7 @@ export const inspectionCommands = {
     selectors: { ...ofScope, unless: { given: ({ digest }) => digest !== undefined, selectors: ofNamedRun } },
     examples: ['--env production', '3f2a9c81e4d0 --full'],
     access: 'read',
-    load: async () => (await import('../commands/show.ts')).showCommand,
+    load: async () => (await import('../commands/inspection/show.ts')).showCommand,
   },
   diff: {
     summary: 'Compare two saved plans',
@@ -55,7 +55,7 @@ export const inspectionCommands = {
     selectors: ofNamedRun,
     examples: ['3f2a9c81e4d0 9c56cc51b374'],
     access: 'read',
-    load: async () => (await import('../commands/diff.ts')).diffCommand,
+    load: async () => (await import('../commands/inspection/diff.ts')).diffCommand,
   },
   runs: {
     summary: 'List pending approvals and recent runs',
@@ -63,7 +63,7 @@ export const inspectionCommands = {
     selectors: asFilters,
     examples: ['', '--pr 42', '--env production --installation Lockkeeper --json'],
     access: 'read',
-    load: async () => (await import('../commands/runs.ts')).runsCommand,
+    load: async () => (await import('../commands/inspection/runs.ts')).runsCommand,
   },
   log: {
     summary: 'Show the log of a run',
@@ -71,7 +71,7 @@ export const inspectionCommands = {
     selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
     access: 'read',
-    load: async () => (await import('../commands/log.ts')).logCommand,
+    load: async () => (await import('../commands/inspection/log.ts')).logCommand,
   },
   receipt: {
     summary: 'Show the latest receipt or that of a run, or export the audit trail',
@@ -92,7 +92,7 @@ export const inspectionCommands = {
     },
     examples: ['--env production', '5d41402abc4b', '--export csv --since 2027-01-01 --until 2027-04-01'],
     access: 'read',
-    load: async () => (await import('../commands/receipt.ts')).receiptCommand,
+    load: async () => (await import('../commands/inspection/receipt.ts')).receiptCommand,
   },
   'tool-output': toolOutput,
   words: toolOutput,

@@ -6,7 +6,7 @@ const secrets = {
   selectors: { uses: ['plan', 'env'], readsPlanFile: true },
   examples: ['list', 'set production/VERCEL_TOKEN'],
   access: 'read',
-  load: async () => (await import('../commands/secrets.ts')).secretsCommand,
+  load: async () => (await import('../commands/setup/secrets.ts')).secretsCommand,
 } satisfies CommandSpec;
 
 export const installationCommands = {
@@ -61,7 +61,7 @@ export const installationCommands = {
       '--yes --repositories acme/storefront --secret-from preview/VERCEL_TOKEN=VERCEL_TOKEN',
     ],
     access: 'read',
-    load: async () => (await import('../commands/setup.ts')).setupCommand,
+    load: async () => (await import('../commands/setup/setup.ts')).setupCommand,
   },
   secrets,
   keys: {
@@ -83,7 +83,7 @@ export const installationCommands = {
     ],
     selectors: { uses: [], because: 'the keys serve every plan and scope' },
     examples: ['', 'rotate --installation Lockkeeper', 'retire --installation Lockkeeper', 'reset'],
-    load: async () => (await import('../commands/keys.ts')).keysCommand,
+    load: async () => (await import('../commands/setup/keys.ts')).keysCommand,
   },
   doctor: {
     summary: 'Check an installation, a PostgreSQL state or notifications',
@@ -91,7 +91,7 @@ export const installationCommands = {
     selectors: { uses: [], unless: { given: ({ sendTest }) => sendTest === true, selectors: { uses: ['env'] } } },
     examples: ['--installation Lockkeeper', '--send-test'],
     access: 'read',
-    load: async () => (await import('../commands/doctor.ts')).doctorCommand,
+    load: async () => (await import('../commands/setup/doctor.ts')).doctorCommand,
   },
   'secrets list': {
     ...secrets,

@@ -11,7 +11,7 @@ export const integrationCommands = {
     selectors: ofLedger,
     examples: ['--sim', '--installation Lockkeeper', '~/storefront --env preview'],
     access: 'read',
-    load: async () => (await import('../commands/mcp.ts')).mcpCommand,
+    load: async () => (await import('../commands/servers/mcp.ts')).mcpCommand,
   },
   dispatch: {
     summary: 'In a CI job, run a command that a user typed',
@@ -30,7 +30,7 @@ export const integrationCommands = {
       ],
     },
     examples: ['--env preview "resource recreate migrate --pr 7"'],
-    load: async () => (await import('../commands/dispatch.ts')).dispatchCommand,
+    load: async () => (await import('../commands/release/dispatch.ts')).dispatchCommand,
   },
   completion: {
     summary: 'Print the tab completion script for a shell',

@@ -30,7 +30,7 @@ export const mainCommands = {
     selectors: ofRelease,
     examples: ['', '--ci github', '--adopt API_URL --dry-run'],
     access: 'files',
-    load: async () => (await import('../commands/init.ts')).initCommand,
+    load: async () => (await import('../commands/setup/init.ts')).initCommand,
   },
   validate: {
     summary: 'Check the plan file and lockkeeper.yaml for errors',
@@ -60,7 +60,7 @@ export const mainCommands = {
     ],
     selectors: ofRelease,
     examples: ['', '--env production --installation Lockkeeper'],
-    load: async () => (await import('../commands/run.ts')).runCommand('plan'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('plan'),
   },
   apply: {
     summary: 'Create or update resources to match the plan file',
@@ -88,7 +88,7 @@ export const mainCommands = {
       '--env production --installation Lockkeeper',
       '--only app --replace aws_instance.web',
     ],
-    load: async () => (await import('../commands/run.ts')).runCommand('apply'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('apply'),
   },
   destroy: {
     summary: 'Delete the resources that a scope manages',
@@ -96,6 +96,6 @@ export const mainCommands = {
     options: [...waiting, ...jobOutput, digestFile],
     selectors: ofRemoval,
     examples: ['--pr 42'],
-    load: async () => (await import('../commands/run.ts')).runCommand('destroy'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('destroy'),
   },
 } satisfies Record<string, CommandSpec>;

@@ -40,7 +40,7 @@ export const recoveryCommands = {
       ],
     },
     examples: ['--env production', '--env production --to 3f2a9c8 --installation Lockkeeper'],
-    load: async () => (await import('../commands/rollback.ts')).rollbackCommand,
+    load: async () => (await import('../commands/release/rollback.ts')).rollbackCommand,
   },
   cancel: {
     summary: 'Stop a run before its next change',
@@ -48,7 +48,7 @@ export const recoveryCommands = {
     arguments: [run],
     selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
-    load: async () => (await import('../commands/run-action.ts')).runActionCommand('cancel'),
+    load: async () => (await import('../commands/release/run-action.ts')).runActionCommand('cancel'),
   },
   retry: {
     summary: 'Repeat a finished run, or continue one that waits',
@@ -56,7 +56,7 @@ export const recoveryCommands = {
     arguments: [run],
     selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
-    load: async () => (await import('../commands/run-action.ts')).runActionCommand('retry'),
+    load: async () => (await import('../commands/release/run-action.ts')).runActionCommand('retry'),
   },
   undo: {
     summary: 'Delete the resources that a run created',
@@ -65,7 +65,7 @@ export const recoveryCommands = {
     options: [flag('--restore', 'also restore the values it updated, unless they have changed since')],
     selectors: ofNamedRun,
     examples: ['5d41402abc4b'],
-    load: async () => (await import('../commands/run-action.ts')).runActionCommand('undo'),
+    load: async () => (await import('../commands/release/run-action.ts')).runActionCommand('undo'),
   },
   recreate: {
     summary: 'Apply, deleting and recreating the resources of one line',
@@ -73,7 +73,7 @@ export const recoveryCommands = {
     arguments: [line],
     selectors: ofRecreation,
     examples: ['api-key'],
-    load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),
+    load: async () => (await import('../commands/release/run.ts')).applyLineCommand('recreate'),
   },
   prune: {
     summary: 'List or delete resources that are no longer in the plan file',
@@ -86,7 +86,7 @@ export const recoveryCommands = {
       unless: { given: ({ line, all }) => line === undefined && !all, selectors: ofLedger },
     },
     examples: ['', '--all'],
-    load: async () => (await import('../commands/run.ts')).runCommand('prune'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('prune'),
   },
   'clean-up': {
     summary: 'Remove previews that are closed or have expired',
@@ -106,7 +106,7 @@ export const recoveryCommands = {
       ],
     },
     examples: ['--dry-run', ''],
-    load: async () => (await import('../commands/clean-up.ts')).cleanUpCommand,
+    load: async () => (await import('../commands/release/clean-up.ts')).cleanUpCommand,
   },
   forget: {
     summary: 'Stop managing the resources of a line, without deleting them',
@@ -118,7 +118,7 @@ export const recoveryCommands = {
     ],
     selectors: ofRemoval,
     examples: ['db --env production', '--all --plan billing'],
-    load: async () => (await import('../commands/run.ts')).runCommand('forget'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('forget'),
   },
   move: {
     summary: 'Transfer the resources of a line to another plan',
@@ -132,7 +132,7 @@ export const recoveryCommands = {
     ],
     selectors: { ...ofLedger, removes: 'by-commit' },
     examples: ['db --to data.plan.yaml', '--all --plan shop --to store --env production'],
-    load: async () => (await import('../commands/run.ts')).runCommand('move'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('move'),
   },
   retire: {
     summary: 'Destroy or forget the resources of a deleted repository',
@@ -152,14 +152,14 @@ export const recoveryCommands = {
     },
     examples: ['acme/shop --installation Lockkeeper', 'acme/shop --yes --installation Lockkeeper'],
     access: 'read',
-    load: async () => (await import('../commands/retire.ts')).retireCommand,
+    load: async () => (await import('../commands/release/retire.ts')).retireCommand,
   },
   recover: {
     summary: 'Rebuild a damaged ledger from the latest valid receipt',
     options: [flag('--yes', 'restore the ledger instead of showing a preview')],
     selectors: ofLedger,
     examples: ['', '--yes'],
-    load: async () => (await import('../commands/run.ts')).runCommand('recover'),
+    load: async () => (await import('../commands/release/run.ts')).runCommand('recover'),
   },
   'unsaved-state': {
     summary: 'Download a state that Terraform or OpenTofu failed to save',
@@ -168,6 +168,6 @@ export const recoveryCommands = {
     selectors: ofNamedRun,
     examples: ['5d41402abc4b network -o errored.tfstate'],
     access: 'read',
-    load: async () => (await import('../commands/unsaved-state.ts')).unsavedStateCommand,
+    load: async () => (await import('../commands/inspection/unsaved-state.ts')).unsavedStateCommand,
   },
 } satisfies Record<string, CommandSpec>;

@@ -21,7 +21,7 @@ export const stateCommands = {
     selectors: { uses: [], because: 'it sets up every plan and environment' },
     examples: ['', '--github --secret-from preview/NEON_API_KEY=KEY', '--new-password preview'],
     access: 'files',
-    load: async () => (await import('../commands/state-init.ts')).stateInitCommand,
+    load: async () => (await import('../commands/setup/state-init.ts')).stateInitCommand,
   },
   'state copy': {
     summary: 'Move this repository’s state to another store',
@@ -39,6 +39,6 @@ export const stateCommands = {
     },
     examples: ['--from local --to postgres', '--from postgres --to installation:Lockkeeper --dry-run'],
     access: 'files',
-    load: async () => (await import('../commands/state-copy.ts')).stateCopyCommand,
+    load: async () => (await import('../commands/setup/state-copy.ts')).stateCopyCommand,
   },
 } satisfies Record<string, CommandSpec>;

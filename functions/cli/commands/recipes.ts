@@ -11,7 +11,7 @@ import { wrap } from '../../../shared/render/text/wrap.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { readRecipeFolder } from '../checkout/recipe-files.ts';
+import { readRecipeFolder } from '../checkout/project/recipe-files.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { findingsText } from '../output/problem-text.ts';

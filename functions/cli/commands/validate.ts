@@ -23,15 +23,19 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { caFileWarnings } from '../checkout/ca-files.ts';
-import { guardWarnings } from '../checkout/guard-warnings.ts';
-import { ignoredFileWarnings } from '../checkout/ignored-files.ts';
-import { readPlanBytes } from '../checkout/plan-file.ts';
-import { readPolicyFile } from '../checkout/policy-file.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
-import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/recipe-files.ts';
+import { caFileWarnings } from '../checkout/project/ca-files.ts';
+import { guardWarnings } from '../checkout/project/guard-warnings.ts';
+import { ignoredFileWarnings } from '../checkout/project/ignored-files.ts';
+import { readPlanBytes } from '../checkout/project/plan-file.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
+import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/project/recipe-files.ts';
+import {
+  booleanRuleWarnings,
+  missingRegoWarnings,
+  unmatchedPathWarnings,
+} from '../checkout/project/unmatched-paths.ts';
 import { placeholderRelease } from '../checkout/release.ts';
-import { booleanRuleWarnings, missingRegoWarnings, unmatchedPathWarnings } from '../checkout/unmatched-paths.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation, Selector } from '../model/input.ts';
 import { findingsText } from '../output/problem-text.ts';

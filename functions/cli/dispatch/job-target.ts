@@ -1,4 +1,3 @@
-/** Keeps a typed command within the environment whose secrets its job holds. */
 import { spelled } from '../../../events/command-spelling.ts';
 import { hasCode, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import type { PlanEvents, Policy } from '../../../shared/model/config/policy.ts';
@@ -9,8 +8,8 @@ import { findPendingApproval } from '../../../shared/store/approvals/find-reques
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { Backend } from '../backends/backend.ts';
-import { ciFacts } from '../checkout/ci-variables.ts';
-import { isFile } from '../checkout/plan-name.ts';
+import { ciFacts } from '../checkout/git/ci-variables.ts';
+import { isFile } from '../checkout/project/plan-name.ts';
 import type { Checkout } from '../checkout/release.ts';
 import { assertJobMayApprove } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';

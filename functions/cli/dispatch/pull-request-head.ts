@@ -1,8 +1,8 @@
 import { codedError, usageError } from '../../../shared/errors/error.ts';
-import { ciFacts } from '../checkout/ci-variables.ts';
 import { fetchCommit } from '../checkout/fetch-missing.ts';
-import { git } from '../checkout/git.ts';
-import { forkRefusal } from '../checkout/job-checkout.ts';
+import { ciFacts } from '../checkout/git/ci-variables.ts';
+import { git } from '../checkout/git/git.ts';
+import { forkRefusal } from '../checkout/pull-requests/job-checkout.ts';
 import { isMissingPullRequest, readPullRequest } from '../ci/pull-requests.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';

@@ -15,9 +15,12 @@ import {
   listUndelivered,
   type Undelivered,
   undeliveredDays,
-} from '../../../shared/reporting/publish/notification-failures.ts';
-import { openEndpoint } from '../../../shared/reporting/publish/post-notification.ts';
-import { environmentToTest, testNotifications } from '../../../shared/reporting/publish/test-notifications.ts';
+} from '../../../shared/reporting/publish/notifications/notification-failures.ts';
+import { openEndpoint } from '../../../shared/reporting/publish/notifications/post-notification.ts';
+import {
+  environmentToTest,
+  testNotifications,
+} from '../../../shared/reporting/publish/notifications/test-notifications.ts';
 import { knownRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { formatUtc } from '../../../shared/time/timestamps.ts';
@@ -28,9 +31,9 @@ import { localReceivers } from '../backends/local/workers/network.ts';
 import { localSecretSource } from '../backends/local/workers/secrets.ts';
 import { anyCheckout, sendCommand, waitForCommand } from '../backends/remote/command.ts';
 import { openInstallation } from '../backends/remote/installation.ts';
-import { readPolicyFile } from '../checkout/policy-file.ts';
+import { findRemote } from '../checkout/git/remote.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import { resolveCheckout } from '../checkout/release.ts';
-import { findRemote } from '../checkout/remote.ts';
 import { withoutStateVariables } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation, Target } from '../model/input.ts';

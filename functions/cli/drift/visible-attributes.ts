@@ -3,7 +3,7 @@ import { LockkeeperError, usageError, withAdvice } from '../../../shared/errors/
 import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { readPolicyFile } from '../checkout/policy-file.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import type { Invocation } from '../model/input.ts';
 
 /** Combines `--show` with the policy's `drift.show` for `--env`. @throws LockkeeperError USAGE, POLICY_INVALID */

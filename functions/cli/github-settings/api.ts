@@ -4,9 +4,9 @@ import { codedError, type LockkeeperError, usageError } from '../../../shared/er
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import { hostedAddress } from '../../../shared/platform/git/remote-address.ts';
 import { Interrupted } from '../../queries/interrupted.ts';
-import { inCi } from '../checkout/ci-variables.ts';
-import { type GhResult, ghResult } from '../checkout/gh.ts';
-import { localGit } from '../checkout/local-git.ts';
+import { inCi } from '../checkout/git/ci-variables.ts';
+import { type GhResult, ghResult } from '../checkout/git/gh.ts';
+import { localGit } from '../checkout/git/local-git.ts';
 import type { Context } from '../model/context.ts';
 
 /** Paths start at the repository, or at the API's root if they begin with a slash. Methods throw CODE_HOST. */

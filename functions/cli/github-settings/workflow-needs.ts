@@ -11,8 +11,8 @@ import type { Policy } from '../../../shared/model/config/policy.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { isProtected, policyOf } from '../../../shared/policy/policy.ts';
 import type { RoleSide } from '../../../shared/table/side.ts';
-import { readPolicyFile } from '../checkout/policy-file.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { isStateVariable } from '../checkout/state-variables.ts';
 import { githubPath } from '../ci/workflow-names.ts';
 

@@ -13,7 +13,7 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Input } from '../model/input.ts';
 import type { AnswerName, Answers } from './answers.ts';
 import { type Detected, detect } from './detect.ts';

@@ -4,9 +4,9 @@ import { demo } from '../../../infra/simulator/seed.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { type Files, git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { parseCommandLine } from '../command-line.ts';
-import { initialize } from '../commands/init.ts';
+import { initialize } from '../commands/setup/init.ts';
 
 export interface InitializedCi {
   readonly top: string;

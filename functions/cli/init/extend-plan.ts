@@ -3,8 +3,8 @@ import { registry } from '../../../shared/adapters/registry.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
-import { type PlanFile, readPlanBytes } from '../checkout/plan-file.ts';
-import { mergedRecipes } from '../checkout/recipe-files.ts';
+import { type PlanFile, readPlanBytes } from '../checkout/project/plan-file.ts';
+import { mergedRecipes } from '../checkout/project/recipe-files.ts';
 import { appendLines } from './insert.ts';
 import { flowText, type NewLine } from './line-text.ts';
 

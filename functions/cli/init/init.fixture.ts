@@ -5,7 +5,7 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { type Files, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
 import { parseCommandLine } from '../command-line.ts';
-import { initialize } from '../commands/init.ts';
+import { initialize } from '../commands/setup/init.ts';
 import type { Asking } from './questions.ts';
 
 export interface Initialized {

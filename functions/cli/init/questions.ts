@@ -1,7 +1,7 @@
 /** Completes the flags of `init`. Without a terminal it asks nothing, and leaves open what it cannot find out. */
 import { usageError } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { readPolicyFile } from '../checkout/policy-file.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import type { Context } from '../model/context.ts';
 import { confirm, type Prompt } from '../output/prompt.ts';
 import { type Answers, none } from './answers.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { planJsonSchema } from '../../../shared/plan/json-schema.ts';
-import { foldersUpToRoot } from '../checkout/project-folder.ts';
+import { foldersUpToRoot } from '../checkout/project/project-folder.ts';
 import { scanProject } from './repository/project-files.ts';
 
 const schemaName = 'release.plan.schema.json';

@@ -4,7 +4,7 @@ import { commandOf } from '../../../shared/advice/command.ts';
 import { defaultPlanPath, type PlanLine } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy-file.ts';
-import { readPolicyFile } from '../checkout/policy-file.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import type { Answers } from './answers.ts';
 import { scalarText } from './line-text.ts';
 import type { StackLines } from './stack-lines.ts';

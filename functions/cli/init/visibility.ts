@@ -1,7 +1,7 @@
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
-import { runGh } from '../checkout/gh.ts';
-import { findRemote } from '../checkout/remote.ts';
+import { runGh } from '../checkout/git/gh.ts';
+import { findRemote } from '../checkout/git/remote.ts';
 import type { Context } from '../model/context.ts';
 import type { Answers } from './answers.ts';
 import { readProjectFile } from './repository/project-files.ts';

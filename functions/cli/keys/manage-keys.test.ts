@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { RunRequest } from '../../../shared/model/run/purpose/run-request.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import type { RunRequest } from '../../../shared/model/run/run-request.ts';
 import { always } from '../../../shared/ports/condition.ts';
 import { type Keys, type KeyUse, keysOf, keyUses } from '../../../shared/secrets/key-ring.ts';
 import { keyRecordKey } from '../../../shared/store/keys/key-use.ts';

@@ -4,7 +4,7 @@ import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { HotfixGate } from '../../../shared/model/approval/hotfix.ts';
-import type { CommandOptions } from '../../../shared/model/run/command-purpose.ts';
+import type { CommandOptions } from '../../../shared/model/run/purpose/command-purpose.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
 /** The commands that start a run. */

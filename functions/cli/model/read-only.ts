@@ -1,5 +1,5 @@
-import type { WithPurpose } from '../../../shared/model/run/purpose.ts';
-import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
+import type { WithPurpose } from '../../../shared/model/run/purpose/purpose.ts';
+import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
 import type { Invocation } from './input.ts';
 
 type Flags = Partial<Pick<Invocation, 'line' | 'all' | 'yes'>>;

@@ -1,10 +1,10 @@
 import { advised } from '../../../shared/errors/advice.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { exitCodeByStatus } from '../../../shared/model/run/exit-code.ts';
 import { hasFailedButWaits, leftOutLines } from '../../../shared/model/run/on-failure.ts';
+import { isRemoval } from '../../../shared/model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { isRemoval } from '../../../shared/model/run/run-kind.ts';
+import { exitCodeByStatus } from '../../../shared/model/run/status/exit-code.ts';
 import {
   afterFreezeAdvice,
   approvalsText,
@@ -12,9 +12,9 @@ import {
   expiresDuringFreeze,
   needsNobody,
   outlastSteps,
-} from '../../../shared/render/text/approval-text.ts';
+} from '../../../shared/render/text/approval/approval-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
-import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
+import { failedLines, waitsForManualStep } from '../../../shared/render/text/run/outcome.ts';
 import { frozenProblem, soonerStep } from '../../../shared/store/freezes/active-freeze.ts';
 import { capitalize } from '../../../shared/text/quoted.ts';
 import { type HintFlags, readerOf } from '../../queries/reader.ts';

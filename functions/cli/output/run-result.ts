@@ -10,7 +10,7 @@ import { privateHostDeferral } from '../../../shared/policy/authorize/private-ho
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { problemText } from '../../../shared/render/terminal/terminal-problem.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { waitsForManualStep } from '../../../shared/render/text/outcome.ts';
+import { waitsForManualStep } from '../../../shared/render/text/run/outcome.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { type HintFlags, readerOf } from '../../queries/reader.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';

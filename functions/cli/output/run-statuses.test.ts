@@ -3,7 +3,7 @@ import type { LineStatus, RunStatus } from '../../../shared/model/run/report.ts'
 import type { CheckConclusion } from '../../../shared/ports/code-host.ts';
 import { conclusionOf } from '../../../shared/render/github/check.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
-import { outcomeOf } from '../../../shared/render/text/outcome.ts';
+import { outcomeOf } from '../../../shared/render/text/run/outcome.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { exitOfReport } from './exit-code.ts';
 

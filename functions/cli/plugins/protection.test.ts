@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { createStorage } from '../backends/local/storage.ts';
 import { resolveCheckout } from '../checkout/release.ts';
-import { recordOrFindDecision } from '../commands/decide.ts';
+import { recordOrFindDecision } from '../commands/approval/decide.ts';
 import type { Context } from '../model/context.ts';
 import { noteLine, planOf, pluginFiles, pluginProject } from './project.fixture.ts';
 

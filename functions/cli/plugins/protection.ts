@@ -14,7 +14,7 @@ import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { State } from '../../queries/view.ts';
 import type { Backend } from '../backends/backend.ts';
-import { readPlanBytes } from '../checkout/plan-file.ts';
+import { readPlanBytes } from '../checkout/project/plan-file.ts';
 import { type Checkout, placeholderRelease } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';

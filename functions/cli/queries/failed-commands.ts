@@ -1,13 +1,13 @@
+import { storedToolOutput } from '../../../shared/model/run/lines/run-line.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { storedToolOutput } from '../../../shared/model/run/run-line.ts';
 import { outputEnd, outputText } from '../../../shared/redact/output-end.ts';
+import { failedCommandsOf, type OutputEnd, readShownOutputs } from '../../../shared/store/runs/lines/shown-output.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
-import { failedCommandsOf, type OutputEnd, readShownOutputs } from '../../../shared/store/runs/shown-output.ts';
 import { type CommandResult, reportsOf } from '../../queries/result.ts';
 import { readEncrypted } from '../../queries/tool-text.ts';
 import type { Store } from '../../queries/view.ts';
 import type { Backend } from '../backends/backend.ts';
-import { inCi } from '../checkout/ci-variables.ts';
+import { inCi } from '../checkout/git/ci-variables.ts';
 import type { Context } from '../model/context.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { hiddenAmong } from '../../queries/hidden-among.ts';
 import type { State } from '../../queries/view.ts';
-import { knownPolicy } from '../checkout/known-policy.ts';
-import { declaredEnvironments } from '../checkout/plan-file.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
+import { knownPolicy } from '../checkout/project/known-policy.ts';
+import { declaredEnvironments } from '../checkout/project/plan-file.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
 
 /**
  * What a list of every environment leaves out, as far as the policy and its plans name environments.

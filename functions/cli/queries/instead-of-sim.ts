@@ -8,7 +8,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { readPlanFile } from '../checkout/plan-file.ts';
+import { readPlanFile } from '../checkout/project/plan-file.ts';
 
 const forStacks =
   '--sim cannot run Terraform, Pulumi or Helm. For a simulated release with an approval and drift, follow Lockkeeper’s tutorial (docs/tutorial.md). ' +

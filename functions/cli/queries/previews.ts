@@ -1,7 +1,7 @@
 import type { Reader } from '../../../shared/advice/reader.ts';
 import type { PreviewState } from '../../../shared/model/run/preview-state.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { previewText } from '../../../shared/render/text/preview-state.ts';
+import { previewText } from '../../../shared/render/text/run/preview-state.ts';
 import { readOccupancy, readPlaces, waitingScopes } from '../../../shared/store/previews/places.ts';
 import { listPreviews } from '../../../shared/store/previews/preview-record.ts';
 import type { Store } from '../../queries/view.ts';

@@ -1,6 +1,6 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { plannedBranch } from '../../../shared/model/run/purpose.ts';
+import { plannedBranch } from '../../../shared/model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';

@@ -3,14 +3,14 @@ import { isHeldSinceRequest } from '../../../shared/approvals/gate/holds-of-run.
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { checkWaitOf } from '../../../shared/model/run/check-wait.ts';
+import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
+import { isRemoval } from '../../../shared/model/run/purpose/run-kind.ts';
 import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
 import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
-import { isRemoval } from '../../../shared/model/run/run-kind.ts';
-import type { RunLine } from '../../../shared/model/run/run-line.ts';
-import { checkWaitProgress } from '../../../shared/render/text/check-wait.ts';
+import { checkWaitProgress } from '../../../shared/render/text/approval/check-wait.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import { lockWaits, runAhead } from '../../../shared/render/text/lock-waits.ts';
+import { lockWaits, runAhead } from '../../../shared/render/text/run/lock-waits.ts';
 import { readApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Problem } from '../../../shared/errors/error.ts';
+import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
 import { Interrupted } from '../../queries/interrupted.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { entryFor } from '../../../test/support/harness/notifications.ts';
-import { notifySecretFindings } from '../doctor/secrets.ts';
+import { notifySecretFindings } from '../doctor/installation/secrets.ts';
 import { secretsOfNotify } from './needed-secrets.ts';
 
 test('an installation needs the receivers’ secrets in production, and doctor names those that are missing', () => {

@@ -2,9 +2,9 @@
 import { spelled } from '../../../events/command-spelling.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { ciFacts } from '../checkout/ci-variables.ts';
-import { withoutEmpty } from '../checkout/facts.ts';
-import { normalizeFacts } from '../checkout/ref-forms.ts';
+import { ciFacts } from '../checkout/git/ci-variables.ts';
+import { withoutEmpty } from '../checkout/git/facts.ts';
+import { normalizeFacts } from '../checkout/git/ref-forms.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation, Selector } from '../model/input.ts';

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { readerOf } from '../../queries/reader.ts';
 import { cloned } from '../checkout/clone.fixture.ts';
-import { resolveProjectFolder } from '../checkout/project-folder.ts';
+import { resolveProjectFolder } from '../checkout/project/project-folder.ts';
 import { parseInvocation } from '../command-line.ts';
 import { withPlanWords } from './plan-words.ts';
 

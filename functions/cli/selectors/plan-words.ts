@@ -2,8 +2,8 @@
 import { realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
-import { listedPlans } from '../checkout/listed-plans.ts';
-import { isFile } from '../checkout/plan-name.ts';
+import { listedPlans } from '../checkout/project/listed-plans.ts';
+import { isFile } from '../checkout/project/plan-name.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';

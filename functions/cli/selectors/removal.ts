@@ -2,8 +2,8 @@
 import type { Advice } from '../../../shared/errors/advice.ts';
 import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { ciFacts, githubEvent } from '../checkout/ci-variables.ts';
-import { fullSha } from '../checkout/local-git.ts';
+import { ciFacts, githubEvent } from '../checkout/git/ci-variables.ts';
+import { fullSha } from '../checkout/git/local-git.ts';
 import type { ResolvedScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';

@@ -1,7 +1,7 @@
 import { checkSetting, defaultInstallation } from '../../../infra/constructs/settings.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { checkTarget } from '../backends/check-target.ts';
-import { configuredInstallation } from '../checkout/configured-installation.ts';
+import { configuredInstallation } from '../checkout/project/configured-installation.ts';
 import type { Target } from '../model/input.ts';
 
 /** Returns `--installation`, else the installation in lockkeeper.yaml, else the default name. @throws LockkeeperError USAGE for flags of local runs. */

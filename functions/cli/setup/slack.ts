@@ -1,6 +1,6 @@
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
-import type { Probes } from '../doctor/probes.ts';
+import type { Probes } from '../doctor/installation/probes.ts';
 import { confirm } from '../output/prompt.ts';
 import type { SecretStore } from '../secrets/secret-store.ts';
 import { type SetupSession, setupFailed } from './session/session.ts';

@@ -11,7 +11,7 @@ import { findRepository, type Installation, installationFromOutputs } from '../b
 import { awsClientSettings, outputsOf, prefixOf } from '../backends/remote/outputs.ts';
 import { installationReader, remediesFor } from '../backends/remote/remedies.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
-import { findRemote, type Remote } from '../checkout/remote.ts';
+import { findRemote, type Remote } from '../checkout/git/remote.ts';
 import type { Context } from '../model/context.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
 import type { Place, PlaceUse } from './place.ts';

@@ -9,7 +9,7 @@ import { everyRepository } from '../../../shared/store/repositories/known-reposi
 import { scopePath } from '../../../shared/table/keys.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import type { StateHome } from '../checkout/state-home.ts';
+import type { StateHome } from '../checkout/project/state-home.ts';
 import type { CopyOutcome } from './copy-state.ts';
 import { hasEntries, labelOf, type StoredScope } from './read-scopes.ts';
 import type { Route } from './transfer.ts';

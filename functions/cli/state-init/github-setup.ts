@@ -3,10 +3,10 @@
 import { usageError } from '../../../shared/errors/error.ts';
 import type { PasswordTimes } from '../../../shared/platform/postgres/roles/logins.ts';
 import type { RoleSide } from '../../../shared/table/side.ts';
+import { earlierSecretRemedy, settingsFindings } from '../doctor/ci/github-settings.ts';
+import { workflowFindings } from '../doctor/ci/github-workflow.ts';
+import { type CurrentSecrets, checksumOf } from '../doctor/ci/secret-parts.ts';
 import { type Finding, failure, warning } from '../doctor/finding.ts';
-import { earlierSecretRemedy, settingsFindings } from '../doctor/github-settings.ts';
-import { workflowFindings } from '../doctor/github-workflow.ts';
-import { type CurrentSecrets, checksumOf } from '../doctor/secret-parts.ts';
 import { connectSettings, type SettingsApi } from '../github-settings/api.ts';
 import { checksumVariable, saveChecksum } from '../github-settings/checksums.ts';
 import {

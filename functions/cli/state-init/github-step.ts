@@ -2,8 +2,8 @@
 
 import { type Advice, advised, type Step } from '../../../shared/errors/advice.ts';
 import { adviceOf, LockkeeperError, type Problem, usageError, withAdvice } from '../../../shared/errors/error.ts';
+import { earlierSecretRemedy, replaceRemedy } from '../doctor/ci/github-settings.ts';
 import type { Finding } from '../doctor/finding.ts';
-import { earlierSecretRemedy, replaceRemedy } from '../doctor/github-settings.ts';
 import { hasGithubWorkflow } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
 import { noteFor } from '../model/note.ts';

@@ -15,7 +15,7 @@ import { checkKeys } from '../backends/local/postgres/open.ts';
 import { parseStateKey } from '../backends/state-key.ts';
 import { formatStateSecret, type StateSecret } from '../checkout/state-secret.ts';
 import { registerStateSecrets } from '../checkout/state-variables.ts';
-import { type CurrentSecrets, readCurrentSecret } from '../doctor/secret-parts.ts';
+import { type CurrentSecrets, readCurrentSecret } from '../doctor/ci/secret-parts.ts';
 import type { Administrator, NewUrls } from './init-roles.ts';
 import { assertAbsent, pairFile, readPairFile, readSecretFile, secretFile, writeSecretFile } from './secret-files.ts';
 

@@ -6,8 +6,8 @@ import { openPostgres, type PostgresDatabase } from '../../../shared/platform/po
 import { probeWrites } from '../../../shared/platform/postgres/probe.ts';
 import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
 import { leftoverFolderError } from '../backends/local/postgres/leftover-folder.ts';
-import { repositoryRoot } from '../checkout/project-folder.ts';
-import { homeIn, mergedPolicy } from '../checkout/state-home.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
+import { homeIn, mergedPolicy } from '../checkout/project/state-home.ts';
 import { formatStateSecret, maxSecretLength } from '../checkout/state-secret.ts';
 import type { Context } from '../model/context.ts';
 import type { NewUrls } from './init-roles.ts';

@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { codedError } from '../../../shared/errors/error.ts';
-import { originOfProgress } from '../../../shared/reporting/publish/origin.ts';
-import { showOnCheck } from '../../../shared/reporting/publish/run-check.ts';
+import { showOnCheck } from '../../../shared/reporting/publish/github/run-check.ts';
+import { originOfProgress } from '../../../shared/reporting/publish/outbox/origin.ts';
 import { queueLines, queueStep } from '../../../shared/store/runs/phase.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
@@ -15,7 +15,7 @@ import type { State, View } from '../../queries/view.ts';
 import { plainScreen } from '../../web-app/views/display.ts';
 import { runView } from '../../web-app/views/run.ts';
 import type { CommandContext } from '../commands/command.ts';
-import { toolOutputCommand } from '../commands/tool-output.ts';
+import { toolOutputCommand } from '../commands/inspection/tool-output.ts';
 
 const minute = 60_000;
 const resources = { done: 3, total: 12, active: 2, addresses: ['aws_db_instance.main'] };

@@ -4,7 +4,7 @@ import { failedRead, readDocument } from '../../../shared/drift/format/read-docu
 import { driftLine, driftStart, encodeDriftLine } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { rollbackOffer } from '../../../shared/render/text/rollback-offer.ts';
+import { rollbackOffer } from '../../../shared/render/text/run/rollback-offer.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { parseReceipt } from '../../../shared/store/receipts/codec.ts';
 import { saveRun } from '../../../shared/store/runs/run-store.ts';

@@ -1,5 +1,5 @@
 import type { Issue } from '../../../infra/simulator/github/state.ts';
-import { dashboardRequestOf, scanOf } from '../../../shared/model/run/purpose.ts';
+import { dashboardRequestOf, scanOf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { check } from '../context/chapter.ts';
 import { type DemoContext, untilIdle } from '../context/context.ts';

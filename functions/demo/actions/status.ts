@@ -2,7 +2,7 @@ import { demo } from '../../../infra/simulator/seed.ts';
 import { policyFrom } from '../../../shared/policy/read/read.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { findRepository } from '../../cli/backends/remote/installation.ts';
-import { status } from '../../cli/commands/status.ts';
+import { status } from '../../cli/commands/inspection/status.ts';
 import type { DemoContext } from '../context/context.ts';
 import { installationFor } from './approvals.ts';
 import { fileOnMain } from './production.ts';

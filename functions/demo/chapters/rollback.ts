@@ -1,9 +1,9 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
-import { hasPurpose } from '../../../shared/model/run/purpose.ts';
+import { hasPurpose } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { rollbackAdvice } from '../../../shared/render/text/rollback-text.ts';
+import { rollbackAdvice } from '../../../shared/render/text/run/rollback-text.ts';
 import { anyCheckout, sendCommand } from '../../cli/backends/remote/command.ts';
 import { approveInSlack, installationFor } from '../actions/approvals.ts';
 import { couponLines, planWithBanner } from '../actions/gates.ts';

@@ -8,12 +8,17 @@ import type { ShownChange } from '../../../shared/model/op/resource.ts';
 import { hasEnded, isAwaitingApproval } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { effectStyle, inPlanOrder, lineNotes, pathText } from '../../../shared/render/terminal/plan-text.ts';
-import { approvalsText, approversText, resourceLabelsOf, stopText } from '../../../shared/render/text/approval-text.ts';
+import {
+  approvalsText,
+  approversText,
+  resourceLabelsOf,
+  stopText,
+} from '../../../shared/render/text/approval/approval-text.ts';
+import { placeText } from '../../../shared/render/text/approval/review-text.ts';
+import { summaryOfRuling } from '../../../shared/render/text/approval/ruling-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { type ChangeType, changeTypes } from '../../../shared/render/text/planned-changes.ts';
-import { placeText } from '../../../shared/render/text/review-text.ts';
-import { summaryOfRuling } from '../../../shared/render/text/ruling-text.ts';
-import { selectionTexts } from '../../../shared/render/text/selection.ts';
+import { selectionTexts } from '../../../shared/render/text/run/selection.ts';
 import { readIn } from '../../../shared/render/text/shown-report.ts';
 import { isToolLine } from '../../../shared/render/text/values-hint.ts';
 import { plainRows } from '../../../shared/render/view/plain-view.ts';

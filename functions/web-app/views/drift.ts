@@ -5,7 +5,7 @@ import { rollUpByBlock, rollUpOrder } from '../../../shared/drift/format/roll-up
 import { setApartTexts } from '../../../shared/drift/format/set-apart.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { hasEnded } from '../../../shared/model/phase/phase.ts';
-import { scanOf } from '../../../shared/model/run/purpose.ts';
+import { scanOf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runAddress, runScope } from '../../../shared/model/run/run-scope.ts';
 import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';

@@ -1,7 +1,7 @@
 import { codedError } from '../../../shared/errors/error.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
-import { ruleNames } from '../../../shared/render/text/approval-text.ts';
-import { outcomeOf } from '../../../shared/render/text/outcome.ts';
+import { ruleNames } from '../../../shared/render/text/approval/approval-text.ts';
+import { outcomeOf } from '../../../shared/render/text/run/outcome.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
 import { readReceiptKey } from '../../../shared/store/ledger/head.ts';
 import { tryParseReceipt } from '../../../shared/store/receipts/codec.ts';

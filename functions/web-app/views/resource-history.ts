@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { inStack } from '../../../shared/engine/stacks/effects.ts';
+import { inStack } from '../../../shared/engine/stacks/changes/effects.ts';
 import { describeEntry } from '../../../shared/model/kinds/entry-kinds.ts';
 import { type Entry, isIntent } from '../../../shared/model/ledger/entry.ts';
 import { traitsOfKind } from '../../../shared/model/op/line-kind.ts';

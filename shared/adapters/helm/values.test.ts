@@ -1,8 +1,8 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import { valuesJson } from '../../iac/kubernetes/line-values.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
-import { chartFormatOf } from '../../model/run/run-line-codec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import { chartFormatOf } from '../../model/run/lines/run-line-codec.ts';
 import { planJsonSchema } from '../../plan/json-schema.ts';
 import { readPlan } from '../../plan/read/read.ts';
 import { registry } from '../registry.ts';

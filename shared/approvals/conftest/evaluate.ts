@@ -14,7 +14,7 @@ import {
   type StoredEvaluation,
   saveEvaluation,
 } from '../../store/approvals/conftest-evaluation.ts';
-import { readDetail, storeDetail } from '../../store/runs/detail.ts';
+import { readDetail, storeDetail } from '../../store/runs/lines/detail.ts';
 import { finishJob } from './job.ts';
 import { type PolicyFiles, readPolicyFiles, storeJobSource } from './job-source.ts';
 import { collectInputs, type PlanInputs } from './plan-input.ts';

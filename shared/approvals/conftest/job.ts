@@ -1,4 +1,4 @@
-import { requireToolPorts } from '../../engine/stacks/job.ts';
+import { requireToolPorts } from '../../engine/stacks/job/job.ts';
 import { StillWorking } from '../../errors/retry-later.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { advanceToolJob, type ToolJobProgress, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';

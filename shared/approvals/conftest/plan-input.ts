@@ -6,10 +6,10 @@ import type { PlanDocument, PlannedLine } from '../../model/approval/plan-docume
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import { stackJobOf } from '../../model/kinds/stack.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { withDetails } from '../../store/runs/line-detail.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 
 /** What Conftest evaluates for one plan digest. */

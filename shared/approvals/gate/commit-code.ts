@@ -1,7 +1,7 @@
 /** Reads the files that a commit's stacks and commands run, in the forms that a hold can refuse. */
 
 import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
-import { codeFilesIn } from '../../engine/stacks/code-files.ts';
+import { codeFilesIn } from '../../engine/stacks/files/code-files.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';

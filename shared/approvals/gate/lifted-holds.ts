@@ -3,7 +3,7 @@
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import { isOwnUndo } from '../../model/run/own-hold.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';

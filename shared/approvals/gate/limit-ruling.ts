@@ -2,7 +2,7 @@ import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
 import { type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
 import type { Ruling } from '../../model/approval/ruling.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { whyMigrationsNeedReview } from './changed-migrations.ts';

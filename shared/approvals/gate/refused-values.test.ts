@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { stackEffects } from '../../engine/stacks/effects.ts';
+import { stackEffects } from '../../engine/stacks/changes/effects.ts';
 import type { PlannedLine } from '../../model/approval/plan-document.ts';
 import type { StackAction } from '../../model/iac/tool-work.ts';
 import { writtenValues } from './refused-values.ts';

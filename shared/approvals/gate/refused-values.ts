@@ -4,7 +4,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, type PathEffect } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlannedLine } from '../../model/approval/plan-document.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 
 /** A hold is one table item. */
 export const maxRefusedValues = 2000;

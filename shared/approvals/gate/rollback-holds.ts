@@ -3,10 +3,10 @@
 import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { type Hold, holdText } from '../../model/approval/hold.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { unholdStep } from '../../render/text/hold-commands.ts';
+import { unholdStep } from '../../render/text/approval/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdIdOf, readActiveHolds } from '../../store/holds/holds.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';

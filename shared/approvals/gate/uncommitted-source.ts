@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { runsUncommitted } from '../../model/run/lines/uncommitted.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
-import { runsUncommitted } from '../../model/run/uncommitted.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { planIfValid } from './declared-values.ts';

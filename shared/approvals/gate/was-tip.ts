@@ -1,5 +1,5 @@
 import { isHeldBack } from '../../model/promotion/promotion.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -2,7 +2,7 @@ import type { RuleAction } from '../../model/config/rule.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { OpRegistry } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 
 /**
  * What a new line will do, told from the ledger alone, for a line that cannot be planned before the merge. Undefined for a stack, whose

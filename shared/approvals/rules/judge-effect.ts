@@ -2,7 +2,7 @@ import type { Binding, LineFacts } from '../../model/approval/plan-facts.ts';
 import type { EffectVerdict } from '../../model/approval/ruling.ts';
 import type { Rule } from '../../model/config/policy.ts';
 import type { OptIn } from '../../model/config/rule.ts';
-import { ruleNames } from '../../render/text/approval-text.ts';
+import { ruleNames } from '../../render/text/approval/approval-text.ts';
 import { listed } from '../../text/quoted.ts';
 import { fullyMatches, matchesLine, mayMatch, namesResource } from './match.ts';
 import type { Subject } from './subjects.ts';

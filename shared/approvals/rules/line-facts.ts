@@ -2,12 +2,12 @@ import { entryEffect } from '../../engine/remove/removal-effects.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LineFacts } from '../../model/approval/plan-facts.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isLeftOut } from '../../model/run/on-failure.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 
 export const opsOf = ({ adapter, op, recipe }: Pick<LineSpec, 'adapter' | 'op' | 'recipe'>): string[] => [

@@ -11,17 +11,17 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { FailedCheck } from '../../model/op/failed-check.ts';
 import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
 import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { findOneTimeEntry, oneTimeFields, recordOneTimeEntry } from '../apply/one-time-entry.ts';
-import type { ApplyContext, InspectContext } from '../inspect/context.ts';
-import { emptyReading } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
+import type { ApplyContext, InspectContext } from '../inspect/ownership/context.ts';
+import { emptyReading } from '../inspect/ownership/context.ts';
 import { afterEdit, afterRequest, droppedNote, type OwedUndos, withoutUndo } from './owed-undos.ts';
 
 /** The state of a one-time action, taken from the ledger without calling the provider. */

@@ -2,8 +2,8 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import type { JobOutcome, LineResult } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { pauseProvider } from '../../runtime/provider-pause.ts';
 import {
   addressFields,
@@ -13,14 +13,14 @@ import {
   onlyOutputs,
   pollLineOutputs,
 } from '../inspect/await-external.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { unselectedNote } from '../inspect/dashboard-selection.ts';
 import { ignoredNote } from '../inspect/ignored-drift.ts';
 import { shownChanges } from '../inspect/inspect.ts';
-import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
-import { rebuildNote, rebuildSteps } from '../inspect/rebuild.ts';
-import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/stored-once.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
+import { rebuildNote, rebuildSteps } from '../inspect/rebuild/rebuild.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
+import { recordedOnceOutputs } from '../inspect/values/once-outputs.ts';
+import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/values/stored-once.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';

@@ -1,5 +1,5 @@
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import type { DependencyState } from '../values/inputs.ts';

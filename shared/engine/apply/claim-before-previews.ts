@@ -14,7 +14,7 @@ import { longestJobMs } from '../../runtime/longest-job.ts';
 import { dropClaim, isSameHolder, readClaim, takeClaim } from '../../store/lease/claim.ts';
 import { isPreviewWriting, isProductionSide } from '../../store/lease/preview-holders.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
 import { idleLines } from './record-uses.ts';
 
 /** Of the resources that the line is about to claim, those that are new to production. */

@@ -2,8 +2,8 @@ import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/le
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { moveClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
-import type { OwnershipState } from '../inspect/ownership.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
+import type { OwnershipState } from '../inspect/ownership/ownership.ts';
 
 /**
  * Moves an entry to a renamed line: copy the entry, move the claim, delete the old entry (P4). A copy without the claim is never written or

@@ -4,16 +4,16 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Remembered } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { dropClaim, readClaim, takeClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { EvaluatedResource } from '../inspect/context.ts';
-import { matchesIntent } from '../inspect/evaluate-resource.ts';
-import type { Attempt } from '../inspect/parent.ts';
+import type { EvaluatedResource } from '../inspect/ownership/context.ts';
+import { matchesIntent } from '../inspect/ownership/evaluate-resource.ts';
+import type { Attempt } from '../inspect/ownership/parent.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 
 /** Context for working on a ledger line without the plan file, as rollback, destroy and finalization do. */

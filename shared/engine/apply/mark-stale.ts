@@ -1,6 +1,6 @@
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
-import type { ApplyContext } from '../inspect/context.ts';
+import type { ApplyContext } from '../inspect/ownership/context.ts';
 import { planStale } from '../values/job-outcomes.ts';
 
 /** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */

@@ -4,13 +4,13 @@ import { entryOfKind } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { LineKindName } from '../../model/op/line-kind.ts';
-import { isOutsideSelection } from '../../model/run/selection.ts';
+import { isOutsideSelection } from '../../model/run/purpose/selection.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { Writer } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+import type { ApplyContext, InspectContext } from '../inspect/ownership/context.ts';
 
 /** A manual step, action or command that has happened. */
 interface OneTimeEvent {

@@ -9,7 +9,7 @@ import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { canDecrypt, encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/ownership/context.ts';
 import { toLookupTarget } from './intents.ts';
 
 const previousSchema = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });

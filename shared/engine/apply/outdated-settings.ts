@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 
 /** A destroy reads only the ledger, so a new `destroy: keep`, delete request, credential or recipe must be recorded even if the resource is unchanged. */
 export function hasOutdatedSettings(

@@ -3,8 +3,8 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { notRevertedNote } from '../../model/run/report.ts';
 import { listed } from '../../text/quoted.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { inspect } from '../inspect/inspect.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
 
 /** Notes the overwritten resources that still differ from the plan, or that could not be read. */
 export async function readBackNotes(

@@ -8,11 +8,11 @@ import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { recordAdoption } from '../../store/lease/adoption-record.ts';
 import { maxLineBytes, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
-import { matchesPendingWrite } from '../inspect/evaluate-resource.ts';
 import { entryFor, redeployMark } from '../inspect/inspect.ts';
-import { previousToKeep } from '../inspect/keep-previous.ts';
-import { isNewAdoption } from '../inspect/owner-mark.ts';
+import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/ownership/context.ts';
+import { matchesPendingWrite } from '../inspect/ownership/evaluate-resource.ts';
+import { isNewAdoption } from '../inspect/ownership/owner-mark.ts';
+import { previousToKeep } from '../inspect/values/keep-previous.ts';
 import { captureOriginal } from './original-value.ts';
 
 /** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */

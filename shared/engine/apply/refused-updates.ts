@@ -4,7 +4,7 @@ import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp } from '../../http/request.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
 import { toLookupTarget } from './intents.ts';
 import { saveEntries } from './record-intents.ts';
 

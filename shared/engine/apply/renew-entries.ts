@@ -2,12 +2,12 @@
 
 import { entryKindOf } from '../../model/kinds/entry-kinds.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext } from '../inspect/context.ts';
+import type { ApplyContext } from '../inspect/ownership/context.ts';
 
 /** Calls `apply`, and renews the line's entries if it succeeds. */
 export async function withRenewal<Job extends ApplyContext>(

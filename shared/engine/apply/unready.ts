@@ -3,8 +3,8 @@
 import { LockkeeperError, withHint } from '../../errors/error.ts';
 import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { Reading } from '../../model/op/resource.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
-import { recreateStep } from '../inspect/recreate-advice.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
+import { recreateStep } from '../inspect/values/recreate-advice.ts';
 
 export const isUnready = ({ op }: ApplyContext, { live, ownership: { entry } }: EvaluatedResource): boolean =>
   op.whyNotReady !== undefined &&

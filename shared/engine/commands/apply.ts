@@ -12,18 +12,18 @@ import {
 } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { JobOutcome, ResultFields } from '../../model/run/line-result.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { JobOutcome, ResultFields } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { markStale } from '../apply/mark-stale.ts';
 import { oneTimeFields } from '../apply/one-time-entry.ts';
-import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
+import type { ApplyContext } from '../inspect/ownership/context.ts';
 import {
   alreadyListedWarnings,
   withCopiedFromParent,
@@ -32,22 +32,22 @@ import {
 import { emptyRecord, failureNote, withRolledBack } from '../migrations/attempts/failed-run.ts';
 import { withLagging, withUnrecorded } from '../migrations/attempts/marks.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
+import { readBuildWriters } from './build-dependencies.ts';
 import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
-import type { CommandContext } from './context.ts';
-import { removalAhead } from './crossing.ts';
-import { unseededWarning } from './edited-seed.ts';
-import { finishRename, saveCommand, withCommand } from './entry.ts';
+import { isNewDatabase } from './databases/new-database.ts';
+import { unseededWarning } from './databases/seed-edits.ts';
+import { laggingWarnings, unrecordedWarning } from './databases/unrecorded-warnings.ts';
+import { withWarned } from './databases/unseen-warnings.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
-import { isNewDatabase } from './new-database.ts';
 import { checkRunnable } from './plan.ts';
-import { readBuildWriters } from './rebuilt.ts';
-import { droppedTeardowns, endRun, withinLimits } from './teardowns.ts';
-import { laggingWarnings, unrecordedWarning } from './unrecorded-warnings.ts';
-import { withWarned } from './unseen-warnings.ts';
-import { readUsedResources } from './used-resources.ts';
-import { resultWithOutputs, sealValues, variablesOf } from './values.ts';
+import type { CommandContext } from './records/context.ts';
+import { finishRename, saveCommand, withCommand } from './records/entry.ts';
+import { readUsedResources } from './records/used-resources.ts';
+import { resultWithOutputs, sealValues, variablesOf } from './records/values.ts';
+import { removalAhead } from './teardown/crossing.ts';
+import { droppedTeardowns, endRun, withinLimits } from './teardown/teardowns.ts';
 
 interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs' | 'secrets'> {
   readonly line: RunLine;

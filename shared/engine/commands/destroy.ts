@@ -7,23 +7,23 @@ import type { CommandEntry, Teardown } from '../../model/ledger/command-entry.ts
 import { type CommandRecord, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { teardownsOf } from '../../model/ledger/teardown.ts';
-import type { CommandJobRecord } from '../../model/run/command-job.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { CommandJobRecord } from '../../model/run/lines/command-job.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { moreWarnings, previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
-import { sourceProblem } from '../stacks/job.ts';
-import { forgetStep } from '../stacks/state-problem.ts';
+import { sourceProblem } from '../stacks/job/job.ts';
+import { forgetStep } from '../stacks/state/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { recheckSources } from '../values/production-outputs.ts';
-import { lateUser } from './crossing.ts';
-import { saveCommand, withCommand } from './entry.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
-import { destroyCommandEffect } from './preview-destroy.ts';
-import { findResourceUser, notRunNote } from './remaining-user.ts';
-import { overwrittenNote, settleCommand, shownTeardown } from './teardowns.ts';
-import { type CommandValues, openValues } from './values.ts';
+import { saveCommand, withCommand } from './records/entry.ts';
+import { type CommandValues, openValues } from './records/values.ts';
+import { lateUser } from './teardown/crossing.ts';
+import { destroyCommandEffect } from './teardown/preview-destroy.ts';
+import { findResourceUser, notRunNote } from './teardown/remaining-user.ts';
+import { overwrittenNote, settleCommand, shownTeardown } from './teardown/teardowns.ts';
 
 interface DestroyJob extends StackUndoContext {
   /** This round has started a job for the line. */

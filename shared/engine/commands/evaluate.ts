@@ -12,25 +12,25 @@ import {
 import type { HistoryFinding } from '../../model/ledger/migration-record.ts';
 import type { CommandLine, CommandOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Override } from '../../store/overrides/override.ts';
-import { emptyReading } from '../inspect/context.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
+import { emptyReading } from '../inspect/ownership/context.ts';
 import { confirmsText, readConfirmation } from '../manual/manual-step.ts';
-import type { CommandContext } from './context.ts';
-import { textOf } from './destroy-scripts.ts';
-import { type FoundCommand, findCommand } from './entry.ts';
-import { historyFinding } from './history-finding.ts';
-import { type CurrentInputs, changedInputs, readInputs, withRebuiltMarks } from './inputs.ts';
+import { afterEarlierBuilds } from './build-dependencies.ts';
+import { historyFinding } from './databases/history-finding.ts';
+import { type CurrentInputs, changedInputs, readInputs, withRebuiltMarks } from './databases/inputs.ts';
+import { isNewDatabase } from './databases/new-database.ts';
+import { reusedIdProblem } from './databases/seed-ids.ts';
+import { secondSeedWarning } from './databases/seed-repeats.ts';
+import { readSharedAttempts, type SharedAttempt, sharedFinding, sharedSuccess } from './databases/shared-database.ts';
+import { readUnseen } from './databases/unseen-warnings.ts';
 import { hasOutputs, interruptionStep } from './interrupted.ts';
-import { isNewDatabase } from './new-database.ts';
-import { afterEarlierBuilds } from './rebuilt.ts';
-import { reusedIdProblem } from './reused-id.ts';
-import { secondSeedWarning } from './second-seed.ts';
-import { readSharedAttempts, type SharedAttempt, sharedFinding, sharedSuccess } from './shared-database.ts';
-import { settleCommand } from './teardowns.ts';
-import { readUnseen } from './unseen-warnings.ts';
-import { variablesOf } from './values.ts';
+import type { CommandContext } from './records/context.ts';
+import { textOf } from './records/destroy-scripts.ts';
+import { type FoundCommand, findCommand } from './records/entry.ts';
+import { variablesOf } from './records/values.ts';
+import { settleCommand } from './teardown/teardowns.ts';
 
 /** The state of a command line, from the ledger alone. */
 export interface CommandEvaluation extends CurrentInputs {

@@ -5,12 +5,12 @@ import { type Advice, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
+import { rollbackStep } from '../../model/run/advice/run-steps.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import { rollbackStep } from '../../model/run/run-steps.ts';
-import type { InspectContext } from '../inspect/context.ts';
-import { recreateStep } from '../inspect/recreate-advice.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
+import { recreateStep } from '../inspect/values/recreate-advice.ts';
 import { confirmStep, fingerprintOfStep } from '../manual/manual-step.ts';
 
 /** An interrupted command recorded no outputs. If it has any, a confirmation cannot skip it, and lets it run again. */

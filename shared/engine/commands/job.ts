@@ -12,18 +12,18 @@ import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { FailedMigrations } from '../../model/iac/tool-work.ts';
 import { commandSettingsOf } from '../../model/kinds/command.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
-import type { CommandJobRecord, CommandSettings } from '../../model/run/command-job.ts';
+import type { CommandJobRecord, CommandSettings } from '../../model/run/lines/command-job.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
-import { deriveCacheKey } from '../stacks/cache-key.ts';
-import type { StackContext, StackRequest } from '../stacks/job.ts';
-import { storeToolOutput } from '../stacks/result.ts';
-import { assumeRole } from '../stacks/role-access.ts';
-import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/run.ts';
+import { deriveCacheKey } from '../stacks/job/cache-key.ts';
+import type { StackContext, StackRequest } from '../stacks/job/job.ts';
+import { storeToolOutput } from '../stacks/job/result.ts';
+import { assumeRole } from '../stacks/job/role-access.ts';
+import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/job/run.ts';
+import type { CommandValues } from './records/values.ts';
 import { offerOutput } from './shown-output.ts';
-import type { Written } from './teardowns.ts';
-import type { CommandValues } from './values.ts';
+import type { Written } from './teardown/teardowns.ts';
 
 export interface CommandRequest {
   /** Tells this job's record from that of other work in the line. */

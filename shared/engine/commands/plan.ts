@@ -4,19 +4,19 @@ import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { effectOf } from '../inspect/effects.ts';
-import { recreateStep } from '../inspect/recreate-advice.ts';
-import { sourceProblem } from '../stacks/job.ts';
+import { recreateStep } from '../inspect/values/recreate-advice.ts';
+import { sourceProblem } from '../stacks/job/job.ts';
 import { blockedBy } from '../values/job-outcomes.ts';
 import { type CheckedOutputs, checkProductionOutputs } from '../values/production-outputs.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
-import type { CommandContext } from './context.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import { interruptionStep } from './interrupted.ts';
-import { resultWithOutputs } from './values.ts';
+import type { CommandContext } from './records/context.ts';
+import { resultWithOutputs } from './records/values.ts';
 
 /** `run` if an input changed since the command last succeeded in this scope. */
 export async function planCommand(job: CommandContext): Promise<JobOutcome> {

@@ -2,16 +2,16 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { listed } from '../../text/quoted.ts';
 import { pairMigrations } from '../migrations/history/pairs.ts';
 import { hasRun, isDefinite, unpackMigrations } from '../migrations/model/record.ts';
 import { anyTool } from '../migrations/tools/registry.ts';
-import type { CommandContext } from './context.ts';
-import { editedVariables } from './edited-seed.ts';
+import { isNewDatabase } from './databases/new-database.ts';
+import { editedVariables } from './databases/seed-edits.ts';
 import type { CommandEvaluation } from './evaluate.ts';
-import { isNewDatabase } from './new-database.ts';
+import type { CommandContext } from './records/context.ts';
 
 const rollbackWarning = (line: string): Problem =>
   migrationsChanged(

@@ -2,17 +2,17 @@
 
 import type { Advice } from '../../errors/advice.ts';
 import { commandSettingsOf } from '../../model/kinds/command.ts';
-import type { CommandJobRecord } from '../../model/run/command-job.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { CommandJobRecord } from '../../model/run/lines/command-job.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { outputEnd } from '../../redact/output-end.ts';
-import { storeShownOutput } from '../../store/runs/shown-output.ts';
+import { storeShownOutput } from '../../store/runs/lines/shown-output.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
-import { toolOutputStep } from '../stacks/diagnostics.ts';
-import type { StackContext } from '../stacks/job.ts';
-import { requireToolPorts } from '../stacks/job.ts';
+import { toolOutputStep } from '../stacks/job/diagnostics.ts';
+import type { StackContext } from '../stacks/job/job.ts';
+import { requireToolPorts } from '../stacks/job/job.ts';
 
 type Offer = Pick<CommandJobRecord, 'shownOutput'> & { readonly advice: Advice };
 

@@ -4,8 +4,8 @@ import { fingerprint } from '../../secrets/fingerprint.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
-import type { Verdict } from './evaluate-resource.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './ownership/context.ts';
+import type { Verdict } from './ownership/evaluate-resource.ts';
 
 /** Whether the line overwrites an unmanaged resource, or would do so if a user allowed it. */
 export const isAdoption = (verdict: Verdict | undefined): boolean =>

@@ -3,12 +3,12 @@ import type { Code } from '../../errors/codes.ts';
 import { adviceOf, isTemporary, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
-import type { CommonResult } from '../../model/run/line-result.ts';
+import type { CommonResult } from '../../model/run/lines/line-result.ts';
 import { isPreview } from '../../plan/preview-address.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
-import type { InspectContext } from './context.ts';
 import { registerOutputs } from './inspect.ts';
+import type { InspectContext } from './ownership/context.ts';
 
 /**
  * Outputs including those from completed external events. `failed`: an event will never complete. `unasked`: the provider was unavailable and

@@ -1,12 +1,12 @@
 import { resolveAddresses } from '../../model/approval/effect.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { isVerification } from '../../model/run/purpose/selection.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { isVerification } from '../../model/run/selection.ts';
-import type { EvaluatedResource, InspectContext } from './context.ts';
 import { isRefusedForDrift } from './drift-acceptance.ts';
 import { addressOf, givenOutputs } from './effects.ts';
-import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';
+import type { EvaluatedResource, InspectContext } from './ownership/context.ts';
+import { type Evidence, evaluateResource, type Verdict } from './ownership/evaluate-resource.ts';
 
 /** Whether a dashboard request selected nothing in this line, or a verification only depends on it. It is read only for its outputs. */
 export const isUnselectedLine = (run: Pick<Run, 'request'>, { spec }: Pick<RunLine, 'spec'>): boolean =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
 
 it('refuses to accept drift on a stack and suggests drift.ignore', () => {

@@ -1,14 +1,14 @@
 import type { Problem } from '../../errors/error.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { isAppliedWhole } from '../../model/run/line-spec.ts';
+import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
-import type { Evidence, Verdict } from './evaluate-resource.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './ownership/context.ts';
+import type { Evidence, Verdict } from './ownership/evaluate-resource.ts';
 
 export const isRefusedForDrift = (verdict: Verdict): boolean =>
   verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';

@@ -11,7 +11,7 @@ import { hashOfValue, outputsOf } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { userPaths } from '../../store/lease/uses.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './ownership/context.ts';
 import { pendingReplacement } from './replace.ts';
 
 export type EffectContext = Pick<InspectContext, 'ports' | 'op' | 'call'>;

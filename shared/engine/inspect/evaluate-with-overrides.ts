@@ -4,10 +4,10 @@ import { acceptanceCovers, type DriftedResource } from '../../store/overrides/ac
 import { adoptionCovers, isAdoptRun } from '../../store/overrides/adoption.ts';
 import { isOverrideActive, type Override, readOverride } from '../../store/overrides/override.ts';
 import { formatUtc } from '../../time/timestamps.ts';
-import type { InspectContext } from './context.ts';
 import { driftSnapshotOf, isRefusedForDrift } from './drift-acceptance.ts';
-import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';
 import { applyIgnoreRules } from './ignored-drift.ts';
+import type { InspectContext } from './ownership/context.ts';
+import { type Evidence, evaluateResource, type Verdict } from './ownership/evaluate-resource.ts';
 
 /** A line's verdicts, and the override that changed them, if any. */
 export interface OverriddenVerdicts {

@@ -3,8 +3,8 @@ import type { ResourceChange } from '../../model/op/resource.ts';
 import { ignoredPaths, ignoreRulesForResource } from '../../model/scan/ignored.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
-import type { EvaluatedResource, InspectContext } from './context.ts';
-import type { Evidence, Verdict } from './evaluate-resource.ts';
+import type { EvaluatedResource, InspectContext } from './ownership/context.ts';
+import type { Evidence, Verdict } from './ownership/evaluate-resource.ts';
 
 type IgnoreContext = Pick<InspectContext, 'ports' | 'line'>;
 

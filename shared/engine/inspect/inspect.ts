@@ -10,10 +10,10 @@ import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import { stepScope } from '../../model/run/advice/run-steps.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
 import { type Run, reconciles } from '../../model/run/run.ts';
-import { isReadOnly } from '../../model/run/run-kind.ts';
-import { stepScope } from '../../model/run/run-steps.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
@@ -23,16 +23,22 @@ import { revealListedValues } from '../values/reveal.ts';
 import { secretInIdentity, storableIdAndLabel } from '../values/secret-in-identity.ts';
 import { stateInResources } from '../values/state-database.ts';
 import { isAdoption, nothingToAdopt } from './adoption.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
-import { emptyReading } from './context.ts';
 import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
-import { declaredBy, mayDeclareIdentity } from './declaration.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
-import { buildDriftProblem, isDriftProblem } from './drift-problem.ts';
-import type { Evidence, Verdict } from './evaluate-resource.ts';
 import { evaluateWithOverrides } from './evaluate-with-overrides.ts';
 import { planHasChanged } from './ignored-drift.ts';
-import { restoreStateOf } from './keep-previous.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './ownership/context.ts';
+import { emptyReading } from './ownership/context.ts';
+import { declaredBy, mayDeclareIdentity } from './ownership/declaration.ts';
+import { buildDriftProblem, isDriftProblem } from './ownership/drift-problem.ts';
+import type { Evidence, Verdict } from './ownership/evaluate-resource.ts';
+import type { OwnershipState } from './ownership/ownership.ts';
+import { readOwnership } from './ownership/ownership.ts';
+import { withRebuild } from './rebuild/rebuild.ts';
+import { reidentifiedByRecipe } from './recipe-identity.ts';
+import { withReplacements } from './replace.ts';
+import { withOtherOwner, withUsers } from './shared-use.ts';
+import { restoreStateOf } from './values/keep-previous.ts';
 import {
   onceInputs,
   onceOutputUnavailable,
@@ -42,17 +48,11 @@ import {
   registerOnce,
   unavailableOnceInputs,
   withoutOnceOutputs,
-} from './once-outputs.ts';
-import type { OwnershipState } from './ownership.ts';
-import { readOwnership } from './ownership.ts';
-import { withRebuild } from './rebuild.ts';
-import { reidentifiedByRecipe } from './recipe-identity.ts';
-import { withReplacements } from './replace.ts';
-import { compareWithLastWrite, lastWriteOf, writtenFingerprints } from './rotation.ts';
-import { withOtherOwner, withUsers } from './shared-use.ts';
-import { takesFromOther } from './taken-value.ts';
-import { createOnlyWarnings, sentInputs, withUnreadInputs } from './unread-inputs.ts';
-import { withOwnLiterals, writtenLiterals } from './written-literals.ts';
+} from './values/once-outputs.ts';
+import { compareWithLastWrite, lastWriteOf, writtenFingerprints } from './values/rotation.ts';
+import { takesFromOther } from './values/taken-value.ts';
+import { createOnlyWarnings, sentInputs, withUnreadInputs } from './values/unread-inputs.ts';
+import { withOwnLiterals, writtenLiterals } from './values/written-literals.ts';
 
 /** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: InspectContext): Promise<Inspection> {

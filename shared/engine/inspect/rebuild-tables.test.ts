@@ -7,9 +7,9 @@ import { listMigrations } from '../migrations/listing/list.ts';
 import { packTableKeys } from '../migrations/tables/keys.ts';
 import { parentQuery } from '../migrations/tables/parent-query.ts';
 import { previewQuery } from '../migrations/tables/preview-query.ts';
-import type { InspectContext } from './context.ts';
-import { askParent } from './parent-table.ts';
-import { askPreview, previewReader } from './preview-table.ts';
+import type { InspectContext } from './ownership/context.ts';
+import { askParent } from './rebuild/parent-table.ts';
+import { askPreview, previewReader } from './rebuild/preview-table.ts';
 
 type Files = Record<string, string>;
 type Change = [before: Files, after: Files, onMain?: Files];

@@ -1,7 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import { isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { EvaluatedResource, InspectContext } from './context.ts';
+import type { EvaluatedResource, InspectContext } from './ownership/context.ts';
 
 /** Refuses a line that refers to a different resource because its recipe was edited. The plan file, which reviewers see, would not show that. */
 export function reidentifiedByRecipe(

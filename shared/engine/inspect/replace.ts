@@ -4,14 +4,14 @@ import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
+import { stepScope } from '../../model/run/advice/run-steps.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { stepScope } from '../../model/run/run-steps.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { holderLabel } from '../../store/lease/uses.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext, EvaluatedResource, InspectContext } from './context.ts';
-import { hasLostOnceOutputs } from './stored-once.ts';
+import type { ApplyContext, EvaluatedResource, InspectContext } from './ownership/context.ts';
+import { hasLostOnceOutputs } from './values/stored-once.ts';
 
 /**
  * The `recreate` command replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as

@@ -18,8 +18,8 @@ import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { MAX_WARNINGS } from '../../yaml/tree.ts';
-import { emptyReading } from './context.ts';
-import { keepAsPending } from './declaration.ts';
+import { emptyReading } from './ownership/context.ts';
+import { keepAsPending } from './ownership/declaration.ts';
 
 type Registry = Pick<Ports, 'registry' | 'variable'>;
 

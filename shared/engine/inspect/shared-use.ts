@@ -2,8 +2,8 @@
 
 import { type Problem, withAdvice } from '../../errors/error.ts';
 import { entryOfKind } from '../../model/ledger/entry.ts';
+import { moveStep } from '../../model/run/advice/run-steps.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
-import { moveStep } from '../../model/run/run-steps.ts';
 import { type Claim, isUser } from '../../store/lease/claim.ts';
 import { readPreviewHolders } from '../../store/lease/preview-holders.ts';
 import {
@@ -17,8 +17,8 @@ import {
 } from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { scopeAddress, scopeKey } from '../../table/keys.ts';
-import type { EvaluatedResource, InspectContext } from './context.ts';
-import { ownerText } from './ownership-conflict.ts';
+import type { EvaluatedResource, InspectContext } from './ownership/context.ts';
+import { ownerText } from './ownership/ownership-conflict.ts';
 
 /** A protected line takes a preview's resource, and a second repository is refused a default name. */
 export async function withOtherOwner(job: InspectContext, resource: EvaluatedResource): Promise<EvaluatedResource> {

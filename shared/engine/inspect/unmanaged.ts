@@ -3,9 +3,9 @@ import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { type DriftItem, maxUnmanagedPerLine } from '../../model/ledger/drift.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
-import type { ApplyContext, InspectContext, Inspection } from './context.ts';
-import { readOwnership } from './ownership.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import type { ApplyContext, InspectContext, Inspection } from './ownership/context.ts';
+import { readOwnership } from './ownership/ownership.ts';
 
 /** Per line: how many unmanaged resources to report, and how many candidates to check for an owner. */
 const limits = { reported: maxUnmanagedPerLine, asked: 200 } as const;

@@ -3,10 +3,10 @@
 import { sortEffects } from '../../model/approval/effect.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

@@ -1,10 +1,10 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
-import { usesToolJob } from '../../model/run/line-spec.ts';
+import { usesToolJob } from '../../model/run/lines/line-spec.ts';
+import type { RunKind } from '../../model/run/purpose/run-kind.ts';
 import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
 import { redeployLine } from '../redeploy/redeploy-job.ts';
 import { redeployRestored } from '../restore/redeploy.ts';
-import { hasBegunTool } from '../stacks/run.ts';
+import { hasBegunTool } from '../stacks/job/run.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
 import { runApplyJob } from './apply-job.ts';
 import { applyLedgerOnly, planLedgerOnly } from './ledger-only.ts';

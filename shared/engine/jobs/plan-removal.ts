@@ -1,10 +1,10 @@
 import { type Effect, sortEffects } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import type { CommonResult, JobOutcome, LineResult } from '../../model/run/line-result.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import type { CommonResult, JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { enterLease } from '../../store/lease/lease.ts';

@@ -3,9 +3,9 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import type { ApplyContext, InspectContext } from '../inspect/ownership/context.ts';
 import type { EntryRemoval, LedgerReadContext, PlannedRemoval } from '../remove/removal.ts';
 import type { UndoResult } from '../remove/undo-line.ts';
 import type { RestoreContext, RestoreResult } from '../restore/restore-line.ts';

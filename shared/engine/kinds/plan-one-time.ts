@@ -1,11 +1,11 @@
 import type { ActionOp, ManualOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { actionOutputs, evaluateAction } from '../actions/action.ts';
-import type { InspectContext } from '../inspect/context.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { secretInKey, shownChanges } from '../inspect/inspect.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
 import { evaluateStep, todoOf } from '../manual/manual-step.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 

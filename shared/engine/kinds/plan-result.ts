@@ -1,10 +1,10 @@
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { splitReference } from '../../plan/references.ts';
 import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { InspectContext } from '../inspect/context.ts';
 import { secretInKey, shownChanges, withPendingCreates } from '../inspect/inspect.ts';
-import { parentOf } from '../inspect/parent.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
+import { parentOf } from '../inspect/ownership/parent.ts';
 import { withKeptVariables, withPlannedRedeploy } from '../redeploy/promotions.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import type { PlanJob } from './line-kind.ts';

@@ -12,12 +12,12 @@ import {
   sideOf,
   type Value,
 } from '../../model/op/value.ts';
-import type { NamedResource } from '../../model/run/line-result.ts';
+import type { NamedResource } from '../../model/run/lines/line-result.ts';
 import { leaves } from '../../plan/resolve.ts';
-import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
-import { emptyReading } from '../inspect/context.ts';
 import { type EffectContext, effectOf } from '../inspect/effects.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
+import type { EvaluatedResource, InspectContext } from '../inspect/ownership/context.ts';
+import { emptyReading } from '../inspect/ownership/context.ts';
 
 type PendingNameContext = EffectContext & Pick<InspectContext, 'params' | 'line'>;
 

@@ -3,10 +3,10 @@ import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';
 import { addressOf, effectsOf } from '../inspect/effects.ts';
 import { driftKindOf, ignoredOf, planMayHaveChanged } from '../inspect/ignored-drift.ts';
 import { shownChanges } from '../inspect/inspect.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/ownership/context.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 
 /** Turns drift refusals into updates, so that a scan shows the repair and continues with dependent lines. */

@@ -4,7 +4,7 @@
  */
 
 import { RetryLater } from '../../errors/retry-later.ts';
-import type { LineActivity } from '../../model/run/run-line.ts';
+import type { LineActivity } from '../../model/run/lines/run-line.ts';
 import { all, equal, lacks } from '../../ports/condition.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';

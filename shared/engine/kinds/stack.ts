@@ -2,7 +2,7 @@ import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { applyStack } from '../stacks/apply.ts';
 import { planStack, waitingStack } from '../stacks/plan.ts';

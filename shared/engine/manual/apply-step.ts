@@ -2,13 +2,13 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { ManualEntry, ManualRecord } from '../../model/ledger/manual-entry.ts';
 import type { ManualOp } from '../../model/op/kinds.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { oneTimeFields, recordOneTimeEntry } from '../apply/one-time-entry.ts';
-import type { ApplyContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
+import type { ApplyContext } from '../inspect/ownership/context.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import { evaluateStep, pendingStep, type StepEvaluation, todoOf, withOtherShown } from './manual-step.ts';
 

@@ -8,16 +8,16 @@ import type { Identity } from '../../model/ledger/identity.ts';
 import type { ManualEntry } from '../../model/ledger/manual-entry.ts';
 import type { ManualOp, Step } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import { stepScope } from '../../model/run/advice/run-steps.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { stepScope } from '../../model/run/run-steps.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { isUnused, type Override, readOverride } from '../../store/overrides/override.ts';
 import { findOneTimeEntry } from '../apply/one-time-entry.ts';
-import type { InspectContext } from '../inspect/context.ts';
-import { emptyReading } from '../inspect/context.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
+import { emptyReading } from '../inspect/ownership/context.ts';
 
 export interface StepEvaluation {
   readonly step: Step;

@@ -2,7 +2,7 @@
 
 import { commandOf } from '../../advice/command.ts';
 import type { ManualEntry } from '../../model/ledger/manual-entry.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import type { LedgerContext } from '../apply/intents.ts';
 import { replaceEntry } from '../apply/intents.ts';
 import type { EntryRemoval, LedgerReadContext } from '../remove/removal.ts';

@@ -1,7 +1,7 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Remembered } from '../../model/op/resource.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { toLookupTarget } from '../apply/intents.ts';
 import { type Registry, redeployName } from './with-redeploys.ts';
 

@@ -1,5 +1,5 @@
-import type { LineResult } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 
 /** Merges a redeploy's outcome into its line's result, because reports do not list redeploy jobs separately. */
 export function withRedeployResult(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {

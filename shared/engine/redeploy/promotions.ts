@@ -1,13 +1,13 @@
 import { reachable } from '../../model/config/reachable.ts';
-import { isScan } from '../../model/run/run-kind.ts';
+import { isScan } from '../../model/run/purpose/run-kind.ts';
 import type { Registry } from './with-redeploys.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
 import type { OpCall } from '../../model/op/call.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import { stayOf } from '../../model/run/lines/run-line.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import { stayOf } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import type { LineDependency } from '../values/inputs.ts';

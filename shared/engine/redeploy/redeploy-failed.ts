@@ -1,7 +1,7 @@
 import { advised } from '../../errors/advice.ts';
 import { ownAdviceOf, type Problem } from '../../errors/error.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 
 /** Result of a failed redeploy. It does not stop or roll back the run, but lines that need its outputs are skipped. */
 export function redeployFailed(

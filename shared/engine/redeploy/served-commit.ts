@@ -1,6 +1,6 @@
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 
 /** A repair, or a rollback whose deployment stays, is approved for values. Its redeploy must not change the code. */
 export async function atServedCommit<Bound extends { readonly op: Op; readonly call: OpCall }>(

@@ -1,11 +1,11 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
-import type { KindPart, LineResult } from '../../model/run/line-result.ts';
+import type { KindPart, LineResult } from '../../model/run/lines/line-result.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';
-import { matchesIntent } from '../inspect/evaluate-resource.ts';
+import { matchesIntent } from '../inspect/ownership/evaluate-resource.ts';
 import { readHold, whyKept } from './release.ts';
 import {
   deleteEffect,

@@ -12,8 +12,8 @@ import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
 import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { type Claim, dropClaim, saveClaim } from '../../store/lease/claim.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
@@ -25,7 +25,7 @@ import {
   resolveIntents,
   toLookupTarget,
 } from '../apply/intents.ts';
-import { underParentLock } from '../inspect/parent.ts';
+import { underParentLock } from '../inspect/ownership/parent.ts';
 import { assertHoldsNoState } from '../values/state-database.ts';
 import { asAdopted, type Hold, leaveClaim, readHold, whyKept } from './release.ts';
 import { deleteEffect, differsFromEntry, naming, newestFirst, whyLeft } from './removal-effects.ts';

@@ -13,7 +13,7 @@ import { readClaim } from '../../store/lease/claim.ts';
 import { holderLabels, ownRank, readUsers } from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { toLookupTarget } from '../apply/intents.ts';
-import { isWrittenAround, matchesPendingWrite } from '../inspect/evaluate-resource.ts';
+import { isWrittenAround, matchesPendingWrite } from '../inspect/ownership/evaluate-resource.ts';
 import type { LedgerReadContext, Removal } from '../remove/removal.ts';
 import { entryEffect, newestFirst } from '../remove/removal-effects.ts';
 import { staysPromoted } from './promoted.ts';

@@ -2,7 +2,7 @@
 
 import type { Step } from '../../errors/advice.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

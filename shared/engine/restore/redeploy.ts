@@ -1,11 +1,11 @@
 /** A deployment keeps the values it was built with, so a restore is followed by a redeploy. */
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';

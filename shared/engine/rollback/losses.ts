@@ -8,10 +8,10 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import { declaredKeysOf, wholeKeyOf } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { inStack } from '../stacks/effects.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { declaredKeysOf, wholeKeyOf } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { inStack } from '../stacks/changes/effects.ts';
 
 const outputOf = (result: LineResult, { key }: ShownChange): string | undefined => {
   const whole = wholeKeyOf(result);

@@ -5,13 +5,13 @@ import { commandEntryIn, commandSettingsOf } from '../../model/kinds/command.ts'
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { CommandOutcome } from '../../model/ledger/command-entry.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-import { openValues, resultWithOutputs } from '../commands/values.ts';
+import { openValues, resultWithOutputs } from '../commands/records/values.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 
 export interface Recorded {

@@ -1,9 +1,9 @@
 import { readStateReport, sendAnswer } from '../../iac/jobs/state-report.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import { acceptState } from './accept-state.ts';
 import { stateLimits } from './finish-apply.ts';
-import { requireToolPorts } from './job.ts';
-import type { StackApplyContext } from './record.ts';
+import { requireToolPorts } from './job/job.ts';
+import { acceptState } from './state/accept-state.ts';
+import type { StackApplyContext } from './state/record.ts';
 
 /**
  * Judges the state that the line's running job has asked about, and lets the job go on if it is accepted. The ledger is written first. If the

@@ -2,12 +2,12 @@ import type { StackResult } from '../../model/iac/tool-work.ts';
 import { stackEntryOf } from '../../model/kinds/stack.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { unsavedStateStep } from '../../store/tool-jobs/unsaved-state.ts';
-import { planNotes } from './cluster-notes.ts';
-import { listAddresses, partialApplyNotes } from './problem.ts';
-import type { StackApplyContext } from './record.ts';
-import { revertedDriftNotes } from './reverted-drift.ts';
+import { planNotes } from './job/cluster-notes.ts';
+import { listAddresses, partialApplyNotes } from './job/problem.ts';
+import { revertedDriftNotes } from './job/reverted-drift.ts';
+import type { StackApplyContext } from './state/record.ts';
 
 /** The notes of a successful apply. @param drift the edits that it may have overwritten. */
 export function appliedNotes(

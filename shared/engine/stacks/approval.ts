@@ -1,13 +1,13 @@
 import { asStackSpec, stackEntryOf } from '../../model/kinds/stack.ts';
-import { planAppliedBy } from './entry.ts';
+import { planAppliedBy } from './state/entry.ts';
 /** Derives a stack's tool command from what was approved for its line. */
 
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
-import { approvedChanges, savedPlanOf, stackHeadEffect } from './effects.ts';
-import { driftOptions, type ResolvedStack, type StackCommand } from './job.ts';
-import type { StackApplyContext } from './record.ts';
+import { approvedChanges, savedPlanOf, stackHeadEffect } from './changes/effects.ts';
+import { driftOptions, type ResolvedStack, type StackCommand } from './job/job.ts';
+import type { StackApplyContext } from './state/record.ts';
 
 /** False if the stack was approved while still pending, because approvers have not seen its plan. */
 export const isApproved = (resolved: ResolvedStack, approved: readonly Effect[]): boolean =>

@@ -11,39 +11,39 @@ import {
   type ToolOutcome,
 } from '../../model/iac/tool-work.ts';
 import { stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
-import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { isTargeted } from '../../model/run/selection.ts';
+import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { isTargeted } from '../../model/run/purpose/selection.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
-import { relistState } from './accept-state.ts';
 import { appliedNotes, earlierJobSteps } from './applied-notes.ts';
 import { buildApplyCommand } from './approval.ts';
-import { refusalFor } from './cluster-refusal.ts';
-import { approvedChanges, savedPlanOf, stackChanges } from './effects.ts';
+import { approvedChanges, savedPlanOf, stackChanges } from './changes/effects.ts';
+import { refusalFor } from './job/cluster-refusal.ts';
+import { excludedResult } from './job/excluded.ts';
+import { stackLabel } from './job/job.ts';
+import { missingOutputs, storeStackOutputs } from './job/outputs.ts';
+import { failureProblem, listAddresses, lostProblem, wroteNothing } from './job/problem.ts';
+import { progressFields } from './job/progress.ts';
+import { blockedChanges, stackDrift, stackNames, stackResult } from './job/result.ts';
+import type { ToolRunStatus } from './job/run.ts';
+import { keptDriftResult } from './other-lines-drift.ts';
+import { interruptedEntry, withPreviousRevision } from './restore.ts';
+import { relistState } from './state/accept-state.ts';
 import {
   deletableAddresses,
   finalizedEntry,
   hadExistingResources,
   observedState,
   withReleasedInputs,
-} from './entry.ts';
-import { excludedResult } from './excluded.ts';
-import { encryptInputs } from './inputs.ts';
-import { stackLabel } from './job.ts';
-import { rememberEdits, settleEdits } from './known-edits.ts';
-import { keptDriftResult } from './other-lines-drift.ts';
-import { missingOutputs, storeStackOutputs } from './outputs.ts';
-import { withPartsOfLedger } from './parts.ts';
-import { failureProblem, listAddresses, lostProblem, wroteNothing } from './problem.ts';
-import { progressFields } from './progress.ts';
-import { recordJobEnd, recordNoWrites, type StackApplyContext } from './record.ts';
-import { interruptedEntry, withPreviousRevision } from './restore.ts';
-import { blockedChanges, stackDrift, stackNames, stackResult } from './result.ts';
-import type { ToolRunStatus } from './run.ts';
-import { deletesExisting } from './state-problem.ts';
-import { targetedEntry } from './targeting.ts';
-import { afterLaterJob, hasCreates, withUnsaved } from './unsaved.ts';
+} from './state/entry.ts';
+import { encryptInputs } from './state/inputs.ts';
+import { rememberEdits, settleEdits } from './state/known-edits.ts';
+import { withPartsOfLedger } from './state/parts.ts';
+import { recordJobEnd, recordNoWrites, type StackApplyContext } from './state/record.ts';
+import { deletesExisting } from './state/state-problem.ts';
+import { targetedEntry } from './state/targeting.ts';
+import { afterLaterJob, hasCreates, withUnsaved } from './state/unsaved.ts';
 import { createBaseline } from './when-changed.ts';
 
 export async function finishApply(

@@ -1,14 +1,14 @@
 /** `drift reconcile` and `drift accept` name one line and apply the whole plan. They must not repair another stack on the way. */
 
 import type { ToolFailure, ToolWork } from '../../model/iac/tool-work.ts';
-import type { JobOutcome, StackPart } from '../../model/run/line-result.ts';
+import type { JobOutcome, StackPart } from '../../model/run/lines/line-result.ts';
 import { notRevertedNote } from '../../model/run/report.ts';
 import { reconciles } from '../../model/run/run.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
-import { missingOutputs, storeStackOutputs } from './outputs.ts';
-import { listAddresses } from './problem.ts';
-import type { StackApplyContext } from './record.ts';
-import { stackNames } from './result.ts';
+import { missingOutputs, storeStackOutputs } from './job/outputs.ts';
+import { listAddresses } from './job/problem.ts';
+import { stackNames } from './job/result.ts';
+import type { StackApplyContext } from './state/record.ts';
 
 /** An approved line applies what its approvers saw, and drift already blocks a line in a cluster. */
 export function keepsDriftOf({ run, line, resolved }: StackApplyContext): Pick<ToolWork, 'keepsDrift'> {

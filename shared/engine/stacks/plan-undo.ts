@@ -3,25 +3,25 @@
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
 import { isStackEntry, stackPart } from '../../model/kinds/stack.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import type { PlannedRemoval } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { keptTexts, planNotes } from './cluster-notes.ts';
-import { stackChanges, stackEffects } from './effects.ts';
-import { destroyableAddresses, withEarlierJob } from './entry.ts';
-import { exclusionText } from './excluded.ts';
-import { stackRequest } from './job.ts';
-import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
-import { lostProblem } from './problem.ts';
-import { relyingScopes } from './relying-scopes.ts';
-import { stackResult } from './result.ts';
-import { runForPlan } from './run.ts';
-import { storeSavedPlan } from './saved-plan.ts';
+import { stackChanges, stackEffects } from './changes/effects.ts';
+import { keptTexts, planNotes } from './job/cluster-notes.ts';
+import { exclusionText } from './job/excluded.ts';
+import { stackRequest } from './job/job.ts';
+import { lostProblem } from './job/problem.ts';
+import { stackResult } from './job/result.ts';
+import { runForPlan } from './job/run.ts';
+import { destroyableAddresses, withEarlierJob } from './state/entry.ts';
+import { findHeir, heirText, judgeDestroy, wasThereBefore } from './state/keep-state.ts';
+import { relyingScopes } from './state/relying-scopes.ts';
+import { storeSavedPlan } from './state/saved-plan.ts';
+import { awaitsPush, unsavedText } from './state/unsaved.ts';
 import { destroyProblem, resolveFromEntry, type StackUndoContext, unknownOrigin, whyNotRemovable } from './undo.ts';
-import { awaitsPush, unsavedText } from './unsaved.ts';
 
 /**
  * Plans the destruction of a line's newest stack, and saves the plan if the run requires approval. Several stacks in one line are approved one

@@ -6,29 +6,27 @@ import type { StackPlan } from '../../model/iac/tool-work.ts';
 import { asStackSpec, stackEntriesIn, stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
-import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/line-result.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { appliesPlan, isScan } from '../../model/run/purpose/run-kind.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
-import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
-import type { InspectContext } from '../inspect/context.ts';
-import { declaredBy } from '../inspect/declaration.ts';
-import { readOwnership } from '../inspect/ownership.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
+import { declaredBy } from '../inspect/ownership/declaration.ts';
+import { readOwnership } from '../inspect/ownership/ownership.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { withPolicyBackend } from './backend.ts';
-import { checkPlan, findOwnStack } from './check-plan.ts';
-import { recordedRevision, withRoleAccount } from './cluster.ts';
-import { planNotes } from './cluster-notes.ts';
-import { permissionsOf } from './cluster-refusal.ts';
-import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './effects.ts';
-import { planAppliedBy } from './entry.ts';
-import { excludedResult } from './excluded.ts';
-import { withFormerSecrets } from './former-secrets.ts';
+import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './changes/effects.ts';
+import { partlyScannedStack, scannedStack } from './changes/scan-result.ts';
+import { withPolicyBackend } from './job/backend.ts';
+import { recordedRevision, withRoleAccount } from './job/cluster.ts';
+import { planNotes } from './job/cluster-notes.ts';
+import { permissionsOf } from './job/cluster-refusal.ts';
+import { excludedResult } from './job/excluded.ts';
 import {
   checkStackRunnable,
   driftOptions,
@@ -40,16 +38,18 @@ import {
   stackOwnedByOther,
   stackRequest,
   stackSpecOf,
-} from './job.ts';
-import { rememberEdits } from './known-edits.ts';
-import { lastApplyOf } from './last-apply.ts';
-import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
-import { withPartsOfLedger } from './parts.ts';
-import { failureProblem, lostProblem } from './problem.ts';
-import { blockedChanges, stackDrift, stackNames, stackResult } from './result.ts';
-import { runForPlan } from './run.ts';
-import { storeSavedPlan } from './saved-plan.ts';
-import { partlyScannedStack, scannedStack } from './scan-result.ts';
+} from './job/job.ts';
+import { missingOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.ts';
+import { failureProblem, lostProblem } from './job/problem.ts';
+import { blockedChanges, stackDrift, stackNames, stackResult } from './job/result.ts';
+import { runForPlan } from './job/run.ts';
+import { checkPlan, findOwnStack } from './state/check-plan.ts';
+import { planAppliedBy } from './state/entry.ts';
+import { withFormerSecrets } from './state/former-secrets.ts';
+import { rememberEdits } from './state/known-edits.ts';
+import { lastApplyOf } from './state/last-apply.ts';
+import { withPartsOfLedger } from './state/parts.ts';
+import { storeSavedPlan } from './state/saved-plan.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';
 

@@ -1,12 +1,12 @@
 import type { StackOp } from '../../model/op/kinds.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { checkStackRunnable, stackRequest } from './job.ts';
-import { storeStackOutputs } from './outputs.ts';
+import { checkStackRunnable, stackRequest } from './job/job.ts';
+import { storeStackOutputs } from './job/outputs.ts';
+import { runForPlan } from './job/run.ts';
 import { resolveStack, type StackPlanContext } from './plan.ts';
-import { runForPlan } from './run.ts';
 
 /**
  * Reads the outputs of a stack that a dashboard request did not select, using a plan without a lock. Outputs with pending changes are omitted,

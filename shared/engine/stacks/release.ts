@@ -1,12 +1,12 @@
 import { stackEntryOf } from '../../model/kinds/stack.ts';
 import type { StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
-import { isTargeted } from '../../model/run/selection.ts';
+import { isTargeted } from '../../model/run/purpose/selection.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
-import { relistState } from './accept-state.ts';
-import { observedState } from './entry.ts';
-import { encryptFormerSecrets } from './former-secrets.ts';
-import { encryptInputs, hasInputs } from './inputs.ts';
-import { type StackApplyContext, saveEntry } from './record.ts';
+import { relistState } from './state/accept-state.ts';
+import { observedState } from './state/entry.ts';
+import { encryptFormerSecrets } from './state/former-secrets.ts';
+import { encryptInputs, hasInputs } from './state/inputs.ts';
+import { type StackApplyContext, saveEntry } from './state/record.ts';
 
 /**
  * Records a release that runs no tool, because a destroy has to see its commit and variables: `prevent_destroy` plans no change. Repeating a

@@ -6,16 +6,16 @@ import type { StackPlan, StateVersion } from '../../model/iac/tool-work.ts';
 import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
-import type { Requeue, StackPart } from '../../model/run/line-result.ts';
+import type { Requeue, StackPart } from '../../model/run/lines/line-result.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { keptTexts } from './cluster-notes.ts';
-import { savedPlanOf } from './effects.ts';
-import { observedState, unknownEntry, unsure } from './entry.ts';
-import { checkStackRunnable, stackRequest } from './job.ts';
-import { failureProblem, lostProblem } from './problem.ts';
-import type { StackApplyContext } from './record.ts';
-import { keepJobOutput, stackResult } from './result.ts';
-import { runUnderLease } from './run.ts';
+import { savedPlanOf } from './changes/effects.ts';
+import { keptTexts } from './job/cluster-notes.ts';
+import { checkStackRunnable, stackRequest } from './job/job.ts';
+import { failureProblem, lostProblem } from './job/problem.ts';
+import { keepJobOutput, stackResult } from './job/result.ts';
+import { runUnderLease } from './job/run.ts';
+import { observedState, unknownEntry, unsure } from './state/entry.ts';
+import type { StackApplyContext } from './state/record.ts';
 import { resolveFromEntry, type StackUndoContext } from './undo.ts';
 
 /** Remembers the revision that the run's first write replaced. @param plan absent if the job applied a saved one. */

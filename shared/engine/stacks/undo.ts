@@ -13,9 +13,9 @@ import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { knownState, type ObservedState } from '../../model/ledger/stack-entry.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { noteDeleted, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
@@ -25,14 +25,18 @@ import { type LedgerContext, moreWarnings, previousUndoOutcome } from '../apply/
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
-import { recordedRevision, withCurrentCredential } from './cluster.ts';
-import { keptTexts } from './cluster-notes.ts';
-import { approvedChanges, savedPlanOf } from './effects.ts';
-import { destroyableAddresses, finalizedEntry, stackOfEntry, unsure, withEarlierJob } from './entry.ts';
-import { exclusionText } from './excluded.ts';
-import { withFormerSecrets } from './former-secrets.ts';
-import { checkStackRunnable, type ResolvedStack, type StackCommand, stackRequest, stackSpecOf } from './job.ts';
-import { stateSequence } from './judge-state.ts';
+import { approvedChanges, savedPlanOf } from './changes/effects.ts';
+import { recordedRevision, withCurrentCredential } from './job/cluster.ts';
+import { keptTexts } from './job/cluster-notes.ts';
+import { exclusionText } from './job/excluded.ts';
+import { checkStackRunnable, type ResolvedStack, type StackCommand, stackRequest, stackSpecOf } from './job/job.ts';
+import { failureProblem, lostProblem, wroteNothing } from './job/problem.ts';
+import { progressFields } from './job/progress.ts';
+import { keepJobOutput, stackResult, storeToolOutput } from './job/result.ts';
+import { judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './job/run.ts';
+import { destroyableAddresses, finalizedEntry, stackOfEntry, unsure, withEarlierJob } from './state/entry.ts';
+import { withFormerSecrets } from './state/former-secrets.ts';
+import { stateSequence } from './state/judge-state.ts';
 import {
   deletedWorkspaceText,
   findHeir,
@@ -41,14 +45,10 @@ import {
   lossOf,
   lossText,
   wasThereBefore,
-} from './keep-state.ts';
-import { failureProblem, lostProblem, wroteNothing } from './problem.ts';
-import { progressFields } from './progress.ts';
-import { relyingScopes } from './relying-scopes.ts';
-import { keepJobOutput, stackResult, storeToolOutput } from './result.ts';
-import { judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
-import { forgetStep } from './state-problem.ts';
-import { afterLaterJob, awaitsPush, unsavedText } from './unsaved.ts';
+} from './state/keep-state.ts';
+import { relyingScopes } from './state/relying-scopes.ts';
+import { forgetStep } from './state/state-problem.ts';
+import { afterLaterJob, awaitsPush, unsavedText } from './state/unsaved.ts';
 
 export interface StackUndoContext extends LedgerContext {
   readonly line: RunLine;

@@ -4,10 +4,10 @@ import { together } from '../../async/together.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { asStackSpec } from '../../model/kinds/stack.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
-import { isScan } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { isScan } from '../../model/run/purpose/run-kind.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import type { InspectContext } from '../inspect/context.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
 
 type Linked = Pick<InspectContext, 'ports' | 'run' | 'line'>;
 

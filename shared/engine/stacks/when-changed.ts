@@ -10,20 +10,20 @@ import { asStackSpec, stackEntryOf, stackOutputsContext, stackPart } from '../..
 import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, type Resolved, sideOf } from '../../model/op/value.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { isScan } from '../../model/run/purpose/run-kind.ts';
 import { skippedStackNote } from '../../model/run/report.ts';
 import { isDashboardRun, reconciles } from '../../model/run/run.ts';
-import { isScan } from '../../model/run/run-kind.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { InspectContext } from '../inspect/context.ts';
+import type { InspectContext } from '../inspect/ownership/context.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
-import { type ResolvedStack, type StackContext, secretVariables } from './job.ts';
-import { missingOutputs, type StoredStackOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
-import { stackNames } from './result.ts';
+import { type ResolvedStack, type StackContext, secretVariables } from './job/job.ts';
+import { missingOutputs, type StoredStackOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.ts';
+import { stackNames } from './job/result.ts';
 
 type Context = InspectContext & StackContext;
 

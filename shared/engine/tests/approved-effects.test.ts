@@ -2,8 +2,8 @@
 
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { releaseLine } from '../../../test/support/harness/clusters.ts';
-import { exitCodeByStatus } from '../../model/run/exit-code.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { exitCodeByStatus } from '../../model/run/status/exit-code.ts';
 import { stackKind } from '../kinds/stack.ts';
 import { appOf, openScope, production } from './cluster.fixture.ts';
 

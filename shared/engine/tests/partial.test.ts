@@ -7,12 +7,12 @@ import { commitOf } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { runKey } from '../../table/keys.ts';
-import { targetingOf } from '../stacks/targeting.ts';
+import { targetingOf } from '../stacks/state/targeting.ts';
 
 const production = { environment: 'production', scope: 'main' };
 const preview = { scope: 'pr-7', branch: 'feat-7' };

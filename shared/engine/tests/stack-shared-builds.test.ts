@@ -9,8 +9,8 @@ import {
 import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { registry } from '../../adapters/registry.ts';
-import type { StackSettings } from '../../model/run/stack-job.ts';
-import { buildGroup } from '../stacks/build-group.ts';
+import type { StackSettings } from '../../model/run/lines/stack-job.ts';
+import { buildGroup } from '../stacks/job/build-group.ts';
 
 const roots = ['a', 'b', 'c'].map((id) => stackLine(id, { [id]: '1' }));
 

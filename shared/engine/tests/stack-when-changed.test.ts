@@ -12,7 +12,7 @@ import type { RunUpdate } from '../../model/run/run-change.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import { edited, enableDashboard, pushed, rowsNow, selecting } from '../../reporting/dashboard/dashboard.fixture.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
-import { deriveCacheKey } from '../stacks/cache-key.ts';
+import { deriveCacheKey } from '../stacks/job/cache-key.ts';
 
 type Line = ReturnType<typeof stackLine>;
 type Files = Readonly<Record<string, string>>;

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
-import { lockWaits } from '../../render/text/lock-waits.ts';
+import { lockWaits } from '../../render/text/run/lock-waits.ts';
 
 const app = (APP: string, more: object = {}) =>
   commandLine('app', { run: './deploy', destroy: './remove $APP', env: { APP }, ...more });

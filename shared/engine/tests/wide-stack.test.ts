@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { maskLines } from '../../reporting/report/mask-lines.ts';
-import { readDetail, storeDetail } from '../../store/runs/detail.ts';
-import { withDetails } from '../../store/runs/line-detail.ts';
+import { readDetail, storeDetail } from '../../store/runs/lines/detail.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 
 /** Long names fill an item with few resources. */
 const names = Array.from({ length: 250 }, (_, at) => `r${at}_${'x'.repeat(600)}`);

@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { findFailedInput, type LineDependency } from './inputs.ts';

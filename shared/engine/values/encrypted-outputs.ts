@@ -1,5 +1,5 @@
 import type { Scalar } from '../../model/config/plan.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';

@@ -1,7 +1,7 @@
 import { detailsOf, lineOfProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isHeldByDependency } from '../../model/run/on-failure.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 
 /** The id of the line whose failure kept this one from running, or its own id if it failed itself. */
 export function failedLineBehind({ spec, result }: RunLine): string {

@@ -1,9 +1,9 @@
 /** Outcomes that every kind of line job can return. */
 
 import type { Problem } from '../../errors/error.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { RunSecrets } from './run-secrets.ts';
 

@@ -2,7 +2,7 @@ import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
 /** `secret`: values to encrypt before storing. `withheld`: outputs that are not marked sensitive but contain a known secret. */

@@ -1,9 +1,9 @@
 import { advised } from '../../errors/advice.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { record, text, texts } from '../../json/shape.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { damagedRunItem } from '../../model/run/lines/run-line-codec.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { damagedRunItem } from '../../model/run/run-line-codec.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { type Keys, type KeyUse, keyUses, ringIds } from '../../secrets/key-ring.ts';

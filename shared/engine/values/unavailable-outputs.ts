@@ -2,8 +2,8 @@ import type { Problem } from '../../errors/error.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { OutputReasons, Outputs } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { hasConsumers } from './outputs.ts';
 
 const unexplained: OutputReasons[string] = {

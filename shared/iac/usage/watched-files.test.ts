@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { WatchedFiles } from '../../model/run/stack-job.ts';
+import type { WatchedFiles } from '../../model/run/lines/stack-job.ts';
 import { sourceTree } from '../checkout/tree.ts';
 import type { Stack } from './usage.ts';
 import { watchFiles } from './watched-files.ts';

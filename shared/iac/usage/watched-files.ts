@@ -1,7 +1,7 @@
 /** Selects the files that `when_changed` compares. Watching too many costs a plan; watching too few would hide a change. */
 
 import { posix } from 'node:path';
-import type { WatchedFiles } from '../../model/run/stack-job.ts';
+import type { WatchedFiles } from '../../model/run/lines/stack-job.ts';
 import { digestFiles, expand, findUp, packageFiles } from '../checkout/file-sets.ts';
 import { matchAcrossFolders } from '../checkout/globs.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';

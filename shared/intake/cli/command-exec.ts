@@ -1,8 +1,8 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { authorizeActor } from '../../approvals/authorize.ts';
+import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { purposeOfCommand } from '../../model/run/command-purpose.ts';
+import { purposeOfCommand } from '../../model/run/purpose/command-purpose.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { authorizeExec } from '../../policy/authorize/exec-rules.ts';
 import type { Repository } from '../../ports/code-host.ts';

@@ -1,10 +1,10 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import type { TestedReceiver } from '../../../events/notify-test.ts';
-import { authorizeActor } from '../../approvals/authorize.ts';
+import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import { usageError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { testNotifications } from '../../reporting/publish/test-notifications.ts';
+import { testNotifications } from '../../reporting/publish/notifications/test-notifications.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Actor } from '../../store/overrides/override.ts';
 

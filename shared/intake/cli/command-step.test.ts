@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { commitOf, createHarness, type Harness, planOf, repository } from '../../../test/support/harness/harness.ts';
-import { scanOf } from '../../model/run/purpose.ts';
+import { scanOf } from '../../model/run/purpose/purpose.ts';
 import { knownRepository } from '../../store/repositories/known-repository.ts';
 import { commandIdOf, commandKey } from '../../table/keys.ts';
 

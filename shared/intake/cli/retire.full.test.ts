@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlFormat } from '../../../events/control/control-format.ts';
 import { recordRetirement } from '../../../functions/cli-api/command.ts';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import type { Harness } from '../../../test/support/harness/harness.ts';

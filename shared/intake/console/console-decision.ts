@@ -1,13 +1,13 @@
 import type { ConsoleAction, ConsoleRequest } from '../../../events/console-request.ts';
+import { storedReason } from '../../approvals/decisions/stored-reason.ts';
 import { findIgnoreReason } from '../../approvals/evaluate-request.ts';
-import { withHoldHint } from '../../approvals/hold-instead.ts';
-import type { HeldPlace } from '../../approvals/hold-voters.ts';
-import { storedReason } from '../../approvals/stored-reason.ts';
-import { holdLateRejection } from '../../approvals/unread-rejection.ts';
+import { withHoldHint } from '../../approvals/holds/hold-instead.ts';
+import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
+import { holdLateRejection } from '../../approvals/holds/unread-rejection.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
 import { hasRequest, type RunWithRequest } from '../../model/run/run.ts';
-import { shortDigest } from '../../render/text/approval-text.ts';
+import { shortDigest } from '../../render/text/approval/approval-text.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';

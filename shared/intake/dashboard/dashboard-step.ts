@@ -1,5 +1,5 @@
-import { requestKeyOf } from '../../../events/control-codec.ts';
-import type { DashboardMessage } from '../../../events/control-message.ts';
+import { requestKeyOf } from '../../../events/control/control-codec.ts';
+import type { DashboardMessage } from '../../../events/control/control-message.ts';
 import { finishDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
 import { updateDashboardIssue } from '../../reporting/dashboard/update-issue.ts';
 import type { Ports } from '../../runtime/ports.ts';

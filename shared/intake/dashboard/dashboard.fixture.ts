@@ -1,6 +1,6 @@
 /** Creates dashboard rows and requests directly, without an issue. */
 
-import { dashboardMessage } from '../../../events/control-codec.ts';
+import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { stackKeys } from '../../../test/support/ports/test-keys.ts';

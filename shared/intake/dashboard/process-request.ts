@@ -1,4 +1,4 @@
-import { checkWriteAccess, identifyRequester } from '../../approvals/authorize-requester.ts';
+import { checkWriteAccess, identifyRequester } from '../../approvals/decisions/authorize-requester.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { refuseDashboardRequest } from '../../reporting/dashboard/finish-request.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
-import { decisionTexts } from '../../render/text/approval-text.ts';
+import { decisionTexts } from '../../render/text/approval/approval-text.ts';
 import { freeze } from '../../store/freezes/freeze.ts';
 import {
   effectOn,

@@ -1,4 +1,4 @@
-import { submitDecision } from '../../approvals/submit-decision.ts';
+import { submitDecision } from '../../approvals/decisions/submit-decision.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { throughDashboard } from '../../model/approval/decision.ts';
 import type { RequestedChanges } from '../../model/dashboard/requested-changes.ts';

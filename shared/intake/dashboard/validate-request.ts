@@ -1,11 +1,11 @@
-import { authorizeRequester } from '../../approvals/authorize-requester.ts';
+import { authorizeRequester } from '../../approvals/decisions/authorize-requester.ts';
 import type { Problem } from '../../errors/error.ts';
-import { loadPlan, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { loadPlan, protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
 import { findEffects, normalizeWrites } from '../../model/approval/effects-document.ts';
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import { isSameCheckbox } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import type { Run, RunTarget, RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';

@@ -1,16 +1,16 @@
 import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { topicOfRun } from '../../advice/topic.ts';
-import { authorizeHold } from '../../approvals/hold-voters.ts';
-import { holdLateRejection } from '../../approvals/unread-rejection.ts';
+import { authorizeHold } from '../../approvals/holds/hold-voters.ts';
+import { holdLateRejection } from '../../approvals/holds/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { selectionToRepeat } from '../../lifecycle/control/retry.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import { applyPurpose } from '../../model/run/command-purpose.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { applyPurpose } from '../../model/run/purpose/command-purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, hasRequest, type Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -30,7 +30,7 @@ import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { authorizeLineCommand } from '../requests/record-line-command.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
-import { attempt } from './comment-request.ts';
+import { attempt } from './comments/request.ts';
 
 export type CheckButtonEvent = InboundEventOf<'check_run'> & {
   readonly check: { readonly pressed: CheckButton; readonly id: number };

@@ -1,7 +1,7 @@
 import type { InboundEvent } from '../../../events/inbound-event.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { prefetchForStep, type StepReads } from '../../store/repositories/prefetch.ts';
-import { changesEligibility } from './preview-events.ts';
+import { changesEligibility } from './triggers/preview-events.ts';
 
 /** The ports for processing an event. The frequent events read everything at their start, in one request. */
 export async function portsForEvent(ports: Ports, event: InboundEvent): Promise<Ports> {

@@ -1,4 +1,4 @@
-import { kindOf } from '../../../events/control-codec.ts';
+import { kindOf } from '../../../events/control/control-codec.ts';
 import { type InboundEvent, type InboundEventOf, inboundEvent } from '../../../events/inbound-event.ts';
 import { together } from '../../async/together.ts';
 import { inboundEventCodec } from '../../model/event/codec.ts';
@@ -14,13 +14,13 @@ import { write } from '../../table/write.ts';
 import { isServed } from '../requests/is-served.ts';
 import { triggerOf } from '../requests/trigger.ts';
 import { type CheckButtonEvent, handleCheckButton } from './check-button.ts';
-import { handleComment } from './comment.ts';
-import { handleDeployment } from './deployment.ts';
-import { checkMergeGroup } from './merge-group.ts';
+import { handleComment } from './comments/comment.ts';
 import { portsForEvent } from './prefetch-event.ts';
-import { handlePullRequest } from './pull-request.ts';
-import { handlePush } from './push.ts';
-import { handleCheckRerun, handleSuiteRerun } from './rerun.ts';
+import { handleDeployment } from './triggers/deployment.ts';
+import { checkMergeGroup } from './triggers/merge-group.ts';
+import { handlePullRequest } from './triggers/pull-request.ts';
+import { handlePush } from './triggers/push.ts';
+import { handleCheckRerun, handleSuiteRerun } from './triggers/rerun.ts';
 
 /** Processes a stored webhook event and marks it done (P6). Safe to repeat, because run ids are derived from the event id. */
 export async function processInboundEvent(base: Ports, item: Item): Promise<void> {

@@ -1,16 +1,16 @@
 /** Tells a user who lifted a hold what is now released, and how. */
 
-import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
-import type { HeldPlace } from '../../approvals/hold-voters.ts';
+import type { DecisionOutcome } from '../../approvals/decisions/evaluate-decisions.ts';
+import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import type { Advice, Step } from '../../errors/advice.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import { type NextRun, waitKinds } from '../../model/run/environment-status.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
+import { type NextRun, waitKinds } from '../../model/run/status/environment-status.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
-import { ruleNames } from '../../render/text/approval-text.ts';
+import { ruleNames } from '../../render/text/approval/approval-text.ts';
 import { commitName } from '../../render/text/commit-text.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
 import type { StatusPorts } from '../../reporting/status/waits.ts';

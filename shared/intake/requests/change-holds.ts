@@ -1,10 +1,10 @@
 /** `hold` and `unhold` on an installation, which also announces them. */
 
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
-import type { HeldPlace } from '../../approvals/hold-voters.ts';
+import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import { codedError } from '../../errors/error.ts';
-import type { PlanSource } from '../../model/run/plan-source.ts';
-import { announceHolds } from '../../reporting/publish/announce-holds.ts';
+import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import { announceHolds } from '../../reporting/publish/notifications/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';

@@ -1,13 +1,13 @@
-import { authorizeActor } from '../../approvals/authorize.ts';
+import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import { resumeById } from '../../lifecycle/control/resume.ts';
 import { commandEntryIn } from '../../model/kinds/command.ts';
 import { entriesOfKind } from '../../model/ledger/entry.ts';
 import type { ManualRecord } from '../../model/ledger/manual-entry.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readLease } from '../../store/lease/lease.ts';

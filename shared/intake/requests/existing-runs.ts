@@ -1,11 +1,11 @@
 import { detailsOf } from '../../errors/details.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { isPartialRun } from '../../model/run/purpose/selection.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { isPartialRun } from '../../model/run/selection.ts';
 import type { Table } from '../../ports/table.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';

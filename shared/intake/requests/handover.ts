@@ -1,7 +1,7 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { MoveTarget } from '../../model/run/purpose.ts';
+import type { MoveTarget } from '../../model/run/purpose/purpose.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { listedPlan } from './stored-plans.ts';
 

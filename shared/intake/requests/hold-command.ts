@@ -3,7 +3,7 @@
 import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { Reader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
-import type { HeldPlace, Tally } from '../../approvals/hold-voters.ts';
+import type { HeldPlace, Tally } from '../../approvals/holds/hold-voters.ts';
 import type { Advice } from '../../errors/advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Person } from '../../model/approval/decision.ts';

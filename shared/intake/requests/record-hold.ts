@@ -1,20 +1,26 @@
+import { storedReason } from '../../approvals/decisions/stored-reason.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
-import { distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
-import { authorizeHold, type HeldPlace } from '../../approvals/hold-voters.ts';
-import { storedReason } from '../../approvals/stored-reason.ts';
+import { distinctLogins, searchAuthors } from '../../approvals/holds/hold-authors.ts';
+import { authorizeHold, type HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import type { Advice } from '../../errors/advice.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { PlanSource } from '../../model/run/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
 import { hasRequest, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
-import { barredAuthors, holdEffectText, liveAdvice, voteAdvice, votersText } from '../../render/text/hold-commands.ts';
+import {
+  barredAuthors,
+  holdEffectText,
+  liveAdvice,
+  voteAdvice,
+  votersText,
+} from '../../render/text/approval/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';

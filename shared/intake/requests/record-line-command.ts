@@ -1,8 +1,8 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
-import { authorizeActor } from '../../approvals/authorize.ts';
+import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
-import { loadPlan } from '../../lifecycle/prepare/load-plan.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
+import { loadPlan } from '../../lifecycle/plan/load-plan.ts';
+import type { RunOptions } from '../../model/run/purpose/run-request.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,6 +1,6 @@
 import { problemOf } from '../../errors/error.ts';
 import { isOrphan } from '../../model/ledger/entry.ts';
-import type { PlanSource } from '../../model/run/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
 import { planSpellings, planWithPath } from '../../plan/plan-path.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';

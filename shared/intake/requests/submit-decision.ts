@@ -1,8 +1,8 @@
 import type { InboundEvent } from '../../../events/inbound-event.ts';
-import { channelRefusal } from '../../approvals/channel-rules.ts';
+import { channelRefusal } from '../../approvals/decisions/channel-rules.ts';
+import { alreadyDecided, alreadyWithdrawn, submitDecision } from '../../approvals/decisions/submit-decision.ts';
 import { markIfIgnored, whyIgnored } from '../../approvals/evaluate-request.ts';
 import { reviewRefusal } from '../../approvals/review-refusal.ts';
-import { alreadyDecided, alreadyWithdrawn, submitDecision } from '../../approvals/submit-decision.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';

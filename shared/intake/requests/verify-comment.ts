@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ParsedComment, parseComment } from '../../../events/comment-commands.ts';
+import { type ParsedComment, parseComment } from '../../../events/comments/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

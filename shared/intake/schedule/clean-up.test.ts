@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ControlMessage } from '../../../events/control-message.ts';
+import type { ControlMessage } from '../../../events/control/control-message.ts';
 import { commitOf, createHarness, type Harness, mona, scopeOf } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { LockkeeperError } from '../../errors/error.ts';

@@ -1,5 +1,5 @@
-import { controlHeader } from '../../../events/control-codec.ts';
-import type { CleanUpMessage } from '../../../events/control-message.ts';
+import { controlHeader } from '../../../events/control/control-codec.ts';
+import type { CleanUpMessage } from '../../../events/control/control-message.ts';
 import { commandOf } from '../../advice/command.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';

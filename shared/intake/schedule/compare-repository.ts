@@ -1,5 +1,5 @@
 import { hasEnded } from '../../model/phase/phase.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope, scopeName, scopeOwner } from '../../plan/scope.ts';
 import type { Repository, RepositoryState } from '../../ports/code-host.ts';

@@ -1,4 +1,4 @@
-import { controlHeader } from '../../../events/control-codec.ts';
+import { controlHeader } from '../../../events/control/control-codec.ts';
 import { problemOf } from '../../errors/error.ts';
 import { type HostInventory, type InstalledRepository, maxRepositoriesPerRead } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlFormat } from '../../../events/control/control-format.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
 import { absent } from '../../ports/condition.ts';

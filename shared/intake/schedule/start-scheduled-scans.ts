@@ -1,4 +1,4 @@
-import type { ScanMessage } from '../../../events/control-message.ts';
+import type { ScanMessage } from '../../../events/control/control-message.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';

@@ -9,7 +9,7 @@ import { runAddress } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { exclusionOf, pathRules, previewLimits } from '../../policy/previews.ts';
 import type { PullRequest, Repository, RepositoryState } from '../../ports/code-host.ts';
-import { announceExpiry } from '../../reporting/publish/announce-expiry.ts';
+import { announceExpiry } from '../../reporting/publish/github/announce-expiry.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { livePreviews } from '../../store/ledger/head.ts';

@@ -3,7 +3,7 @@
 import type { HoldClick, RollbackClick } from '../../../events/slack-click.ts';
 import { problemSentences } from '../../advice/problem.ts';
 import { type Reader, readerAt } from '../../advice/reader.ts';
-import type { HeldPlace } from '../../approvals/hold-voters.ts';
+import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';

@@ -1,6 +1,6 @@
 import type { HoldClick } from '../../../events/slack-click.ts';
 import type { Chat } from '../../ports/chat.ts';
-import { showHoldNotice } from '../../reporting/publish/slack-hold.ts';
+import { showHoldNotice } from '../../reporting/publish/slack/slack-hold.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { answerOf, type HoldResult } from '../requests/hold-command.ts';

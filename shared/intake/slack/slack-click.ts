@@ -1,7 +1,7 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlFormat } from '../../../events/control/control-format.ts';
 import { holdClick, rollbackClick, type SlackClick, slackClick } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
-import { holdLateRejection } from '../../approvals/unread-rejection.ts';
+import { holdLateRejection } from '../../approvals/holds/unread-rejection.ts';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import { slackClickCodec } from '../../model/event/codec.ts';
 import { hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
@@ -9,7 +9,7 @@ import { loginForSlackMember } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';
 import { decisionRecordedText, refusalText } from '../../render/slack/replies.ts';
 import { formatUtc } from '../../render/text/labels.ts';
-import { refreshClickedCard } from '../../reporting/publish/slack-card.ts';
+import { refreshClickedCard } from '../../reporting/publish/slack/slack-card.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { parseComment } from '../../../events/comment-commands.ts';
+import { parseComment } from '../../../events/comments/comment-commands.ts';
 import { sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
-import { holdResult } from '../../../functions/cli/commands/hold.ts';
+import { holdResult } from '../../../functions/cli/commands/approval/hold.ts';
 import { pressed, signed } from '../../../infra/simulator/slack/press.ts';
 import { answer, principalOf } from '../../../test/support/harness/approvals.ts';
 import { eventsOf, eventTypesOf } from '../../../test/support/harness/bus-events.ts';

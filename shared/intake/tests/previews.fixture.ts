@@ -1,4 +1,4 @@
-import { controlHeader } from '../../../events/control-codec.ts';
+import { controlHeader } from '../../../events/control/control-codec.ts';
 import { commitOf, type Harness, mona } from '../../../test/support/harness/harness.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
 

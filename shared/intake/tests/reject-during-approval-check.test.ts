@@ -3,7 +3,7 @@ import { runAwaitingApproval } from '../../../test/support/harness/approvals.ts'
 import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { enableSlackApprovals, press } from '../../../test/support/harness/slack.ts';
-import { submitDecision } from '../../approvals/submit-decision.ts';
+import { submitDecision } from '../../approvals/decisions/submit-decision.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';

@@ -1,6 +1,6 @@
 /** Releases of numbered pull requests, and the ways to ask for their rollback. */
 
-import { parseComment } from '../../../events/comment-commands.ts';
+import { parseComment } from '../../../events/comments/comment-commands.ts';
 import {
   anyCheckout,
   type CommandRequest,
@@ -12,7 +12,7 @@ import { stackAs } from '../../../test/support/harness/cli-api.ts';
 import { commitOf, type Harness, mona, planOf, repository } from '../../../test/support/harness/harness.ts';
 import { commitToChain, linesOf } from '../../../test/support/harness/promotion.ts';
 import { channel } from '../../../test/support/harness/slack.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
 import { isoNow } from '../../time/timestamps.ts';

@@ -1,9 +1,9 @@
 import { hashedJitter } from '../../json/sha256.ts';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
-import type { JobOutcome } from '../../model/run/line-result.ts';
-import { usesToolJob } from '../../model/run/line-spec.ts';
+import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { usesToolJob } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';

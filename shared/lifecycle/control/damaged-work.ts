@@ -1,7 +1,7 @@
 import { StillWorking } from '../../errors/retry-later.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { damagedRunItem } from '../../model/run/lines/run-line-codec.ts';
 import { hasCrashed, type Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { damagedRunItem } from '../../model/run/run-line-codec.ts';
 import { present } from '../../ports/condition.ts';
 import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';
 import { type OpenWork, queueStep } from '../../store/runs/phase.ts';

@@ -5,7 +5,7 @@ import { StillWorking } from '../../errors/retry-later.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';

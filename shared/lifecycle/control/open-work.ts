@@ -1,7 +1,7 @@
-import { usesToolJob } from '../../model/run/line-spec.ts';
+import { usesToolJob } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { publishProgress } from '../../reporting/publish/progress-check.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { completeLine, type OpenWork, queueLines } from '../../store/runs/phase.ts';

@@ -2,9 +2,9 @@
 
 import { definedFields } from '../../json/defined-fields.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isReadOnly } from '../../model/run/run-kind.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { hasPlace, readOccupancy, readPlaces } from '../../store/previews/places.ts';

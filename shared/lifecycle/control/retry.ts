@@ -1,12 +1,12 @@
-import { mayHaveApplied } from '../../engine/stacks/targeting.ts';
+import { mayHaveApplied } from '../../engine/stacks/state/targeting.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
-import type { Purpose, Selected } from '../../model/run/purpose.ts';
-import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
+import type { Purpose, Selected } from '../../model/run/purpose/purpose.ts';
+import { hasPurpose, selectedBy } from '../../model/run/purpose/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { checkWaitText } from '../../render/text/check-wait.ts';
+import { checkWaitText } from '../../render/text/approval/check-wait.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
 import { createRun } from '../../store/runs/create-run.ts';

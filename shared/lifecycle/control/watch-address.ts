@@ -4,9 +4,9 @@
  */
 
 import { LockkeeperError } from '../../errors/error.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { PreviewAddress } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { addressOfLine } from '../../plan/preview-address.ts';
 import { republish } from '../../reporting/publish/republish.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -5,7 +5,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { type CheckWait, isStoppedByChecks } from '../../model/run/check-wait.ts';
 import { modeTraits } from '../../model/run/mode.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';

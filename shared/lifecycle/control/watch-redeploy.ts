@@ -6,8 +6,8 @@
 import { dueIn, writtenIn } from '../../engine/redeploy/due.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';

@@ -1,8 +1,8 @@
 import { isUnreadable, type Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';

@@ -1,5 +1,5 @@
 import { holdRejected } from '../../approvals/gate/automatic-holds.ts';
-import { holdIfRejected } from '../../approvals/unread-rejection.ts';
+import { holdIfRejected } from '../../approvals/holds/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
@@ -16,7 +16,7 @@ import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
 import { frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { dropOpenRuns } from '../../store/ledger/head.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
-import { withDetails } from '../../store/runs/line-detail.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { readIntactLinesOfRound } from '../../store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';

@@ -1,6 +1,8 @@
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan, isScan } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import {
   followsBranch,
@@ -12,17 +14,15 @@ import {
   requestKeyOf,
 } from '../../model/run/run.ts';
 import type { RunChange, RunUpdate } from '../../model/run/run-change.ts';
-import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
 import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
 import { countEndedScan } from '../../reporting/drift/count-ended-scan.ts';
-import { announceRefusal } from '../../reporting/publish/approval-events.ts';
-import { announcePromoted } from '../../reporting/publish/promotion-events.ts';
-import { announceRunEnd, notifyRunEnd } from '../../reporting/publish/run-settled.ts';
-import { notifyWaits } from '../../reporting/publish/run-waiting.ts';
+import { announceRefusal } from '../../reporting/publish/notifications/approval-events.ts';
+import { announcePromoted } from '../../reporting/publish/notifications/promotion-events.ts';
+import { announceRunEnd, notifyRunEnd } from '../../reporting/publish/notifications/run-settled.ts';
+import { notifyWaits } from '../../reporting/publish/notifications/run-waiting.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';

@@ -1,14 +1,14 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { notifyRunEnd } from '../../reporting/publish/notifications/run-settled.ts';
 import { publish } from '../../reporting/publish/publish.ts';
-import { notifyRunEnd } from '../../reporting/publish/run-settled.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropOpenRuns } from '../../store/ledger/head.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
-import { withDetails } from '../../store/runs/line-detail.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { readIntactLines, saveRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';

@@ -1,6 +1,6 @@
 import { traitsOfKind } from '../../model/op/line-kind.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';

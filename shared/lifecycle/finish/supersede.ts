@@ -2,7 +2,7 @@ import { releasesCommit } from '../../approvals/gate/holds-of-run.ts';
 import type { CodedProblem, Problem } from '../../errors/error.ts';
 import { includesRequest } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
-import { dashboardRequestOf, purposeIf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';

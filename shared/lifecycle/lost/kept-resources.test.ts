@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
-import { ownerMark } from '../../engine/inspect/owner-mark.ts';
+import { ownerMark } from '../../engine/inspect/ownership/owner-mark.ts';
 import { at, key, losePreview, marking, night } from './lost.fixture.ts';
 
 test.each([

@@ -11,7 +11,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { resolveSecretSet } from '../../secrets/secret-set.ts';
 import { isAbandoned, readClaim } from '../../store/lease/claim.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-import { loadPlan } from '../prepare/load-plan.ts';
+import { loadPlan } from '../plan/load-plan.ts';
 import { credentialVariables } from '../prepare/store-secrets.ts';
 
 export type PreviewPlace = Pick<RunTarget, 'repository' | 'plan' | 'environment'>;

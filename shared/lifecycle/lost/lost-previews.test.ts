@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { type ClockedCloud, openCloud } from '../../../test/support/harness/cloud.ts';
 import { createCloudHarness } from '../../../test/support/harness/cloud-harness.ts';
-import { ownerMark } from '../../engine/inspect/owner-mark.ts';
+import { ownerMark } from '../../engine/inspect/ownership/owner-mark.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {

@@ -6,7 +6,7 @@ import {
   mayBeReleased,
   ownerMark,
   withoutHost,
-} from '../../engine/inspect/owner-mark.ts';
+} from '../../engine/inspect/ownership/owner-mark.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -19,7 +19,7 @@ import { wasAdopted } from '../../store/lease/adoption-record.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import { scopeKey, scopePath } from '../../table/keys.ts';
-import { lostLines } from '../prepare/verify-ledger.ts';
+import { lostLines } from '../start/verify-ledger.ts';
 import { listUnrecorded, type PreviewPlace, type Unrecorded } from './list-unrecorded.ts';
 
 const reasons = {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { createHarness } from '../../../test/support/harness/harness.ts';
 import { exampleRegistry, things } from '../../../test/support/ports/example-op.ts';
-import { ownerMark } from '../../engine/inspect/owner-mark.ts';
+import { ownerMark } from '../../engine/inspect/ownership/owner-mark.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Op } from '../../model/op/op.ts';
 import { at, key, losePreview, marking, night } from './lost.fixture.ts';

@@ -1,9 +1,9 @@
-import { lostCreation, markingOf, markPrefix } from '../../engine/inspect/owner-mark.ts';
+import { lostCreation, markingOf, markPrefix } from '../../engine/inspect/ownership/owner-mark.ts';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import type { ProviderBlock } from '../../model/config/plan.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { purposeIf, removedLine } from '../../model/run/purpose.ts';
+import { purposeIf, removedLine } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { maskProblem, opOf } from '../../runtime/line-call.ts';
@@ -13,8 +13,8 @@ import { recordAdoption } from '../../store/lease/adoption-record.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
 import { ensureHead } from '../../store/ledger/head.ts';
 import { createLedgerLine, readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { endsTheRun } from '../prepare/load-plan.ts';
-import { verifyLedgerComplete } from '../prepare/verify-ledger.ts';
+import { endsTheRun } from '../plan/load-plan.ts';
+import { verifyLedgerComplete } from '../start/verify-ledger.ts';
 import { listUnrecorded, type PreviewPlace, type Unrecorded } from './list-unrecorded.ts';
 import { judgeUnrecorded, type LostReason } from './lost-previews.ts';
 

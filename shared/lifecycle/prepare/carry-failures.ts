@@ -3,10 +3,10 @@
 import { isPlanLine } from '../../engine/redeploy/line-results.ts';
 import { emptyResult } from '../../engine/values/job-outcomes.ts';
 import { isPlanning, type LinePhase } from '../../model/phase/phase.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { mergedResult } from '../../reporting/report/build-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';

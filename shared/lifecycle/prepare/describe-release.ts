@@ -1,8 +1,8 @@
 import { hasEditedPlan } from '../../approvals/gate/uncommitted-source.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { CommitSummary } from '../../model/run/commit-summary.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { mainScope } from '../../plan/scope.ts';

@@ -1,6 +1,6 @@
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 
 /**

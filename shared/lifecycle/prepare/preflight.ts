@@ -4,18 +4,18 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import type { Preflight, PreflightFinding } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { isStaying } from '../../model/run/rollback.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { isStaying } from '../../model/run/purpose/rollback.ts';
+import { isScan } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isScan } from '../../model/run/run-kind.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { bindLineOp, maskProblem, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readOnlyGuard } from '../control/poll-deployment.ts';
-import type { LoadedPlan } from './load-plan.ts';
+import type { LoadedPlan } from '../plan/load-plan.ts';
 
 /** Adds to each line what its op's preflight finds. If a provider cannot be reached, the line's own job reports that. */
 export async function withPreflight(

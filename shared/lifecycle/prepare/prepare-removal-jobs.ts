@@ -1,7 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { keepsResources } from '../../model/run/run.ts';
@@ -9,11 +9,11 @@ import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts'
 import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import type { LineEdit, RemovalNeeds } from '../kinds/controller-kind.ts';
 import { controllerKinds } from '../kinds/controller-kinds.ts';
+import type { LineEdit, RemovalNeeds } from '../kinds/definition/controller-kind.ts';
+import { storeSource, withSettings } from '../sources/store-source.ts';
+import { withUncommittedFiles } from '../sources/uncommitted-files.ts';
 import { destroyLines } from './destroy-lines.ts';
-import { storeSource, withSettings } from './store-source.ts';
-import { withUncommittedFiles } from './uncommitted-files.ts';
 
 export interface RemovalJobs {
   readonly settings: Pick<RunSettings, 'sources' | 'protectedEnvironments' | 'files'>;

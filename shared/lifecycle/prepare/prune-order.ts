@@ -1,7 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import { orphanedDependants } from '../../model/kinds/orphaned-dependants.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { removedLine } from '../../model/run/purpose.ts';
+import { removedLine } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { listed } from '../../text/quoted.ts';

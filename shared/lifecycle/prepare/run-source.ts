@@ -1,4 +1,4 @@
-import { codeFilesIn } from '../../engine/stacks/code-files.ts';
+import { codeFilesIn } from '../../engine/stacks/files/code-files.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { TarError } from '../../iac/checkout/tar-file.ts';
@@ -6,14 +6,14 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { sourcesPrefix } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
-import { usesToolJob } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import { usesToolJob } from '../../model/run/lines/line-spec.ts';
 import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import type { PlanContext } from '../kinds/controller-kind.ts';
 import { controllerKinds } from '../kinds/controller-kinds.ts';
-import { keepSource, storeSource, withSettings } from './store-source.ts';
-import { withUncommittedFiles } from './uncommitted-files.ts';
+import type { PlanContext } from '../kinds/definition/controller-kind.ts';
+import { keepSource, storeSource, withSettings } from '../sources/store-source.ts';
+import { withUncommittedFiles } from '../sources/uncommitted-files.ts';
 
 interface SourcedLines extends Pick<RunSettings, 'files'> {
   readonly lines: readonly PhaseLine[];

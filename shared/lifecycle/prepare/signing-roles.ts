@@ -2,7 +2,7 @@
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { awsRolesOf, signedAccount } from '../../policy/authorize/aws-roles.ts';

@@ -1,7 +1,12 @@
 /** Keeps a removal from deleting what a plan declares but has not recorded yet, such as a moved line whose new plan failed or awaits approval. */
 
 import { together } from '../../async/together.ts';
-import { type Declaration, declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
+import {
+  type Declaration,
+  declaresKey,
+  matchesPattern,
+  mayDeclare,
+} from '../../engine/inspect/ownership/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -11,11 +16,11 @@ import type { Successors } from '../../model/kinds/successor.ts';
 import { successorsIn } from '../../model/kinds/successor.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
-import type { PlanSource } from '../../model/run/plan-source.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { moveStep, scopeOfPlan } from '../../model/run/advice/run-steps.ts';
+import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { moveStep, scopeOfPlan } from '../../model/run/run-steps.ts';
 import { alsoForgets, orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -24,7 +29,7 @@ import { otherTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
-import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from './scope-plans.ts';
+import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from '../plan/scope-plans.ts';
 
 /**
  * Adds a refusal to each line that would delete such a resource. A closed pull request has no configuration left to ask. Break-glass cannot

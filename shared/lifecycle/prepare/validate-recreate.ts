@@ -1,4 +1,4 @@
-import { producersToRecreate, recreateStep } from '../../engine/inspect/recreate-advice.ts';
+import { producersToRecreate, recreateStep } from '../../engine/inspect/values/recreate-advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
@@ -9,7 +9,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { unknownLine } from '../../store/overrides/line-command.ts';
 import { listed } from '../../text/quoted.ts';
 import { controllerKinds } from '../kinds/controller-kinds.ts';
-import type { SelectedLines } from './select-lines.ts';
+import type { SelectedLines } from '../plan/select-lines.ts';
 
 /**
  * Only resources that Lockkeeper created in this scope can be recreated. An empty line is allowed, since an earlier attempt may have stopped

@@ -3,7 +3,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { distinctConcerns } from '../../model/promotion/concern.ts';
 import { type Candidate, isHeld, type PlannedSoak, type Stop } from '../../model/promotion/promotion.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -3,7 +3,7 @@ import { isPlainMap } from '../../json/json-value.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { isFrom, isSecret, type Params, type PlanValue, type ProviderBlock } from '../../model/config/plan.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -4,13 +4,13 @@
  */
 
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
-import { codeFilesIn } from '../../engine/stacks/code-files.ts';
+import { codeFilesIn } from '../../engine/stacks/files/code-files.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
-import { usesToolJob } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import { usesToolJob } from '../../model/run/lines/line-spec.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
@@ -21,7 +21,7 @@ import { receiptKey } from '../../store/receipts/chain.ts';
 import { receiptCodec } from '../../store/receipts/codec.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
-import { endsTheRun } from '../prepare/load-plan.ts';
+import { endsTheRun } from '../plan/load-plan.ts';
 import { type DeclaredLine, declare } from './declare.ts';
 
 export interface EarlierWrites {

@@ -1,6 +1,6 @@
 /** Rules in a run that only plans. The verdicts inform; the approval check decides. */
 
-import { denialOf } from '../../approvals/apply-ruling.ts';
+import { denialOf } from '../../approvals/decisions/apply-ruling.ts';
 import { limitRuling } from '../../approvals/gate/limit-ruling.ts';
 import { whyRulesAreTooNew } from '../../approvals/gate/released-rules.ts';
 import { judgeDocument } from '../../approvals/judge-plan.ts';
@@ -9,11 +9,11 @@ import { advised } from '../../errors/advice.ts';
 import { adviceOf, type Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import { policyPath } from '../../policy/policy-file.ts';

@@ -7,7 +7,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import { type PurposeOf, purposeIf } from '../../model/run/purpose.ts';
+import { type PurposeOf, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';

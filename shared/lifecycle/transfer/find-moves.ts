@@ -1,16 +1,16 @@
 /** Finds the ledger entries that belong to another plan of the same scope than the one that holds them (P11). Writes nothing. */
 
 import { posix } from 'node:path';
-import { type Declaration, declaresKey, matchesPattern } from '../../engine/inspect/declaration.ts';
+import { type Declaration, declaresKey, matchesPattern } from '../../engine/inspect/ownership/declaration.ts';
 import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { countManaged, type Entry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type PlanLineRef, scopeOfPlan } from '../../model/run/advice/run-steps.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { PlanSource } from '../../model/run/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { type PlanLineRef, scopeOfPlan } from '../../model/run/run-steps.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -19,7 +19,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
-import type { ScopePlans } from '../prepare/scope-plans.ts';
+import type { ScopePlans } from '../plan/scope-plans.ts';
 import { lastPlanFile, type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
 
 /** `entry` is as the target should record it. */

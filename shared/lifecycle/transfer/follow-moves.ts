@@ -1,7 +1,7 @@
 /** Before a run writes, moves the entries of moved lines and renamed plans to the plan that they now belong to (P11). */
 
 import type { Problem } from '../../errors/error.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { count } from '../../render/text/labels.ts';
@@ -11,8 +11,8 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
-import type { LoadedPlan } from '../prepare/load-plan.ts';
-import { plansOfRun, type ScopePlans, scopePlans } from '../prepare/scope-plans.ts';
+import type { LoadedPlan } from '../plan/load-plan.ts';
+import { plansOfRun, type ScopePlans, scopePlans } from '../plan/scope-plans.ts';
 import { type BothWays, withOtherPlan } from './between-plans.ts';
 import { carryHolds } from './carry-holds.ts';
 import { beginMoveSearch, checkTakeBack, findMoves, leftBehindWarnings, type Move } from './find-moves.ts';

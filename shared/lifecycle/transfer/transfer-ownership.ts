@@ -21,10 +21,10 @@ import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
-import { checkBranchState } from '../prepare/check-commit.ts';
-import { branchScopeOf } from '../prepare/default-names.ts';
-import { plansOfRun } from '../prepare/scope-plans.ts';
-import { verifyLedgerComplete } from '../prepare/verify-ledger.ts';
+import { branchScopeOf } from '../plan/default-names.ts';
+import { plansOfRun } from '../plan/scope-plans.ts';
+import { checkBranchState } from '../start/check-commit.ts';
+import { verifyLedgerComplete } from '../start/verify-ledger.ts';
 import { type LeasedScope, transferLine } from './transfer-line.ts';
 
 /** Treated as default branches, in case the real default is unknown. */

@@ -5,9 +5,9 @@ import { commandContext, hasDestroyCommand } from '../ledger/command-entry.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
 import { entriesOfKind } from '../ledger/entry.ts';
 import { possibleTeardowns } from '../ledger/teardown.ts';
-import type { CommandJobRecord, CommandSettings } from '../run/command-job.ts';
-import type { CommandPart, KindPart } from '../run/line-result.ts';
-import type { LineSpec } from '../run/line-spec.ts';
+import type { CommandJobRecord, CommandSettings } from '../run/lines/command-job.ts';
+import type { CommandPart, KindPart } from '../run/lines/line-result.ts';
+import type { LineSpec } from '../run/lines/line-spec.ts';
 import type { EntryKind } from './entry-kind.ts';
 import { convertSealed } from './entry-kind.ts';
 

@@ -5,7 +5,7 @@ import type { CredentialSource } from '../ledger/command-entry.ts';
 import type { Entry } from '../ledger/entry.ts';
 import type { Identity } from '../ledger/identity.ts';
 import type { StoredRequest } from '../op/kinds.ts';
-import type { LineRollback } from '../run/rollback.ts';
+import type { LineRollback } from '../run/purpose/rollback.ts';
 
 export interface EntryFacts {
   /** What its removal takes. `notice`: nothing can be done, but the user has to hear of that. */

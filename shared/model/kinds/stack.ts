@@ -5,9 +5,9 @@ import type { Identity } from '../ledger/identity.ts';
 import { identityHash } from '../ledger/identity.ts';
 import type { StackEntry } from '../ledger/stack-entry.ts';
 import { knownState } from '../ledger/stack-entry.ts';
-import type { KindPart, StackPart } from '../run/line-result.ts';
-import type { LineSpec, StackLineSpec } from '../run/line-spec.ts';
-import type { StackJobRecord } from '../run/stack-job.ts';
+import type { KindPart, StackPart } from '../run/lines/line-result.ts';
+import type { LineSpec, StackLineSpec } from '../run/lines/line-spec.ts';
+import type { StackJobRecord } from '../run/lines/stack-job.ts';
 import type { EntryKind } from './entry-kind.ts';
 import { convertSealed } from './entry-kind.ts';
 

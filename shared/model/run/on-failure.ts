@@ -2,9 +2,9 @@
 
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
+import { appliesPlan } from './purpose/run-kind.ts';
 import type { LineReport, LineStatus, RunReport } from './report.ts';
 import type { Run } from './run.ts';
-import { appliesPlan } from './run-kind.ts';
 
 interface LineOutcome {
   readonly status: LineStatus;

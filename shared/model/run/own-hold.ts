@@ -1,6 +1,6 @@
 import type { Hold } from '../approval/hold.ts';
-import { purposeIf } from './purpose.ts';
-import { traitsOf } from './purpose-traits.ts';
+import { purposeIf } from './purpose/purpose.ts';
+import { traitsOf } from './purpose/purpose-traits.ts';
 import type { Run } from './run.ts';
 
 /** Whether the hold comes from taking back what this run takes back, and so does not bind it. */

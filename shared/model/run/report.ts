@@ -17,10 +17,10 @@ import type { Side } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
+import { type ReportedRollback, stayNote } from './purpose/rollback.ts';
+import type { RunKind } from './purpose/run-kind.ts';
+import type { ReportedSelection } from './purpose/selection.ts';
 import type { ReportedHotfix } from './reported-hotfixes.ts';
-import { type ReportedRollback, stayNote } from './rollback.ts';
-import type { RunKind } from './run-kind.ts';
-import type { ReportedSelection } from './selection.ts';
 
 /** The outcome of a round. After `partial`, an external event starts the next round. */
 export type RunStatus =

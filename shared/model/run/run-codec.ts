@@ -9,9 +9,9 @@ import { assertReadableItem } from '../../table/damaged.ts';
 import { runPartition } from '../../table/keys.ts';
 import { decisionCodec } from '../approval/decision.ts';
 import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
-import { decodeOptions, encodeOptions } from './purpose-codec.ts';
+import { decodeOptions, encodeOptions } from './purpose/purpose-codec.ts';
+import type { RunRequest } from './purpose/run-request.ts';
 import type { Run, RunCore, RunParts } from './run.ts';
-import type { RunRequest } from './run-request.ts';
 
 /**
  * A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes

@@ -7,8 +7,8 @@ import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
-import type { StayingLine } from './rollback.ts';
-import type { Coverage } from './selection.ts';
+import type { StayingLine } from './purpose/rollback.ts';
+import type { Coverage } from './purpose/selection.ts';
 
 /** What policy, the plan file and the ledger said when the round was prepared. Empty until then. */
 export interface RunSettings {

@@ -1,15 +1,15 @@
 import type { Repository } from '../../ports/code-host.ts';
 import { type IdlePhase, phaseTraits, type WorkingPhase } from '../phase/phase.ts';
 import type { AsOf } from '../scan/scan-options.ts';
-import type { PlanSource } from './plan-source.ts';
-import type { WithPurpose } from './purpose.ts';
-import { dashboardRequestOf } from './purpose.ts';
-import { traitsOf } from './purpose-traits.ts';
+import type { PlanSource } from './purpose/plan-source.ts';
+import type { WithPurpose } from './purpose/purpose.ts';
+import { dashboardRequestOf } from './purpose/purpose.ts';
+import { traitsOf } from './purpose/purpose-traits.ts';
+import { initialKind, isScan, type RunKind } from './purpose/run-kind.ts';
+import type { RunRequest } from './purpose/run-request.ts';
 import type { RunStatus } from './report.ts';
 import type { RequestedApproval, RunApproval } from './run-approval.ts';
-import { initialKind, isScan, type RunKind } from './run-kind.ts';
 import type { RunProgress, RunTimers } from './run-progress.ts';
-import type { RunRequest } from './run-request.ts';
 import type { RunSettings } from './run-settings.ts';
 
 /** What a run acts on. Reports and receipts have the same fields, so functions that address a scope accept any. */

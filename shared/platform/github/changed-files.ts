@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 
 const comparison = z.object({
   files: z.array(z.object({ filename: z.string(), previous_filename: z.string().optional() })),

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { CheckRun, Repository, UpsertOptions } from '../../ports/code-host.ts';
-import { createOrFind, type RepositoryApi } from './api.ts';
-import { githubSiteUrl } from './urls.ts';
+import { createOrFind, type RepositoryApi } from './client/api.ts';
+import { githubSiteUrl } from './client/urls.ts';
 
 const written = z.object({ id: z.int(), status: z.string(), conclusion: z.string().nullish() });
 const listed = written.extend({ name: z.string(), external_id: z.string().nullish() });

@@ -1,23 +1,23 @@
 import type { CodeHost, Repository } from '../../ports/code-host.ts';
-import { repositoryApi } from './api.ts';
-import { archiveOf } from './archive.ts';
 import { changedFiles } from './changed-files.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
+import { repositoryApi } from './client/api.ts';
+import { appDeliveries } from './client/deliveries.ts';
+import type { Author } from './client/identity.ts';
+import { type GithubCredentials, githubIdentity } from './client/identity.ts';
+import { type GithubTransport, githubSend } from './client/send.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
 import { appReader, commitChecks, openSuites } from './commit-checks.ts';
 import { describeCommit, listCommits } from './commits.ts';
-import { appDeliveries } from './deliveries.ts';
 import { githubDeployments } from './deployments.ts';
-import type { Author } from './identity.ts';
-import { type GithubCredentials, githubIdentity } from './identity.ts';
+import { archiveOf } from './files/archive.ts';
+import { ancestryOf, branchTip, defaultTip, fileAt, mergeBaseOf, repositoryAt } from './files/repository.ts';
 import { githubInventory } from './inventory.ts';
 import { githubIssues } from './issues.ts';
 import { mergeResultOf } from './merge-result.ts';
 import { prefetch } from './prefetch.ts';
 import { pullRequestAt, pullRequestMergedAs, pullRequestsWithHead } from './pull-requests.ts';
 import { revisionOf, treeIdOf } from './pull-revision.ts';
-import { ancestryOf, branchTip, defaultTip, fileAt, mergeBaseOf, repositoryAt } from './repository.ts';
-import { type GithubTransport, githubSend } from './send.ts';
 import { authorsOf, inTeam, isPerson, permissionOf } from './users.ts';
 
 export interface GithubCodeHostOptions extends GithubTransport {

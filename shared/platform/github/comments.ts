@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { Comment, UpsertOptions } from '../../ports/code-host.ts';
-import { createOrFind, type RepositoryApi } from './api.ts';
-import type { Author } from './identity.ts';
+import { createOrFind, type RepositoryApi } from './client/api.ts';
+import type { Author } from './client/identity.ts';
 
 const commentResponse = z.object({
   id: z.int(),

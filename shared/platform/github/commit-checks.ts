@@ -6,7 +6,7 @@ import { failedRequest } from '../../errors/details.ts';
 import { codedError, hasCode } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { actionsApp, type CiJob, type OpenSuite, type ReportedCheck, statusSeries } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 
 const app = z.object({ slug: z.string().optional() }).nullish();
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import { type CommitQuery, type DescribedCommit, type ListedCommit, maxListedCommits } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 import { describeByPullRequest } from './pull-requests.ts';
 import { commitAuthors, commitResponse } from './users.ts';
 

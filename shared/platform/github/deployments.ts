@@ -6,7 +6,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Deployment, DeploymentStatus, HostDeployments, Repository } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 
 const created = z.object({ id: z.int() });
 const deployments = z.array(created.extend({ payload: z.unknown().optional() }));

@@ -3,11 +3,11 @@ import { retry } from '../../async/retry.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { HostInventory, InstalledRepository, Repository } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
-import { type AppKey, sendAsApp } from './as-app.ts';
+import type { RepositoryApi } from './client/api.ts';
+import { type AppKey, sendAsApp } from './client/as-app.ts';
+import { type GithubResponse, type GithubSend, parseGithubResponse } from './client/send.ts';
 import { openPullRequests } from './pull-requests.ts';
 import { repositoryStates } from './repository-states.ts';
-import { type GithubResponse, type GithubSend, parseGithubResponse } from './send.ts';
 
 /** https://docs.github.com/en/rest/apps/apps#list-installations-for-the-authenticated-app */
 const installationsPage = z.array(z.object({ id: z.int(), suspended_at: z.string().nullish() }));

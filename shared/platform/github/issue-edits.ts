@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { withLineFeeds } from '../../model/dashboard/marker.ts';
 import type { IssueEdit, Repository } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
-import type { Author } from './identity.ts';
+import type { RepositoryApi } from './client/api.ts';
+import type { Author } from './client/identity.ts';
 
 /**
  * Edit history is available only in GraphQL, newest first. Despite its name, `diff` is the full body, or null for a deleted revision. An

@@ -4,8 +4,8 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { withLineFeeds } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
-import { createOrFind, type RepositoryApi } from './api.ts';
-import type { Author } from './identity.ts';
+import { createOrFind, type RepositoryApi } from './client/api.ts';
+import type { Author } from './client/identity.ts';
 import { issueEdits } from './issue-edits.ts';
 
 /** Issue lists include pull requests, marked by `pull_request`. https://docs.github.com/en/rest/issues/issues#get-an-issue */

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { MergeResult, Repository } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
+import { ancestryOf, defaultTip } from './files/repository.ts';
 import { pullRequestsWithHead } from './pull-requests.ts';
-import { ancestryOf, defaultTip } from './repository.ts';
 
 const pullResponse = z.object({ mergeable: z.boolean().nullable(), merge_commit_sha: z.string().nullish() });
 const commitResponse = z.object({ parents: z.array(z.object({ sha: z.string() })) });

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Prefetched, PrefetchedFile, PrefetchQuery, PullRequest, Repository } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
+import { blobId } from './files/restore-files.ts';
 import { authorOf, graphqlBase } from './issue-edits.ts';
-import { blobId } from './restore-files.ts';
 
 const blobEntry = z.object({
   mode: z.int(),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { PullRequestRevision } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 
 const pullResponse = z.object({
   state: z.enum(['open', 'closed']),

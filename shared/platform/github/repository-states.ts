@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { InstalledRepository, OpenPullRequest, RepositoryState } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 import { graphqlBase } from './issue-edits.ts';
 
 /**

@@ -3,7 +3,7 @@ import { failedRequest } from '../../errors/details.ts';
 import { hasCode } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { Permission } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
+import type { RepositoryApi } from './client/api.ts';
 import { pullRequestMergedAs } from './pull-requests.ts';
 
 /** Null or empty for a deleted account. */

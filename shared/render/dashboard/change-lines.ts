@@ -1,9 +1,9 @@
 import type { Side } from '../../model/op/value.ts';
 import { type DriftedResource, isDestructiveChange, type PendingChange, type Row } from '../../store/dashboard/row.ts';
+import { overwritesTitle } from '../text/approval/overwrite-text.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
-import { overwritesTitle } from '../text/overwrite-text.ts';
-import { pairText, sideMarkup } from '../text/side.ts';
+import { pairText, sideMarkup } from '../text/shown-value.ts';
 import { driftedText, runName } from './row-text.ts';
 
 /** Renders a deletion or replacement. A row shows either all of these or none. */

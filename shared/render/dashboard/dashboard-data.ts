@@ -1,6 +1,6 @@
 import type { Freeze } from '../../model/approval/freeze.ts';
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
-import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../model/run/status/environment-status.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { InConsole } from '../text/console-page.ts';
 import type { ShownReport } from '../text/shown-report.ts';

@@ -6,7 +6,7 @@ import { say } from '../../advice/sentences.ts';
 import { needsLine, respellStored } from '../../advice/stored.ts';
 import { type Code, codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/run-kind.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
 import { compareTexts } from '../../text/compare.ts';
 import { consolePage, pageLink } from '../text/console-page.ts';

@@ -1,6 +1,6 @@
 import { commandOf } from '../../advice/command.ts';
 import { spellStatus } from '../../advice/status.ts';
-import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../model/run/status/environment-status.ts';
 import { summaryText } from '../text/commit-text.ts';
 import { approvalPage, consolePage, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';

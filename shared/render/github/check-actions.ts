@@ -1,10 +1,10 @@
 import { formatButtonId } from '../../../events/check-button.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { CheckAction } from '../../ports/code-host.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
-import { offersChannel, shortDigest } from '../text/approval-text.ts';
-import { isRejectedPreview } from '../text/review-text.ts';
+import { offersChannel, shortDigest } from '../text/approval/approval-text.ts';
+import { isRejectedPreview } from '../text/approval/review-text.ts';
 
 /**
  * The buttons of a check run. GitHub allows three, with 20 characters for labels and identifiers and 40 for descriptions. Approval buttons

@@ -1,6 +1,6 @@
 /** Replies to `/lockkeeper` comments. They never repeat the comment's free text, except as a hold's reason. */
 
-import { type CommentCommand, noDigest, type Unclear } from '../../../events/comment-commands.ts';
+import { type CommentCommand, noDigest, type Unclear } from '../../../events/comments/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Run } from '../../model/run/run.ts';
 import { commitName } from '../text/commit-text.ts';

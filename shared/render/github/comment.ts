@@ -1,11 +1,11 @@
 import { say } from '../../advice/sentences.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
-import { isReadOnly } from '../../model/run/run-kind.ts';
+import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { onlyDifference } from '../text/approval/review-text.ts';
 import { consolePage, linked, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
-import { outcomeOf } from '../text/outcome.ts';
-import { managedCount } from '../text/progress-summary.ts';
-import { onlyDifference } from '../text/review-text.ts';
+import { outcomeOf } from '../text/run/outcome.ts';
+import { managedCount } from '../text/run/progress-summary.ts';
 import { shorten } from '../text/shorten.ts';
 import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { detailsSection } from './lines-table.ts';

@@ -1,4 +1,4 @@
-import type { OutputEnd } from '../../store/runs/shown-output.ts';
+import type { OutputEnd } from '../../store/runs/lines/shown-output.ts';
 import { code, preformatted } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 

@@ -6,7 +6,7 @@ import { code, htmlCode, message, prose } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { changeLabel, count, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
 import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
-import { isHiddenPair, sideMarkup } from '../text/side.ts';
+import { isHiddenPair, sideMarkup } from '../text/shown-value.ts';
 import { isWide } from '../text/values-hint.ts';
 
 export const changeText = (change: LineReport['changes'][number]): string =>

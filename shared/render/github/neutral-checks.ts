@@ -1,5 +1,5 @@
 /** Neutral checks for commits that start no run. */
-import { skippedText } from '../text/preview-state.ts';
+import { skippedText } from '../text/run/preview-state.ts';
 import { type Check, checkName } from './check.ts';
 
 export const renderNothingToDo = (): Check => ({

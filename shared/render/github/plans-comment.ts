@@ -1,10 +1,9 @@
-/** The one comment in which all plans of an environment report on a pull request. */
 import { definedFields } from '../../json/defined-fields.ts';
 import { isLinkable } from '../../plan/preview-address.ts';
 import { type ConsolePage, consolePage, linked } from '../text/console-page.ts';
 import { code, htmlCode, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { outcomeOf } from '../text/outcome.ts';
+import { outcomeOf } from '../text/run/outcome.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import {
   type Comment,

@@ -2,7 +2,7 @@
 import type { Reader } from '../../advice/reader.ts';
 import type { ActivePreview, PreviewState } from '../../model/run/preview-state.ts';
 import { message } from '../text/escape.ts';
-import { previewText, removalText } from '../text/preview-state.ts';
+import { previewText, removalText } from '../text/run/preview-state.ts';
 
 const marker = '<!-- lockkeeper preview -->';
 

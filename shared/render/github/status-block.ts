@@ -5,7 +5,7 @@ import type { LineReport, PlanStale, ReportedDecision, RunReport } from '../../m
 import { reportFields } from '../../model/run/report-codec.ts';
 import { asciiJson, jsonBlock } from '../text/escape.ts';
 import { statusStyles } from '../text/labels.ts';
-import { failedLines } from '../text/outcome.ts';
+import { failedLines } from '../text/run/outcome.ts';
 
 export const MAX_STATUS_BLOCK_BYTES = 8 * 1024;
 

@@ -1,14 +1,14 @@
 import type { RunReport } from '../../model/run/report.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
-import { blockingFreeze, offersChannel, windowTitle } from '../text/approval-text.ts';
+import { blockingFreeze, offersChannel, windowTitle } from '../text/approval/approval-text.ts';
+import { onlyDifference } from '../text/approval/review-text.ts';
 import { requestPage } from '../text/console-page.ts';
 import { plain } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count } from '../text/labels.ts';
-import { removalOf } from '../text/outcome.ts';
 import { isDestructive, listedChanges, type PlannedChange } from '../text/planned-changes.ts';
-import { onlyDifference } from '../text/review-text.ts';
+import { removalOf } from '../text/run/outcome.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { actions, type Button, button, context, limits, section } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';

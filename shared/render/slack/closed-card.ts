@@ -9,7 +9,6 @@ import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
-import { outcomeOf, removalOf } from '../text/outcome.ts';
 import {
   changesAmong,
   isDestructive,
@@ -17,7 +16,8 @@ import {
   listedChanges,
   withGroupedChanges,
 } from '../text/planned-changes.ts';
-import { rollbackOffer } from '../text/rollback-offer.ts';
+import { outcomeOf, removalOf } from '../text/run/outcome.ts';
+import { rollbackOffer } from '../text/run/rollback-offer.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
 import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';

@@ -1,7 +1,7 @@
 /** The header and footer shared by all Slack cards. */
 
 import type { RunReport } from '../../model/run/report.ts';
-import { shortDigest } from '../text/approval-text.ts';
+import { shortDigest } from '../text/approval/approval-text.ts';
 import { consolePage } from '../text/console-page.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { slackPageLink } from './console-links.ts';

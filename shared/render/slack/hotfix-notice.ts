@@ -1,8 +1,8 @@
 import type { ReportedHotfix } from '../../model/run/reported-hotfixes.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
+import { hotfixTexts } from '../text/approval/hotfix-text.ts';
 import { releaseName } from '../text/commit-text.ts';
-import { hotfixTexts } from '../text/hotfix-text.ts';
 import { section } from './block-kit.ts';
 import { code, mrkdwn } from './mrkdwn.ts';
 

@@ -1,6 +1,11 @@
 import type { PlanStale, RunReport } from '../../model/run/report.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
-import { changedResourceNames, resourceLabelsOf, shortDigest, unseenEditsText } from '../text/approval-text.ts';
+import {
+  changedResourceNames,
+  resourceLabelsOf,
+  shortDigest,
+  unseenEditsText,
+} from '../text/approval/approval-text.ts';
 import { section } from './block-kit.ts';
 import { code, mentionGroup, mentionUser, message, slackDate } from './mrkdwn.ts';
 

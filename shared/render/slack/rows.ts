@@ -1,7 +1,7 @@
 import type { Side } from '../../model/op/value.ts';
 import { byRelevance, fieldName, forcesText, isWorkloadField, replaceSymbol } from '../text/labels.ts';
 import { type ChangeType, countByChangeType, isDestructive, type PlannedChange } from '../text/planned-changes.ts';
-import { pairText, sideMarkup } from '../text/side.ts';
+import { pairText, sideMarkup } from '../text/shown-value.ts';
 import { code, mrkdwn } from './mrkdwn.ts';
 
 const glyphs: Readonly<Record<ChangeType, string>> = {

@@ -4,7 +4,7 @@ import { plain } from '../text/escape.ts';
 import { equalChanges } from '../text/group-changes.ts';
 import { changeLabel, fieldName, forcesText, replaceSymbol, statusStyles } from '../text/labels.ts';
 import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
-import { pairText } from '../text/side.ts';
+import { pairText } from '../text/shown-value.ts';
 import { isToolLine } from '../text/values-hint.ts';
 
 /** Entries of one stack, besides its deletions and replacements. */

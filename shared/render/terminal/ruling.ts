@@ -1,5 +1,5 @@
+import { effectText, type VerdictRow } from '../text/approval/ruling-text.ts';
 import { plain } from '../text/escape.ts';
-import { effectText, type VerdictRow } from '../text/ruling-text.ts';
 import { wrap } from '../text/wrap.ts';
 import type { Painter } from './paint.ts';
 

@@ -1,8 +1,8 @@
 import { isImagePath, isReplicasPath } from '../../model/iac/workload-paths.ts';
 import type { DriftItem, DriftKind } from '../../model/ledger/drift.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
+import { stayNote } from '../../model/run/purpose/rollback.ts';
 import type { LineReport, LineStatus, RunReport, RunStatus } from '../../model/run/report.ts';
-import { stayNote } from '../../model/run/rollback.ts';
 
 export { formatUtc } from '../../time/timestamps.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Side } from '../../model/op/value.ts';
 import { code as slackCode } from '../slack/mrkdwn.ts';
 import { code, plain } from './escape.ts';
-import { pairText, sideMarkup, sideText } from './side.ts';
+import { pairText, sideMarkup, sideText } from './shown-value.ts';
 
 const literal = (value: string | number): Side => ({ state: 'literal', value });
 const inMarkup =

@@ -2,8 +2,8 @@ import { type Channel, type Reader, readerAt } from '../../advice/reader.ts';
 import { withStoredAdvice } from '../../advice/report.ts';
 import { topicOfReport } from '../../advice/topic.ts';
 import { type Mode, modeTraits } from '../../model/run/mode.ts';
-import type { Outlook } from '../../model/run/outlook.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import type { Outlook } from '../../model/run/status/promotion-status.ts';
 import { stacksOf } from './values-hint.ts';
 
 /** A report for display. */

@@ -10,7 +10,7 @@ import {
   type NextRun,
   type PartialRelease,
   waitKinds,
-} from '../../model/run/environment-status.ts';
+} from '../../model/run/status/environment-status.ts';
 import { listed } from '../../text/quoted.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';

@@ -4,10 +4,10 @@ import { z } from 'zod';
 import { codes } from '../../errors/codes.ts';
 import { codedError } from '../../errors/error.ts';
 import { verdicts } from '../../model/config/rule.ts';
+import { stayReasons } from '../../model/run/purpose/rollback.ts';
+import type { RunKind } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportCodec } from '../../model/run/report-codec.ts';
-import { stayReasons } from '../../model/run/rollback.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
 import { driftLabels, statusStyles } from './labels.ts';
 
 /** Exhaustive by type, because a missing value would be reported as corruption. */

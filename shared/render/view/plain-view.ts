@@ -3,9 +3,9 @@
 import { hintSentences } from '../../advice/problem.ts';
 import type { Reader } from '../../advice/reader.ts';
 import { type Sentence, sentencesOf } from '../../advice/sentences.ts';
+import { verdictText } from '../text/approval/ruling-text.ts';
 import { plain } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';
-import { verdictText } from '../text/ruling-text.ts';
 import type { ReadReport } from '../text/shown-report.ts';
 import { howToDecide } from './decide.ts';
 import { viewOf } from './run-view.ts';

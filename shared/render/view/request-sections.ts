@@ -3,8 +3,8 @@
 import type { Reader } from '../../advice/reader.ts';
 import { type Advice, adviceFrom, type Step } from '../../errors/advice.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { candidatesOf } from '../../model/run/possible-approvers.ts';
 import type { ReportedApprovalRequest } from '../../model/run/report.ts';
+import { candidatesOf } from '../../model/run/status/possible-approvers.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
 import {
   afterFreezeAdvice,
@@ -20,17 +20,17 @@ import {
   shortDigest,
   windowConsequenceText,
   windowTitle,
-} from '../text/approval-text.ts';
+} from '../text/approval/approval-text.ts';
+import { hotfixTexts } from '../text/approval/hotfix-text.ts';
+import { overwritesTitle, overwriteText } from '../text/approval/overwrite-text.ts';
+import { isRejectedPreview, objectionTexts, placeText, reviewTexts } from '../text/approval/review-text.ts';
+import { unreleasedText } from '../text/approval/unreleased-text.ts';
 import { countOf } from '../text/group-changes.ts';
-import { hotfixTexts } from '../text/hotfix-text.ts';
 import { count, formatUtc } from '../text/labels.ts';
-import { leftOutText } from '../text/left-out.ts';
-import { effectOf, removalOf } from '../text/outcome.ts';
-import { overwritesTitle, overwriteText } from '../text/overwrite-text.ts';
 import { listedChanges } from '../text/planned-changes.ts';
-import { isRejectedPreview, objectionTexts, placeText, reviewTexts } from '../text/review-text.ts';
+import { leftOutText } from '../text/run/left-out.ts';
+import { effectOf, removalOf } from '../text/run/outcome.ts';
 import type { ReadReport } from '../text/shown-report.ts';
-import { unreleasedText } from '../text/unreleased-text.ts';
 import { type Fact, type Item, listSection, type Markup, type Section } from './section.ts';
 
 const importance = 'important';

@@ -1,6 +1,6 @@
 /** The one view of a run, which the terminal, comments, checks, Slack, notifications and the console all show. */
 
-import { onlyDifference } from '../text/review-text.ts';
+import { onlyDifference } from '../text/approval/review-text.ts';
 import type { ReadReport } from '../text/shown-report.ts';
 import { fallbackStep } from './fallback-step.ts';
 import { requestSections } from './request-sections.ts';

@@ -5,8 +5,8 @@ import { say } from '../../advice/sentences.ts';
 import type { Advice, Step } from '../../errors/advice.ts';
 import { adviceOf, type Problem } from '../../errors/error.ts';
 import type { PreviewAddress } from '../../model/run/report.ts';
+import type { ShownRuling } from '../text/approval/ruling-text.ts';
 import type { ConsolePage } from '../text/console-page.ts';
-import type { ShownRuling } from '../text/ruling-text.ts';
 
 /** How a channel escapes untrusted text. */
 export interface Markup {

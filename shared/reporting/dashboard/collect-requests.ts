@@ -1,4 +1,4 @@
-import { dashboardMessage } from '../../../events/control-codec.ts';
+import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { type CheckboxMarker, checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, IssueEdit, Repository } from '../../ports/code-host.ts';

@@ -1,4 +1,4 @@
-import { dashboardMessage } from '../../../events/control-codec.ts';
+import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { readerAt } from '../../advice/reader.ts';
 import { topicOfRun } from '../../advice/topic.ts';
 import type { Problem } from '../../errors/error.ts';

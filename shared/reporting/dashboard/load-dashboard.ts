@@ -23,7 +23,7 @@ import { readIntactRun } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { rowKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { withInstallationName } from '../publish/published.ts';
+import { withInstallationName } from '../publish/outbox/published.ts';
 import { readStatus } from '../status/read-status.ts';
 import { findReport } from '../status/waits.ts';
 

@@ -1,6 +1,6 @@
 /** The dashboard also goes out of date without a write, as when a freeze ends. It then stays in the sweep's index. */
 
-import { waitKinds } from '../../model/run/environment-status.ts';
+import { waitKinds } from '../../model/run/status/environment-status.ts';
 import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
 import type { IssueItem } from '../../store/dashboard/issue-item.ts';
 import { type DashboardPorts, markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';

@@ -1,7 +1,7 @@
 /** A row takes nothing from a scan that began before its last read. If that read was a run's, the scan's findings would be lost. */
 
+import { isScan } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isScan } from '../../model/run/run-kind.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { isOlder, type Row } from '../../store/dashboard/row.ts';
 import { readRowsOfPlan, updateRow } from '../../store/dashboard/row-store.ts';

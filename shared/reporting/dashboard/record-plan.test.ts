@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import { parseCheckboxes } from '../../model/dashboard/marker.ts';
 import { migrationsNote } from '../../model/ledger/migration-record.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { updateRow } from '../../store/dashboard/row-store.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import {

@@ -2,13 +2,13 @@ import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import { isAppliedWhole } from '../../model/run/line-spec.ts';
+import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
+import { overwritesOf } from '../../model/run/lines/overwrites.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
-import { overwritesOf } from '../../model/run/overwrites.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { overwriteText } from '../../render/text/overwrite-text.ts';
+import { overwriteText } from '../../render/text/approval/overwrite-text.ts';
 import { isOutput } from '../../render/text/planned-changes.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import {

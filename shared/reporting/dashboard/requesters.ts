@@ -1,6 +1,6 @@
 import { codec } from '../../json/codec.ts';
 import { throughDashboard } from '../../model/approval/decision.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';

@@ -1,10 +1,10 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan, isRemoval } from '../../model/run/purpose/run-kind.ts';
 import { type LineReport, notRevertedNote, type RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
-import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { ScanOptions } from '../../model/scan/scan-options.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';

@@ -1,4 +1,5 @@
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import {
   excludedStackNote,
   isSkippedStack,
@@ -7,7 +8,6 @@ import {
   type RunReport,
 } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Source } from '../../store/dashboard/row.ts';
 import { type RowContent, type RowPatch, resetRow } from '../../store/dashboard/row-store.ts';
 import { invalidatesRow } from '../../store/dashboard/run-outcome.ts';

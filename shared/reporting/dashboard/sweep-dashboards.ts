@@ -1,4 +1,4 @@
-import { dashboardMessage } from '../../../events/control-codec.ts';
+import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { openRequestStatus } from '../../store/dashboard/codec.ts';
 import { isoTime } from '../../time/timestamps.ts';

@@ -1,4 +1,4 @@
-import { dashboardMessage } from '../../../events/control-codec.ts';
+import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
@@ -18,7 +18,7 @@ import { claimMargin } from '../../store/runs/run-store.ts';
 import { issueKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { republishForMs } from '../publish/outbox.ts';
+import { republishForMs } from '../publish/outbox/outbox.ts';
 import { collectDashboardRequests, expireUnattributed } from './collect-requests.ts';
 import { createDashboardIssue, findIssue } from './find-issue.ts';
 import { loadDashboard } from './load-dashboard.ts';

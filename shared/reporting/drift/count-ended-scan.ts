@@ -1,6 +1,6 @@
 import { topicOfRun } from '../../advice/topic.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { scanOf } from '../../model/run/purpose.ts';
+import { scanOf } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { FailureNoticeSettings, ScanOutcome } from '../../model/scan/failure-streak.ts';

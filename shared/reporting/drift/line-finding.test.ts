@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { entryCodec } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { buildLineFinding } from './line-finding.ts';
 
 const created = { createdBy: 'lockkeeper', run: 'first' };

@@ -1,8 +1,8 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { isAppliedWhole } from '../../model/run/line-spec.ts';
+import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { scannedEditsOf } from '../../model/scan/scanned-edits.ts';
 import type { KnownResource, ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 import { lastWriterOf } from '../../store/ledger/written-by.ts';

@@ -9,8 +9,8 @@ import { driftNotice } from '../../render/notice.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readRowsOfPlan } from '../../store/dashboard/row-store.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { aboutRun } from '../publish/announce.ts';
-import { type PublishedEvent, queueNotification, wantsNotification } from '../publish/notification.ts';
+import { aboutRun } from '../publish/notifications/announce.ts';
+import { type PublishedEvent, queueNotification, wantsNotification } from '../publish/notifications/notification.ts';
 import { findRemedies } from './remedies.ts';
 import { announceScanEvent, findDashboardIssue, postScanMessage } from './scan-channel.ts';
 

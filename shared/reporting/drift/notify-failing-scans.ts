@@ -15,8 +15,8 @@ import type { Ports } from '../../runtime/ports.ts';
 import { updateFailingScans } from '../../store/scans/failing-scans.ts';
 import { failingScansKey } from '../../table/keys.ts';
 import { notificationOutboxKey } from '../../table/outbox-keys.ts';
-import { eventIdOf } from '../publish/announce.ts';
-import { deferWith } from '../publish/outbox.ts';
+import { eventIdOf } from '../publish/notifications/announce.ts';
+import { deferWith } from '../publish/outbox/outbox.ts';
 import { announceScanEvent, findDashboardIssue, postScanMessage } from './scan-channel.ts';
 
 /** A scan, or an attempt to start one. */

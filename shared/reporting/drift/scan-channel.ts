@@ -11,9 +11,9 @@ import type { Ports } from '../../runtime/ports.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
 import { issueKey } from '../../table/keys.ts';
-import type { PublishedEvent } from '../publish/notification.ts';
-import { postComment } from '../publish/outbox-comment.ts';
-import { tryPublish } from '../publish/published.ts';
+import type { PublishedEvent } from '../publish/notifications/notification.ts';
+import { postComment } from '../publish/outbox/outbox-comment.ts';
+import { tryPublish } from '../publish/outbox/published.ts';
 
 export interface DashboardIssue {
   readonly number: number;

@@ -3,7 +3,7 @@ import { answer, runAwaitingApproval } from '../../../test/support/harness/appro
 import { commandLine, commandsPolicy, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { commitOf } from '../../../test/support/harness/harness.ts';
 import { failedOutputSection } from '../../render/github/failed-output.ts';
-import { readShownOutputs } from '../../store/runs/shown-output.ts';
+import { readShownOutputs } from '../../store/runs/lines/shown-output.ts';
 
 const shown = { failure_output: 'shown' };
 const plan = [commandLine('seed', { env: { URL: { secret: 'env://URL' } } })];

@@ -11,10 +11,10 @@ import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { blockIdOf, cardPurpose, postOnce } from '../../store/runs/post-once.ts';
 import { policyOutboxKey } from '../../table/outbox-keys.ts';
-import { type OutboxItem, type OutboxPorts, submit } from './outbox.ts';
-import { postComment } from './outbox-comment.ts';
-import { unlessSlackIsOff } from './published.ts';
-import { failureChannel } from './slack-channel.ts';
+import { type OutboxItem, type OutboxPorts, submit } from './outbox/outbox.ts';
+import { postComment } from './outbox/outbox-comment.ts';
+import { unlessSlackIsOff } from './outbox/published.ts';
+import { failureChannel } from './slack/slack-channel.ts';
 
 type PolicyPorts = OutboxPorts & Pick<Ports, 'chat'>;
 

@@ -25,7 +25,7 @@ import { fire, hour, released, scanned } from '../../../test/support/harness/sca
 import { codedError } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { commandKey } from '../../table/keys.ts';
-import { listUndelivered } from './notification-failures.ts';
+import { listUndelivered } from './notifications/notification-failures.ts';
 
 const both = [entryFor('slack'), entryFor('webhook')];
 const line = (value: string): object[] => [{ id: 'banner', things: { banner: value } }];

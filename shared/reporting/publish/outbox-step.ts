@@ -1,15 +1,15 @@
 import type { Key } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { type EventItem, sendEvent } from './announce.ts';
+import { type PlansItem, sendPlansComment } from './github/plans-comment.ts';
 import { type PolicyItem, sendInvalidPolicy } from './invalid-policy.ts';
-import type { NotificationItem } from './notification.ts';
-import { type OutboxItem, sendPending } from './outbox.ts';
-import { type CheckItem, resendCheck } from './outbox-check.ts';
-import { type CommentItem, sendComment } from './outbox-comment.ts';
-import { type DeploymentsItem, sendDeployments } from './outbox-deployments.ts';
-import { type PlansItem, sendPlansComment } from './plans-comment.ts';
-import { sendNotification } from './send-notification.ts';
-import { type HoldItem, type SoakItem, sendHoldNotice, sendSoakNotice } from './slack-hold.ts';
+import { type EventItem, sendEvent } from './notifications/announce.ts';
+import type { NotificationItem } from './notifications/notification.ts';
+import { sendNotification } from './notifications/send-notification.ts';
+import { type OutboxItem, sendPending } from './outbox/outbox.ts';
+import { type CheckItem, resendCheck } from './outbox/outbox-check.ts';
+import { type CommentItem, sendComment } from './outbox/outbox-comment.ts';
+import { type DeploymentsItem, sendDeployments } from './outbox/outbox-deployments.ts';
+import { type HoldItem, type SoakItem, sendHoldNotice, sendSoakNotice } from './slack/slack-hold.ts';
 
 /** Handles a queue message about an outbox item. */
 export async function outboxStep(ports: Ports, key: Key): Promise<void> {

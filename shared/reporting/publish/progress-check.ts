@@ -1,12 +1,12 @@
 import { checkPauseMs, firstCheckUpdateMs } from '../../model/iac/job-progress.ts';
-import { runningLine } from '../../model/run/line-progress.ts';
+import { runningLine } from '../../model/run/lines/line-progress.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { progressHeading, renderProgress } from '../../render/github/progress.ts';
-import type { OutboxPorts } from './outbox.ts';
-import { readChecksOf } from './outbox-check.ts';
+import { hasOwnCheck, isPublished } from './github/run-check.ts';
+import type { OutboxPorts } from './outbox/outbox.ts';
+import { readChecksOf } from './outbox/outbox-check.ts';
 import { publishLockWaits } from './publish.ts';
-import { hasOwnCheck, isPublished } from './run-check.ts';
 
 /** A wake comes with a line's poll, so it can be a little early. */
 const leastPause = 0.75;

@@ -1,22 +1,22 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import type { CheckWait } from '../../model/run/check-wait.ts';
-import { isOpaqueLine } from '../../model/run/line-spec.ts';
+import { isOpaqueLine } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
+import { isPartialRun, isVerification } from '../../model/run/purpose/selection.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
 import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
 import type { ConsumedApproval } from '../../model/run/run-approval.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
-import { isPartialRun, isVerification } from '../../model/run/selection.ts';
 import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../render/github/check.ts';
 import { type CommentTopic, renderPlanSection, showsWait } from '../../render/github/plans-comment.ts';
-import { checkWaitText, checkWaitTitle } from '../../render/text/check-wait.ts';
+import { checkWaitText, checkWaitTitle } from '../../render/text/approval/check-wait.ts';
 import { message, plain, prose } from '../../render/text/escape.ts';
-import { lockWaits } from '../../render/text/lock-waits.ts';
+import { lockWaits } from '../../render/text/run/lock-waits.ts';
 import { shorten } from '../../render/text/shorten.ts';
 import type { ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -25,15 +25,12 @@ import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import type { Read } from '../../table/read-ahead.ts';
-import { showPreviewDenial } from './denial-comment.ts';
-import { showDroppedCommand } from './dropped-command.ts';
-import { formerPlans } from './former-plans.ts';
-import { commentOnMergedPullRequest } from './merged-comment.ts';
-import { originOfProgress, originOfQueue, originOfReport } from './origin.ts';
-import type { OutboxPorts } from './outbox.ts';
-import { showPartialComment } from './partial-comment.ts';
-import { commentRead, readSection, showSection } from './plans-comment.ts';
-import { logRefusal, tryPublish, withChainState, withInstallationName } from './published.ts';
+import { showPreviewDenial } from './github/denial-comment.ts';
+import { showDroppedCommand } from './github/dropped-command.ts';
+import { formerPlans } from './github/former-plans.ts';
+import { commentOnMergedPullRequest } from './github/merged-comment.ts';
+import { showPartialComment } from './github/partial-comment.ts';
+import { commentRead, readSection, showSection } from './github/plans-comment.ts';
 import {
   hasOwnCheck,
   isPublished,
@@ -41,10 +38,13 @@ import {
   type ShownCheck,
   showOnCheck,
   showReportOnCheck,
-} from './run-check.ts';
-import { showDeploymentResult } from './run-deployment.ts';
-import { showResultOnCard } from './slack-card.ts';
-import { postHotfixNotice } from './slack-hotfix.ts';
+} from './github/run-check.ts';
+import { showDeploymentResult } from './github/run-deployment.ts';
+import { originOfProgress, originOfQueue, originOfReport } from './outbox/origin.ts';
+import type { OutboxPorts } from './outbox/outbox.ts';
+import { logRefusal, tryPublish, withChainState, withInstallationName } from './outbox/published.ts';
+import { showResultOnCard } from './slack/slack-card.ts';
+import { postHotfixNotice } from './slack/slack-hotfix.ts';
 
 /**
  * Publishes a report in Slack, on the pull request and on the commit's check. Their errors never fail the run: the outbox repeats a refused

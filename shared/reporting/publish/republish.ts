@@ -1,20 +1,20 @@
 import { hasEnded, isIdle } from '../../model/phase/phase.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeEndedRun } from '../../store/receipts/ended-run.ts';
-import { withDetails } from '../../store/runs/line-detail.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readIntactLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
 import { clearUnpublished, markUnpublished, readUnpublished } from '../../store/runs/unpublished.ts';
 import { ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
 import { buildReport } from '../report/build-report.ts';
-import { republishForMs } from './outbox.ts';
+import { republishForMs } from './outbox/outbox.ts';
+import { tryPublish } from './outbox/published.ts';
 import { publishOnce } from './publish.ts';
-import { tryPublish } from './published.ts';
 
 /**
  * Publishes a paused or ended run again, if something was left undone (P12). Whatever a later run has published since stays.

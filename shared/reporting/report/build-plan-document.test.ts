@@ -5,10 +5,10 @@ import { plannedIn } from '../../../test/support/harness/rounds.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { buildPlanDocument } from './build-plan-document.ts';
 
 const run = decodeRun({

@@ -10,12 +10,12 @@ import {
 } from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
-import { purposeIf, selectionOf } from '../../model/run/purpose.ts';
+import { purposeIf, selectionOf } from '../../model/run/purpose/purpose.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { isGuardWarning } from '../../policy/guards/guard-warning.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';

@@ -1,6 +1,6 @@
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { partsOfRun } from './parts-of-run.ts';
 
 export interface LineDrift {

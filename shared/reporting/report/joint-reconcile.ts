@@ -2,7 +2,7 @@
 
 import type { Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { linesBlockedByDrift } from '../../render/github/check-actions.ts';

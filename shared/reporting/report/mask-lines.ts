@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withoutSecretNames } from '../../engine/inspect/effects.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import { kindPartOf } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { kindPartOf } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
 import type { Redactor } from '../../redact/redactor.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { DetailPorts } from '../../store/runs/detail.ts';
-import { detachResult, withDetails } from '../../store/runs/line-detail.ts';
+import type { DetailPorts } from '../../store/runs/lines/detail.ts';
+import { detachResult, withDetails } from '../../store/runs/lines/line-detail.ts';
 import { saveLine } from '../../store/runs/run-store.ts';
 
 type Masking = { readonly redactor: Redactor };

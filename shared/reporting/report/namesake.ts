@@ -3,7 +3,7 @@
 import { matchesStackKey, stackKey } from '../../model/iac/tool-work.ts';
 import { isStackEntry, stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 
 interface Namesake {
   readonly line: string;

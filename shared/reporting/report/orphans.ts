@@ -1,4 +1,9 @@
-import { type Declaration, declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
+import {
+  type Declaration,
+  declarationOf,
+  declaresKey,
+  mayDeclare,
+} from '../../engine/inspect/ownership/declaration.ts';
 import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { orphanedDependants } from '../../model/kinds/orphaned-dependants.ts';
@@ -7,12 +12,12 @@ import { successorsIn } from '../../model/kinds/successor.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { declaredKeysOf, formerKeyOf } from '../../model/run/line-result.ts';
-import { isOpaqueLine } from '../../model/run/line-spec.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { declaredKeysOf, formerKeyOf } from '../../model/run/lines/line-result.ts';
+import { isOpaqueLine } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { isPartialRun } from '../../model/run/purpose/selection.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { isPartialRun } from '../../model/run/selection.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';

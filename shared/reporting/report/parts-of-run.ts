@@ -2,7 +2,7 @@
 
 import { setPartsApart } from '../../drift/format/set-apart.ts';
 import { stackJobOf } from '../../model/kinds/stack.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 
 /** The ids of the parts that the lines' stacks manage on resources of other stacks. */

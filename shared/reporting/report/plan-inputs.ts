@@ -1,8 +1,8 @@
 import { isFrom, isKeep, isSecret, isText, type PlanValue, type Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { InputState } from '../../model/run/report.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { splitReference } from '../../plan/references.ts';
 import { redacted } from '../../redact/redactor.ts';
 import { opOf } from '../../runtime/line-call.ts';

@@ -1,13 +1,13 @@
 import { withSpelledHints } from '../../advice/report.ts';
 import { reportedFindings } from '../../model/approval/gate-findings.ts';
-import { among } from '../../model/run/possible-approvers.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import { reportJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { among } from '../../model/run/status/possible-approvers.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { diffWithPreviousRequest } from '../../store/approvals/previous-request.ts';
 import { recordedRuling } from '../../store/approvals/rule-records.ts';

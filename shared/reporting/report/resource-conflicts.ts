@@ -1,7 +1,7 @@
-import { duplicateResourceProblem } from '../../engine/inspect/ownership-conflict.ts';
+import { duplicateResourceProblem } from '../../engine/inspect/ownership/ownership-conflict.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { NamedResource } from '../../model/run/line-result.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { NamedResource } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 
 /**
  * If two lines declare the same resource and one would write it, blocks the later line and its dependants, as an apply would. If the later

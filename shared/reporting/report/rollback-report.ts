@@ -5,19 +5,19 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { hasApprovedWrites } from '../../model/run/approved-work.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import { isOpaqueLine, usesToolJob } from '../../model/run/line-spec.ts';
+import { rollbackStep } from '../../model/run/advice/run-steps.ts';
+import { hasApprovedWrites } from '../../model/run/lines/approved-work.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { isOpaqueLine, usesToolJob } from '../../model/run/lines/line-spec.ts';
+import { type RunLine, stayOf } from '../../model/run/lines/run-line.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
+import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/purpose/rollback.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import { type RunLine, stayOf } from '../../model/run/run-line.ts';
-import { rollbackStep } from '../../model/run/run-steps.ts';
 import { outputsIn } from '../../plan/references.ts';
-import { isProblemOf } from '../../render/text/outcome.ts';
-import { commandsRunFirst } from '../../store/ledger/ran-first.ts';
+import { isProblemOf } from '../../render/text/run/outcome.ts';
+import { commandsRunFirst } from '../../store/ledger/rollback-commands.ts';
 
 /** Adds to a rollback's report what stays, and advice that does not lead back to the latest commit. Other reports pass. */
 export function withRollback(

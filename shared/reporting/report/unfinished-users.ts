@@ -2,7 +2,7 @@ import type { Code } from '../../errors/codes.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 
 const unfinished: ReadonlySet<string> = new Set([
   'waiting',

@@ -1,7 +1,7 @@
 /** A release completes without writing a line whose drift is accepted. That line can still have an earlier commit's fault. */
 
-import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
+import type { EnvironmentStatus } from '../../model/run/status/environment-status.ts';
 import type { Objects } from '../../ports/objects.ts';
 import type { Override } from '../../store/overrides/override.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';

@@ -2,19 +2,19 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { CommitSummaries } from '../../model/run/commit-summary.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
+import type { Run } from '../../model/run/run.ts';
 import type {
   AppliedCommit,
   DifferingLine,
   EnvironmentStatus,
   PartialRelease,
-} from '../../model/run/environment-status.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
+} from '../../model/run/status/environment-status.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { commitName } from '../../render/text/commit-text.ts';
 import { count, formatUtc } from '../../render/text/labels.ts';
-import { stayReason } from '../../render/text/rollback-text.ts';
+import { stayReason } from '../../render/text/run/rollback-text.ts';
 import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { type Head, liveCommitsOf } from '../../store/ledger/head.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';

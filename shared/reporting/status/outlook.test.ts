@@ -5,7 +5,7 @@ import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import type { Run } from '../../model/run/run.ts';
 import { policyFrom } from '../../policy/read/read.ts';
 import { renderComment } from '../../render/github/comment.ts';
-import { outlookTexts } from '../../render/text/promotion.ts';
+import { outlookTexts } from '../../render/text/run/promotion.ts';
 import { readIn } from '../../render/text/shown-report.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { withOutlook } from './outlook.ts';

@@ -7,7 +7,7 @@ import {
   repository,
   scopeOf,
 } from '../../../test/support/harness/harness.ts';
-import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../model/run/status/environment-status.ts';
 import { policyFrom } from '../../policy/read/read.ts';
 import { always } from '../../ports/condition.ts';
 import { environmentParts } from '../../render/dashboard/environments.ts';

@@ -3,13 +3,19 @@
 import { unlessUnreadable } from '../../errors/error.ts';
 import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
-import { factsOfHold, type ReleaseHold } from '../../model/run/release-hold.ts';
+import type { EnvironmentStatus } from '../../model/run/status/environment-status.ts';
+import { factsOfHold, type ReleaseHold } from '../../model/run/status/release-hold.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentsIn, isProtected, quorumOf } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
+import {
+  barredAuthors,
+  liftingAdvice,
+  liveAdvice,
+  unholdStep,
+  votersOf,
+} from '../../render/text/approval/hold-commands.ts';
 import { plain } from '../../render/text/escape.ts';
-import { barredAuthors, liftingAdvice, liveAdvice, unholdStep, votersOf } from '../../render/text/hold-commands.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';

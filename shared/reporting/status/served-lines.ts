@@ -1,10 +1,10 @@
 /** Works out from a scope's receipts which lines do not serve its current commit. Pure. */
 
 import { isOrphan } from '../../model/ledger/entry.ts';
-import type { DifferingLine } from '../../model/run/environment-status.ts';
+import { stayNote } from '../../model/run/purpose/rollback.ts';
 import type { LineReport } from '../../model/run/report.ts';
-import { stayNote } from '../../model/run/rollback.ts';
-import { isHalfReplaced } from '../../render/text/progress-summary.ts';
+import type { DifferingLine } from '../../model/run/status/environment-status.ts';
+import { isHalfReplaced } from '../../render/text/run/progress-summary.ts';
 import { writerOf } from '../../store/ledger/written-by.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { releasesSomething } from '../../store/receipts/releases.ts';

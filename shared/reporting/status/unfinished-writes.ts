@@ -1,8 +1,8 @@
 /** A run leaves a receipt only when it ends or waits for an event. Until then, the ledger says what it has written. */
 import { hasEnded, isWaitingForEvent } from '../../model/phase/phase.ts';
-import type { CurrentRelease, NextRun } from '../../model/run/environment-status.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
+import type { CurrentRelease, NextRun } from '../../model/run/status/environment-status.ts';
 import type { Table } from '../../ports/table.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { writerOf } from '../../store/ledger/written-by.ts';

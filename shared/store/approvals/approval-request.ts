@@ -1,6 +1,6 @@
 import { sha256Bytes } from '../../json/sha256.ts';
 import { number, oneOf, record, text } from '../../json/shape.ts';
-import { damagedRunItem } from '../../model/run/run-line-codec.ts';
+import { damagedRunItem } from '../../model/run/lines/run-line-codec.ts';
 import { absent, all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Key, Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';

@@ -1,8 +1,8 @@
 import { type Advice, type Advised, adviceFrom, advised, type Step } from '../../errors/advice.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { laterRunOf } from './later-run.ts';

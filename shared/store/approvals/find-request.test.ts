@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
-import { submitDecision } from '../../approvals/submit-decision.ts';
+import { submitDecision } from '../../approvals/decisions/submit-decision.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { runKey } from '../../table/keys.ts';

@@ -1,4 +1,4 @@
-import { dashboardMessage } from '../../../events/control-codec.ts';
+import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { always, type Condition, has } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';

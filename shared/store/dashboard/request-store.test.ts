@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createHarness, repository } from '../../../test/support/harness/harness.ts';
-import { identifyRequester } from '../../approvals/authorize-requester.ts';
+import { identifyRequester } from '../../approvals/decisions/authorize-requester.ts';
 import { readDashboardRequests, recordDashboardRequest } from './request-store.ts';
 
 const marker = { box: 'apply', plan: 'main', environment: 'preview', digest: 'abc', run: 'one', no: 0 } as const;

@@ -1,5 +1,5 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/run-kind.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';

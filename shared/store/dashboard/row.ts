@@ -3,8 +3,8 @@ import type { Step } from '../../errors/advice.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
+import type { RunKind } from '../../model/run/purpose/run-kind.ts';
 import type { RunStatus } from '../../model/run/report.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';
 
 /** The run that produced a piece of row data. */

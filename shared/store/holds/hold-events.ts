@@ -1,7 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { causeText, type Hold } from '../../model/approval/hold.ts';
-import { channelOf } from '../../model/run/decision-channel.ts';
+import { channelOf } from '../../model/run/status/decision-channel.ts';
 import type { GateEvent } from '../receipts/gate-event.ts';
 
 const actorOf = (person: Person): GateEvent['by'] => ({

@@ -4,7 +4,7 @@ import { codec } from '../../json/codec.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { flag, listOf, number, record, set, text, textMap } from '../../json/shape.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import type { LiveCommits } from '../../model/run/rollback.ts';
+import type { LiveCommits } from '../../model/run/purpose/rollback.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';

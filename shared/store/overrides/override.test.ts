@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createHarness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
-import { authorizeActor } from '../../approvals/authorize.ts';
+import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import { policyOf } from '../../policy/policy.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { adoptionCovers, recordOverrideForRun } from './adoption.ts';

@@ -5,13 +5,13 @@ import { codedError, type LockkeeperError, usageError } from '../../errors/error
 import { definedFields } from '../../json/defined-fields.ts';
 import { planFileKey } from '../../model/approval/plan-document.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import type { PlanSource } from '../../model/run/plan-source.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
-import type { RollbackRequest } from '../../model/run/rollback.ts';
+import { rollbackStep } from '../../model/run/advice/run-steps.ts';
+import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
+import type { RollbackRequest } from '../../model/run/purpose/rollback.ts';
+import type { RunOptions } from '../../model/run/purpose/run-request.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { rollbackStep } from '../../model/run/run-steps.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,8 +1,8 @@
 /** A scope's releases, as its receipts record them. */
 
+import type { ReleaseRef } from '../../model/run/purpose/rollback.ts';
+import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { ReleaseRef } from '../../model/run/rollback.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
 import { writerOf } from '../ledger/written-by.ts';

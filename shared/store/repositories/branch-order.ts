@@ -1,6 +1,6 @@
 import { modeTraits } from '../../model/run/mode.ts';
+import type { RunOptions } from '../../model/run/purpose/run-request.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 

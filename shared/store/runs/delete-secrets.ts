@@ -1,5 +1,5 @@
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,9 +1,9 @@
 /** Deployment waits are polled by the sweep and end at a deadline. Events only speed them up. */
 
 import type { Step } from '../../errors/advice.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { readIntactLinesOfRound, saveRun } from './run-store.ts';

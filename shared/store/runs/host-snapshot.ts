@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { sha256 } from '../../json/sha256.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { CodeHost } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,12 +1,12 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlFormat } from '../../../events/control/control-format.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
 import { together } from '../../async/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
-import type { LineResult } from '../../model/run/line-result.ts';
-import type { LineSpec } from '../../model/run/line-spec.ts';
+import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';

@@ -1,11 +1,11 @@
 import { hasCode } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { chartFormatOf, parseRunLine, runLineCodec, wideLineFormat } from '../../model/run/lines/run-line-codec.ts';
+import type { RunKind } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type Changed, changedRun, encodeChange, type Removable, type RunChange } from '../../model/run/run-change.ts';
 import { parseRun, runAttribute } from '../../model/run/run-codec.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { chartFormatOf, parseRunLine, runLineCodec, wideLineFormat } from '../../model/run/run-line-codec.ts';
 import type { StepClaim } from '../../model/run/run-progress.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';

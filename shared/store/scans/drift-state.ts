@@ -1,6 +1,6 @@
 import { codec } from '../../json/codec.ts';
 import { leadingItems } from '../../json/leading-items.ts';
-import type { DetailRef } from '../../model/run/job-record.ts';
+import type { DetailRef } from '../../model/run/lines/job-record.ts';
 import type { ScannedEdits } from '../../model/scan/scanned-edits.ts';
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
 import { absent, always, equal } from '../../ports/condition.ts';
@@ -9,7 +9,7 @@ import { assertReadableItem, isText, unlessDamaged } from '../../table/damaged.t
 import { driftFoundKey, driftFoundPrefix, scopePartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { maxLineBytes } from '../ledger/ledger-line.ts';
-import { type DetailPorts, readDetail, storeDetail } from '../runs/detail.ts';
+import { type DetailPorts, readDetail, storeDetail } from '../runs/lines/detail.ts';
 
 /**
  * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>`. It is unfenced and separate from the ledger. An

@@ -1,4 +1,4 @@
-import { controlHeader } from '../../../events/control-codec.ts';
+import { controlHeader } from '../../../events/control/control-codec.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { isOverdue, parseScanSchedule, scanStatus, slotAt } from './schedule.ts';

@@ -1,4 +1,4 @@
-import { scanOf } from '../../model/run/purpose.ts';
+import { scanOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { present } from '../../ports/condition.ts';
 import { scanKey } from '../../table/keys.ts';

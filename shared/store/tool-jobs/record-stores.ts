@@ -5,7 +5,7 @@ import type { ToolRecordStore } from '../../iac/jobs/tool-job.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { all, equal, has, lacks } from '../../ports/condition.ts';
 import { lineKey } from '../../table/keys.ts';

@@ -1,4 +1,4 @@
-import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
+import type { DecisionOutcome } from '../../approvals/decisions/evaluate-decisions.ts';
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import { isDashboardRun, needsNoApprover, type RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';

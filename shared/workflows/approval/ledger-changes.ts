@@ -2,7 +2,7 @@ import { isWrite } from '../../model/approval/effect.ts';
 import { isLedgerUnchanged, type PlanDocument } from '../../model/approval/plan-document.ts';
 import { areSeparate } from '../../model/dashboard/requested-changes.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { referencesIn } from '../../plan/references.ts';
 import { isStack } from '../../runtime/line-call.ts';

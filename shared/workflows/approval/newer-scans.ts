@@ -1,8 +1,8 @@
 /** Compares an approved plan with what scans have found since it was made (P7). */
 
 import { plansFromState } from '../../approvals/scanned-drift.ts';
-import { savedPlanOf } from '../../engine/stacks/effects.ts';
-import { planAppliedBy } from '../../engine/stacks/entry.ts';
+import { savedPlanOf } from '../../engine/stacks/changes/effects.ts';
+import { planAppliedBy } from '../../engine/stacks/state/entry.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import type { Overwrite } from '../../model/approval/overwrite.ts';
@@ -10,8 +10,8 @@ import { type PlanDocument, type PlannedLine, wouldWrite } from '../../model/app
 import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import { isDashboardRun, type Run, type RunWithRequest, reconciles } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { overwrittenByPlan, type ScannedEdit } from '../../model/scan/scanned-edits.ts';
 import type { Ports } from '../../runtime/ports.ts';

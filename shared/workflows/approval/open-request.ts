@@ -3,15 +3,15 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { registerOpenRun, supersededProblem, supersedeOlderRuns } from '../../lifecycle/finish/supersede.ts';
-import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/prepare/check-commit.ts';
+import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/start/check-commit.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
-import { announceRequest } from '../../reporting/publish/approval-events.ts';
-import { inheritCard } from '../../reporting/publish/inherit-card.ts';
+import { announceRequest } from '../../reporting/publish/notifications/approval-events.ts';
 import { publish } from '../../reporting/publish/publish.ts';
+import { inheritCard } from '../../reporting/publish/slack/inherit-card.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait } from '../../runtime/wait-limits.ts';
 import {

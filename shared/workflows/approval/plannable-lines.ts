@@ -1,10 +1,10 @@
 import { emptyResult } from '../../engine/values/job-outcomes.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { kindPartOf } from '../../model/run/line-result.ts';
+import { kindPartOf } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { runLineCodec } from '../../model/run/lines/run-line-codec.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
-import { runLineCodec } from '../../model/run/run-line-codec.ts';
 import { all, equal } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';

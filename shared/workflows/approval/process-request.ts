@@ -1,4 +1,4 @@
-import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
+import type { DecisionOutcome } from '../../approvals/decisions/evaluate-decisions.ts';
 import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
 import { bindingHolds, holdsOfRun, isSameHold } from '../../approvals/gate/holds-of-run.ts';
 import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
@@ -6,7 +6,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
-import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
+import { checkStillCurrent } from '../../lifecycle/start/check-commit.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
@@ -17,7 +17,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { refreshRunStatus } from '../../reporting/dashboard/record-run.ts';
 import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.ts';
 import { publish } from '../../reporting/publish/publish.ts';
-import { showCard } from '../../reporting/publish/slack-card.ts';
+import { showCard } from '../../reporting/publish/slack/slack-card.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import {
   type ApprovalRequest,

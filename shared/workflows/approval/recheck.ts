@@ -1,14 +1,14 @@
 import type { Problem } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
-import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
+import { takeLease } from '../../lifecycle/start/take-lease.ts';
 import { findChangedValues } from '../../model/approval/differences.ts';
 import { findPlanDocument, ledgerVersions, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { isShownIn, overwritesOf } from '../../model/run/overwrites.ts';
+import { isShownIn, overwritesOf } from '../../model/run/lines/overwrites.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { RecheckingRun, Run, RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { requiresRecheck } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';

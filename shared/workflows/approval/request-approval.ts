@@ -9,10 +9,10 @@ import { closeEarly, finalizeAs, hasApplied } from '../../lifecycle/finish/close
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { showUnseenWarning } from '../../reporting/dashboard/migration-warning.ts';
 import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -32,8 +32,8 @@ import {
 } from '../../store/approvals/stale-plans.ts';
 import { closedWindow } from '../../store/freezes/closed-window.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
+import { recordPlanDiffs } from '../../store/runs/lines/plan-diffs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { recordPlanDiffs } from '../../store/runs/plan-diffs.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';

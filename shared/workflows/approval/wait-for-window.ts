@@ -3,10 +3,10 @@
  * write.
  */
 
-import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
+import type { DecisionOutcome } from '../../approvals/decisions/evaluate-decisions.ts';
 import { loadPolicyIfValid } from '../../approvals/evaluate-request.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
-import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
+import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';

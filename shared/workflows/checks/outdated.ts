@@ -1,4 +1,4 @@
-import { checkScopeHistory, type OutdatedVerdict } from '../../lifecycle/prepare/check-commit.ts';
+import { checkScopeHistory, type OutdatedVerdict } from '../../lifecycle/start/check-commit.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';

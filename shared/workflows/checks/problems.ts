@@ -3,7 +3,7 @@ import { continuesAfterRerun } from '../../lifecycle/control/watch-checks.ts';
 import type { RequiredCheck } from '../../model/config/policy.ts';
 import { type CheckState, type CheckWait, checkStates } from '../../model/run/check-wait.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { foundText, unmetText } from '../../render/text/check-wait.ts';
+import { foundText, unmetText } from '../../render/text/approval/check-wait.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';

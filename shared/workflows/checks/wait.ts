@@ -13,7 +13,7 @@ import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { foundText, unmetText } from '../../render/text/check-wait.ts';
+import { foundText, unmetText } from '../../render/text/approval/check-wait.ts';
 import { publishCheckWait } from '../../reporting/publish/publish.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';

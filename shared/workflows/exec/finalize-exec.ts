@@ -6,8 +6,8 @@ import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { loadMaskedLines } from '../../lifecycle/finish/finalize.ts';
 import type { Value } from '../../model/op/value.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { splitReference } from '../../plan/references.ts';
 import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,7 +1,7 @@
 import type { ExecRequest } from '../../../events/exec-request.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { loadPlanOrEndRun } from '../../lifecycle/prepare/load-plan.ts';
+import { loadPlanOrEndRun } from '../../lifecycle/plan/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';

@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
-import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
+import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { isDashboardRun, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';

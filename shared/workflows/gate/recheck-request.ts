@@ -1,8 +1,8 @@
-import { authorizeRequester } from '../../approvals/authorize-requester.ts';
+import { authorizeRequester } from '../../approvals/decisions/authorize-requester.ts';
 import type { Problem } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readRequesters } from '../../reporting/dashboard/requesters.ts';
 import type { Ports } from '../../runtime/ports.ts';

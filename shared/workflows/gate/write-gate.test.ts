@@ -11,7 +11,7 @@ import {
   linesOf,
   smoke,
 } from '../../../test/support/harness/promotion.ts';
-import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
+import { hotfixEligibility } from '../../approvals/decisions/find-hotfix.ts';
 import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { removalMark } from '../../approvals/gate/refused-values.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';

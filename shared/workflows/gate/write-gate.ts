@@ -1,24 +1,24 @@
 /** The gate that every apply and removal passes under its lease, just before its first write (P7). */
 
-import { denialOf } from '../../approvals/apply-ruling.ts';
+import { denialOf } from '../../approvals/decisions/apply-ruling.ts';
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import { bindingHolds, holdsOfRun } from '../../approvals/gate/holds-of-run.ts';
 import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
 import { overtakenBy } from '../../approvals/gate/overtaken.ts';
+import { holdIfRejected } from '../../approvals/holds/unread-rejection.ts';
 import { judgePlan } from '../../approvals/judge-plan.ts';
-import { holdIfRejected } from '../../approvals/unread-rejection.ts';
 import { together } from '../../async/together.ts';
 import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
 import { endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import { hasWritten } from '../../lifecycle/finish/has-written.ts';
+import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
+import type { LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import {
   type CommitVerdict,
   checkBranchState,
   checkScopeHistory,
   checkStillCurrent,
-} from '../../lifecycle/prepare/check-commit.ts';
-import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
-import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+} from '../../lifecycle/start/check-commit.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { followsBranch, hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';

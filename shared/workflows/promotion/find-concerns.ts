@@ -1,4 +1,4 @@
-import { findHotfix } from '../../approvals/find-hotfix.ts';
+import { findHotfix } from '../../approvals/decisions/find-hotfix.ts';
 import { wasTip } from '../../approvals/gate/was-tip.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';

@@ -1,13 +1,13 @@
 /** The promotion gate (P14). An apply passes it before it plans, and again under the lease. */
 
-import { findHotfix } from '../../approvals/find-hotfix.ts';
+import { findHotfix } from '../../approvals/decisions/find-hotfix.ts';
 import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import { environmentsWritten, type LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/promotion.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { channelsOf, environmentPolicy, isProtected } from '../../policy/policy.ts';

@@ -1,8 +1,8 @@
 import { type Problem, withAdvice } from '../../errors/error.ts';
-import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import type { LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import { isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';

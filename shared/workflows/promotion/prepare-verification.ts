@@ -1,9 +1,9 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
-import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import { ledgerDigest, stopCandidate } from '../../lifecycle/promotion/candidate.ts';
+import { takeLease, withLeaseTtl } from '../../lifecycle/start/take-lease.ts';
 import { isHeld } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';

@@ -5,7 +5,7 @@ import { wakeStage } from '../../lifecycle/promotion/advance.ts';
 import { hasTurn } from '../../lifecycle/promotion/turn.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isHeld } from '../../model/promotion/promotion.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

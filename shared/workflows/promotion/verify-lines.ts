@@ -1,6 +1,6 @@
 import { type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
-import { endsTheRun, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import { endsTheRun, type LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { isPushed } from '../../policy/promotion.ts';
 import { verifyLineProblems } from '../../policy/verify-rules.ts';

@@ -1,4 +1,4 @@
-import { ownerText } from '../../engine/inspect/ownership-conflict.ts';
+import { ownerText } from '../../engine/inspect/ownership/ownership-conflict.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { identityIn, rehomeEntry } from '../../lifecycle/transfer/rehome-entry.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';

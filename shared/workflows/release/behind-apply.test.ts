@@ -1,4 +1,3 @@
-/** What people see during a long apply, and what becomes of the runs that start meanwhile. */
 import { describe, expect, test } from 'vitest';
 import { wake } from '../../../test/support/harness/approvals.ts';
 import { deployedTiming } from '../../../test/support/harness/cloud-harness.ts';
@@ -8,7 +7,7 @@ import { createStackHarness, stackLine, stacksPolicy } from '../../../test/suppo
 import { controlStep } from '../../dispatch/control-step.ts';
 import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
 import { policyPath } from '../../policy/policy-file.ts';
-import { lockWaits } from '../../render/text/lock-waits.ts';
+import { lockWaits } from '../../render/text/run/lock-waits.ts';
 import { waitsOf } from '../../reporting/status/waits.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';
 import { claimStep } from '../../store/runs/run-store.ts';

@@ -1,5 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { quoted } from '../../text/quoted.ts';

@@ -5,7 +5,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { isWithheld, type WithheldPreview } from '../../model/run/preview-state.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { isExcludedBot } from '../../policy/policy.ts';

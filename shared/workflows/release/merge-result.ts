@@ -1,5 +1,5 @@
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { plannedBranch } from '../../model/run/purpose.ts';
+import { plannedBranch } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { MergeResult } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

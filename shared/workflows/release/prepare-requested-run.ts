@@ -1,8 +1,8 @@
 import { guardOf } from '../../approvals/gate/holds-of-run.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
-import { protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
-import { effectsByLine, loadRequestedPlan } from '../../lifecycle/prepare/load-requested-plan.ts';
+import { protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
+import { effectsByLine, loadRequestedPlan } from '../../lifecycle/plan/load-requested-plan.ts';
+import { checkScopeHistory } from '../../lifecycle/start/check-commit.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

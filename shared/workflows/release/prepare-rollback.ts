@@ -1,8 +1,8 @@
 import { guardOf } from '../../approvals/gate/holds-of-run.ts';
 import { holdRolledBack } from '../../approvals/gate/rollback-holds.ts';
-import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
-import { purposeTraits } from '../../model/run/purpose-traits.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { purposeTraits } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';

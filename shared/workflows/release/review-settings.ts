@@ -1,7 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import type { LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';

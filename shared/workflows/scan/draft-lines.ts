@@ -3,11 +3,11 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { planFileKey } from '../../model/approval/plan-document.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { uncommittedDigest } from '../../model/run/lines/uncommitted.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { uncommittedDigest } from '../../model/run/uncommitted.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,12 +1,12 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
-import { verifyScopeReadable } from '../../lifecycle/prepare/verify-ledger.ts';
+import { verifyScopeReadable } from '../../lifecycle/start/verify-ledger.ts';
 import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { scanOf } from '../../model/run/purpose.ts';
+import { scanOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';

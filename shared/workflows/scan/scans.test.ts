@@ -13,7 +13,7 @@ import {
   scans,
 } from '../../../test/support/harness/scans.ts';
 import { submitRequest } from '../../intake/dashboard/dashboard.fixture.ts';
-import { scanOf } from '../../model/run/purpose.ts';
+import { scanOf } from '../../model/run/purpose/purpose.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { Findings } from '../../store/scans/findings.ts';
 import { queueDueScans } from '../../store/scans/queue-due-scans.ts';

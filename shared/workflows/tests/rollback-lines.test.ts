@@ -7,7 +7,7 @@ import { hintOf } from '../../advice/problem.ts';
 import { anyReader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { rollbackAdvice } from '../../render/text/rollback-text.ts';
+import { rollbackAdvice } from '../../render/text/run/rollback-text.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 
 const rollbackTexts = (report: RunReport): string[] =>

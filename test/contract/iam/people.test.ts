@@ -10,11 +10,11 @@ import {
   remoteSession,
 } from '../../../functions/cli/backends/remote/installation.ts';
 import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
-import { log } from '../../../functions/cli/commands/log.ts';
-import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
-import { runs } from '../../../functions/cli/commands/runs.ts';
-import { show } from '../../../functions/cli/commands/show.ts';
-import { status } from '../../../functions/cli/commands/status.ts';
+import { log } from '../../../functions/cli/commands/inspection/log.ts';
+import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/inspection/receipt.ts';
+import { runs } from '../../../functions/cli/commands/inspection/runs.ts';
+import { show } from '../../../functions/cli/commands/inspection/show.ts';
+import { status } from '../../../functions/cli/commands/inspection/status.ts';
 import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
 import { roleOf } from '../../../functions/demo/actions/plans.ts';
 import { until } from '../../../functions/demo/harness/until.ts';

@@ -1,10 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
-import { githubApp } from '../../../shared/platform/github/app.ts';
+import { githubApp } from '../../../shared/platform/github/client/app.ts';
+import { appDeliveries } from '../../../shared/platform/github/client/deliveries.ts';
+import { githubSend } from '../../../shared/platform/github/client/send.ts';
 import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
-import { appDeliveries } from '../../../shared/platform/github/deliveries.ts';
-import { githubSend } from '../../../shared/platform/github/send.ts';
 
 /** Exercises GitHub requests that a basic run does not send: App settings, deliveries, approvers, comments, the dashboard and source archives. */
 export async function sendGithubRequests(baseUrl: string, comment: number, mergeCommit: string): Promise<void> {

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { declareState } from '../../../functions/cli/checkout/declare-state.ts';
+import { declareState } from '../../../functions/cli/checkout/project/declare-state.ts';
 import { hintOf } from '../../../shared/advice/problem.ts';
 import { startPullRequestHost } from './pull-request-host.ts';
 import { failureOf, sqlAs } from './roles.ts';

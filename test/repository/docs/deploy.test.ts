@@ -12,7 +12,7 @@ import {
   appPermissions,
   covers,
   deploymentsAccess,
-} from '../../../shared/platform/github/app-permissions.ts';
+} from '../../../shared/platform/github/client/app-permissions.ts';
 import { ofType } from '../../support/template/reading.ts';
 
 const root = join(import.meta.dirname, '../../..');

@@ -130,7 +130,7 @@ describe('the dependency rules', () => {
     const cycles = [
       ['functions/cli/main.ts', 'infra/reference/page.ts', typeOnly],
       ['shared/model/run.ts', 'events/message.ts', typeOnly],
-      ['functions/cli/commands/ui.ts', 'functions/web-app/routes.ts', dynamic],
+      ['functions/cli/commands/servers/ui.ts', 'functions/web-app/routes.ts', dynamic],
       ['infra/local/resources/kind.ts', 'infra/local/template/model.ts', typeOnly],
       ['functions/web-app/browser/pages/run.ts', 'functions/web-app/browser/components/diff.tsx', jsx],
       ['events/formats.ts', 'events/new/codec.ts', dynamic],

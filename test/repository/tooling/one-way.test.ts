@@ -68,7 +68,7 @@ const rules = [
       'shared/iac/pulumi/diagnostics.ts',
       'shared/platform/aws/aws-errors.ts',
       'shared/platform/aws/codebuild-runner.ts',
-      'shared/platform/github/failed-call.ts',
+      'shared/platform/github/client/failed-call.ts',
       'shared/yaml/shape-problems.ts',
       // Layout only: avoids a second period, and naming a resource twice.
       'shared/render/text/labels.ts',
@@ -106,7 +106,7 @@ const rules = [
       'functions/tool-job/terraform/events.ts',
       'shared/platform/github/commits.ts',
       'shared/render/text/commit-text.ts',
-      'shared/reporting/publish/post-notification.ts',
+      'shared/reporting/publish/notifications/post-notification.ts',
     ],
   },
 ];

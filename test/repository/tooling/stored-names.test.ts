@@ -16,7 +16,7 @@ const formats = [
   'infra/simulator/github/edits.ts',
   'shared/model/approval/decision.ts',
   'shared/model/ledger/stored-shape.ts',
-  'shared/model/run/run-line-shape.ts',
+  'shared/model/run/lines/run-line-shape.ts',
   'shared/render/text/validate-report.ts',
   'shared/store/overrides/override.ts',
 ];

@@ -1,10 +1,10 @@
 /** The invariant that a suggested command is valid where it is printed, and addresses what the message is about. */
 
-import { parseComment } from '../../../events/comment-commands.ts';
+import { parseComment } from '../../../events/comments/comment-commands.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
-import { isReadOnly } from '../../../shared/model/run/run-kind.ts';
+import { isReadOnly } from '../../../shared/model/run/purpose/run-kind.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { hintFlagsOf, planPath, type ScenarioFixture } from '../fixture.ts';
 import { findControl } from './controls.ts';

@@ -1,9 +1,9 @@
 /** Does what a suggestion says, from another branch, and checks that this makes progress without loss. */
 
 import { type Entry, isOneTimeEntry } from '../../../shared/model/ledger/entry.ts';
+import { isRemoval } from '../../../shared/model/run/purpose/run-kind.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { kindOf } from '../../../shared/model/run/run.ts';
-import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { scopePartition } from '../../../shared/table/keys.ts';
 import { entriesOfItem } from '../../support/invariants/entries.ts';

@@ -1,6 +1,6 @@
 /** Checks every verb in every channel, including those that no scenario prints. */
 import { expect, it } from 'vitest';
-import { parseComment } from '../../../events/comment-commands.ts';
+import { parseComment } from '../../../events/comments/comment-commands.ts';
 import { dispatchRules } from '../../../functions/cli/model/dispatch-rules.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { commentOf } from '../../../shared/advice/comment.ts';

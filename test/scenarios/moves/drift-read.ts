@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { type CommandRequest, sendCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
-import { ingestCommand } from '../../../functions/cli/commands/drift-ingest.ts';
+import { ingestCommand } from '../../../functions/cli/commands/release/drift-ingest.ts';
 import { documentOfLedger } from '../../../functions/cli/drift/ledger-document.ts';
 import { parseReadRequest, type ReadRequest } from '../../../functions/cli/drift/read-request.ts';
 import { driftResult } from '../../../functions/cli/drift/result.ts';

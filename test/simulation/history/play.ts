@@ -1,6 +1,6 @@
 /** Plays a history on a host, then removes every scope. */
 
-import type { PurposeName } from '../../../shared/model/run/purpose.ts';
+import type { PurposeName } from '../../../shared/model/run/purpose/purpose.ts';
 import { type Random, randomOf } from '../interleaving/random.ts';
 import { rowsOf, rowText } from './drift/dashboard.ts';
 import { createDriftOracle, type DriftOracle } from './drift/oracle.ts';

@@ -1,5 +1,5 @@
 /** Which moves start a run of each purpose. A new purpose does not compile without a row, and its test fails until a move really starts it. */
-import type { PurposeName } from '../../../shared/model/run/purpose.ts';
+import type { PurposeName } from '../../../shared/model/run/purpose/purpose.ts';
 import type { History } from './model/generate.ts';
 import { type MoveName, performStep, type Step } from './model/moves.ts';
 import { createRepository } from './model/repository.ts';

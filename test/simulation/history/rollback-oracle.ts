@@ -1,5 +1,5 @@
 /** Judges what a rollback writes in any environment, and what follows it. Production's gates have their own oracle. */
-import type { EnvironmentStatus, WaitReason } from '../../../shared/model/run/environment-status.ts';
+import type { EnvironmentStatus, WaitReason } from '../../../shared/model/run/status/environment-status.ts';
 import type { Act } from './gates/acts.ts';
 import { declaredIn, isLiveIn } from './gates/changes.ts';
 import type { Actor, Resource, Resources, Result } from './hosts/host.ts';

@@ -1,7 +1,7 @@
 /** Every dashboard request must end applied, refused with a message, withdrawn, or still selected. */
 
 import { formatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
-import { dashboardRequestOf } from '../../../shared/model/run/purpose.ts';
+import { dashboardRequestOf } from '../../../shared/model/run/purpose/purpose.ts';
 import { isDashboardRun } from '../../../shared/model/run/run.ts';
 import { bodyNow, requestsNow } from '../../../shared/reporting/dashboard/dashboard.fixture.ts';
 import { type DashboardRequest, isActiveRequest } from '../../../shared/store/dashboard/dashboard-request.ts';

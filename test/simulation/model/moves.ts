@@ -1,6 +1,6 @@
 /** The actions available to each actor. */
 
-import { submitDecision } from '../../../shared/approvals/submit-decision.ts';
+import { submitDecision } from '../../../shared/approvals/decisions/submit-decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';

@@ -1,9 +1,9 @@
 /** Invariants on states, transitions and idle states. */
 
 import type { Hold } from '../../../shared/model/approval/hold.ts';
+import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
 import type { PlanStale } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { holdPrefix } from '../../../shared/table/keys.ts';

@@ -5,7 +5,7 @@ import { stackResult } from '../../../shared/iac/jobs/outcome-codec.ts';
 import { advanceToolJob, type ToolJobProgress } from '../../../shared/iac/jobs/tool-job.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import type { LedgerLine } from '../../../shared/model/ledger/entry.ts';
-import type { LineSpec } from '../../../shared/model/run/line-spec.ts';
+import type { LineSpec } from '../../../shared/model/run/lines/line-spec.ts';
 import { ResponseLost } from '../../../shared/ports/table.ts';
 import { enterLease, grantLease, readLease, releaseLease } from '../../../shared/store/lease/lease.ts';
 import { createLedgerLine, readLedgerLine, saveLedgerLine } from '../../../shared/store/ledger/ledger-line.ts';

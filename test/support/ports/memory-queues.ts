@@ -1,4 +1,4 @@
-import type { ControlMessage } from '../../../events/control-message.ts';
+import type { ControlMessage } from '../../../events/control/control-message.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Queues } from '../../../shared/ports/queue.ts';

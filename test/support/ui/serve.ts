@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
+import { recordOrFindDecision } from '../../../functions/cli/commands/approval/decide.ts';
 import { startUiServer } from '../../../functions/cli/ui/server.ts';
 import { createRoutes } from '../../../functions/web-app/routes.ts';
 import { bundleUi } from '../../../infra/bundle-ui.ts';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { declareState } from '../../../functions/cli/checkout/declare-state.ts';
+import { declareState } from '../../../functions/cli/checkout/project/declare-state.ts';
 import { openTeam, type Team } from '../../../functions/cli/state-copy/team.fixture.ts';
 import { openPostgres } from '../../../shared/platform/postgres/database.ts';
 import { findExpired } from '../../../shared/platform/postgres/expire.ts';

@@ -2,15 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import { commandRecord } from '../../../events/command-record.ts';
 import { consoleRequest } from '../../../events/console-request.ts';
-import { controlMessage } from '../../../events/control-message.ts';
+import { controlMessage } from '../../../events/control/control-message.ts';
 import { inboundEvent } from '../../../events/inbound-event.ts';
 import { lineMessage } from '../../../events/line-message.ts';
 import { retireCommand } from '../../../events/retire-command.ts';
 import { holdClick, rollbackClick, slackClick } from '../../../events/slack-click.ts';
 import { decisionCodec } from '../../../shared/model/approval/decision.ts';
 import { ledgerLineCodec, ledgerLineOf } from '../../../shared/model/ledger/codec.ts';
+import { parseRunLine, runLineCodec } from '../../../shared/model/run/lines/run-line-codec.ts';
 import { encodeRun, parseRun } from '../../../shared/model/run/run-codec.ts';
-import { parseRunLine, runLineCodec } from '../../../shared/model/run/run-line-codec.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import { requestCodec, rowCodec } from '../../../shared/store/dashboard/codec.ts';
 import { headCodec } from '../../../shared/store/ledger/head.ts';

@@ -1,6 +1,6 @@
 /** What an installation does while `record-installation.ts` watches. */
 
-import { controlHeader } from '../../../events/control-codec.ts';
+import { controlHeader } from '../../../events/control/control-codec.ts';
 import { anyCheckout, sendCommand } from '../../../functions/cli/backends/remote/command.ts';
 import { recordAction } from '../../../functions/console/submit.ts';
 import { demo } from '../../../infra/simulator/seed.ts';

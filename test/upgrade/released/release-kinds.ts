@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { commandRecord } from '../../../events/command-record.ts';
 import { consoleRequest } from '../../../events/console-request.ts';
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlFormat } from '../../../events/control/control-format.ts';
 import { inboundEvent } from '../../../events/inbound-event.ts';
 import { lineMessage } from '../../../events/line-message.ts';
 import { holdClick, rollbackClick, slackClick } from '../../../events/slack-click.ts';
 import { planFormat } from '../../../shared/model/approval/plan-document.ts';
-import { purposeTraits } from '../../../shared/model/run/purpose-traits.ts';
+import { purposeTraits } from '../../../shared/model/run/purpose/purpose-traits.ts';
 import { checkout } from './release-folder.ts';
 
 /** The text that matches after `\K` in the product's source. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { parseConsoleSecret } from '../../../functions/cli/doctor/console.ts';
+import { parseConsoleSecret } from '../../../functions/cli/doctor/installation/console.ts';
 import { cookiesOf, sessionCookie } from '../../../functions/console/cookies.ts';
 import { decrypt } from '../../../shared/secrets/encryption.ts';
 import { keysOf, ringIds } from '../../../shared/secrets/key-ring.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { createHarness, repository } from '../../../../test/support/harness/harness.ts';
 import { reportOf } from '../../../../test/support/reports/report.ts';
-import type { PlanFile } from '../../checkout/plan-file.ts';
+import type { PlanFile } from '../../checkout/project/plan-file.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 
 const plan = 'version: 1\n';

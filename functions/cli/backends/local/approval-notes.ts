@@ -5,8 +5,8 @@ import { plain } from '../../../../shared/render/text/escape.ts';
 import type { PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import type { Store } from '../../../queries/view.ts';
-import { committedFile } from '../../checkout/local-git.ts';
-import type { PlanFile } from '../../checkout/plan-file.ts';
+import { committedFile } from '../../checkout/git/local-git.ts';
+import type { PlanFile } from '../../checkout/project/plan-file.ts';
 import type { Release } from '../../checkout/release.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** A plan may have declared a resource again while its removal waited, so the run checks the files as they are now. */
 
+import { isRemoval } from '../../../../shared/model/run/purpose/run-kind.ts';
 import { keepsResources, type Run } from '../../../../shared/model/run/run.ts';
-import { isRemoval } from '../../../../shared/model/run/run-kind.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
 import type { Store } from '../../../queries/view.ts';

@@ -1,5 +1,5 @@
 import { checkWaitOf } from '../../../../shared/model/run/check-wait.ts';
-import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readIntactLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';

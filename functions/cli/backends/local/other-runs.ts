@@ -2,10 +2,10 @@
 
 import { hasCode, type Problem } from '../../../../shared/errors/error.ts';
 import { hasEnded } from '../../../../shared/model/phase/phase.ts';
-import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
+import { isVerification } from '../../../../shared/model/run/purpose/selection.ts';
 import type { LineStatus } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { isVerification } from '../../../../shared/model/run/selection.ts';
 import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { loadRunReport } from '../../../queries/run-report.ts';

@@ -6,7 +6,7 @@ import { onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import type { CommandResult } from '../../../queries/result.ts';
-import { resolveProjectFolder } from '../../checkout/project-folder.ts';
+import { resolveProjectFolder } from '../../checkout/project/project-folder.ts';
 import { parseCommandLine } from '../../command-line.ts';
 import type { CommandName } from '../../command-table.ts';
 import { execute } from '../../execute.ts';

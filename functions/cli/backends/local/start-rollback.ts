@@ -1,9 +1,9 @@
 import type { RollbackFlags } from '../../../../events/rollback-command.ts';
 import { onlyReleasedPlan } from '../../../../shared/intake/requests/start-rollback.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
-import { hasPurpose, type Purpose, purposeIf } from '../../../../shared/model/run/purpose.ts';
+import { hasPurpose, type Purpose, purposeIf } from '../../../../shared/model/run/purpose/purpose.ts';
+import type { RunOptions } from '../../../../shared/model/run/purpose/run-request.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { mainScope } from '../../../../shared/plan/scope.ts';
 import { newRollback, type RollbackCommand } from '../../../../shared/store/receipts/new-rollback.ts';

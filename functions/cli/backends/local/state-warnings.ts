@@ -6,7 +6,7 @@ import { hasHead, livePreviews, readHead, readIntactHead } from '../../../../sha
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { scopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
 import type { Store } from '../../../queries/view.ts';
-import { inCi } from '../../checkout/ci-variables.ts';
+import { inCi } from '../../checkout/git/ci-variables.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
 import type { Invocation, Target } from '../../model/input.ts';

@@ -1,7 +1,7 @@
 import { named } from '../../../../events/command-spelling.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
 import { createDatabase, openDatabase } from '../../../../shared/platform/sqlite/database.ts';
-import { inCi } from '../../checkout/ci-variables.ts';
+import { inCi } from '../../checkout/git/ci-variables.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
 import { isReadingCommand } from '../../model/read-only.ts';

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { resolveCheckout } from '../../checkout/release.ts';
-import { recordOrFindDecision } from '../../commands/decide.ts';
+import { recordOrFindDecision } from '../../commands/approval/decide.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 import { connect } from './connection.ts';
 import { planOf } from './project.fixture.ts';

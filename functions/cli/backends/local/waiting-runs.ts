@@ -1,7 +1,7 @@
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { isVerification } from '../../../../shared/model/run/purpose/selection.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../shared/model/run/run-codec.ts';
-import { isVerification } from '../../../../shared/model/run/selection.ts';
 import type { Store } from '../../../queries/view.ts';
 import { isReadingRun } from '../../model/read-only.ts';
 import type { WaitingRun } from '../../model/session.ts';

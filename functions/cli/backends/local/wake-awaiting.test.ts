@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { submitDecision } from '../../../../shared/approvals/submit-decision.ts';
+import { submitDecision } from '../../../../shared/approvals/decisions/submit-decision.ts';
 import { withdrawDecision } from '../../../../shared/store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { freeze, unfreeze } from '../../../../shared/store/freezes/freeze.ts';

@@ -1,4 +1,4 @@
-import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';

@@ -1,7 +1,7 @@
 import type { HoldAnswer, HoldRequest } from '../../../../events/hold-command.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
 import type { Store } from '../../../queries/view.ts';
-import type { Remote } from '../../checkout/remote.ts';
+import type { Remote } from '../../checkout/git/remote.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
 import type { HoldChange } from '../backend.ts';
 import { anyCheckout, type CommandRequest, waitForCommand } from './command.ts';

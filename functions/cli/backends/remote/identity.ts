@@ -4,8 +4,8 @@ import type { Policy } from '../../../../shared/model/config/policy.ts';
 import type { Environment } from '../../../../shared/platform/aws/aws-clients.ts';
 import { loginForPrincipal } from '../../../../shared/policy/policy.ts';
 import { unmappedPrincipalError } from '../../../../shared/policy/unmapped-principal.ts';
-import { wrongTargetError } from '../../checkout/configured-installation.ts';
-import { fetchPolicy, findRemote, lastFetchedPolicy, type Remote } from '../../checkout/remote.ts';
+import { fetchPolicy, findRemote, lastFetchedPolicy, type Remote } from '../../checkout/git/remote.ts';
+import { wrongTargetError } from '../../checkout/project/configured-installation.ts';
 import type { Context } from '../../model/context.ts';
 import { awsClientSettings } from './outputs.ts';
 

@@ -5,7 +5,7 @@ import type { Repository } from '../../../../shared/ports/code-host.ts';
 import { knownRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
 import type { Store } from '../../../queries/view.ts';
-import type { Remote } from '../../checkout/remote.ts';
+import type { Remote } from '../../checkout/git/remote.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { type PollOptions, pollRun } from '../../runs/poll-run.ts';
 import { callerCredentials } from '../credentials.ts';

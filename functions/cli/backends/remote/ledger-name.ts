@@ -1,11 +1,11 @@
 import { codedError } from '../../../../shared/errors/error.ts';
 import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
 import { defaultPlanName } from '../../../../shared/model/config/plan.ts';
-import type { PlanSource } from '../../../../shared/model/run/plan-source.ts';
+import type { PlanSource } from '../../../../shared/model/run/purpose/plan-source.ts';
 import { headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import type { Store } from '../../../queries/view.ts';
-import { isPlanName } from '../../checkout/plan-name.ts';
+import { isPlanName } from '../../checkout/project/plan-name.ts';
 
 /**
  * The name under which a plan's state is stored, for commands that only read. A renamed plan keeps its former name until it is applied.

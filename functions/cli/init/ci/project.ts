@@ -11,11 +11,11 @@ import { policyOf } from '../../../../shared/policy/policy.ts';
 import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { git } from '../../checkout/git.ts';
-import { localGit } from '../../checkout/local-git.ts';
-import { readPlanFile } from '../../checkout/plan-file.ts';
-import { readPolicyFile } from '../../checkout/policy-file.ts';
-import { repositoryRoot } from '../../checkout/project-folder.ts';
+import { git } from '../../checkout/git/git.ts';
+import { localGit } from '../../checkout/git/local-git.ts';
+import { readPlanFile } from '../../checkout/project/plan-file.ts';
+import { readPolicyFile } from '../../checkout/project/policy-file.ts';
+import { repositoryRoot } from '../../checkout/project/project-folder.ts';
 import type { Project, ReadPlan } from './pipeline.ts';
 
 /** The texts of files that a dry run would have created. */

@@ -6,7 +6,7 @@ import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
 import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
-import { localGit } from '../../checkout/local-git.ts';
+import { localGit } from '../../checkout/git/local-git.ts';
 
 export interface Source {
   /** `owner/name@ref`, if it is a repository that may be on GitHub. */

@@ -2,7 +2,7 @@ import { type Dirent, existsSync, readdirSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { repositoryRoot } from '../../checkout/project-folder.ts';
+import { repositoryRoot } from '../../checkout/project/project-folder.ts';
 import { type ProjectFile, type ProjectScan, readProjectFile, scanProject } from './project-files.ts';
 
 /** The files that `init` scans. Paths are relative to the repository root, like a line's `path`. */

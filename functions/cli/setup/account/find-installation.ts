@@ -8,7 +8,7 @@ import {
 import { setupDescription } from '../../../../infra/constructs/settings.ts';
 import { allPages } from '../../../../shared/async/all-pages.ts';
 import type { CfnStack } from '../../backends/remote/outputs.ts';
-import { toCfnStack } from '../../doctor/aws-probes.ts';
+import { toCfnStack } from '../../doctor/installation/aws-probes.ts';
 
 /**
  * A resource that CloudFormation retains when it deletes the installation. A key's id is its ARN, which no

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { SetupPackage, SetupPackages } from '../../../../infra/constructs/settings.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
-import { githubSiteUrl } from '../../../../shared/platform/github/urls.ts';
+import { githubSiteUrl } from '../../../../shared/platform/github/client/urls.ts';
 import { type CfnStack, requireOutputs } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
 import { confirm } from '../../output/prompt.ts';

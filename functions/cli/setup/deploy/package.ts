@@ -3,7 +3,7 @@ import { strToU8, zipSync } from 'fflate';
 import { defaultInstallation, placeholders, type SetupPackage } from '../../../../infra/constructs/settings.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { readFunctionArchive } from '../../../../shared/platform/aws/function-archive.ts';
-import { dist } from '../../doctor/local-build.ts';
+import { dist } from '../../doctor/installation/local-build.ts';
 
 export function zipFunction(entry: string): Uint8Array {
   const texts = Object.entries(readFunctionArchive(dist)[entry] ?? {});

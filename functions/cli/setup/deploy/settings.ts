@@ -7,14 +7,14 @@ import {
 import { say } from '../../../../shared/advice/sentences.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
+import { githubApiUrl } from '../../../../shared/platform/github/client/urls.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
-import { githubApiUrl } from '../../../../shared/platform/github/urls.ts';
 import { type CfnStack, prefixOf } from '../../backends/remote/outputs.ts';
 import { remediesFor } from '../../backends/remote/remedies.ts';
-import { findRemote } from '../../checkout/remote.ts';
-import { buildQuotaFinding } from '../../doctor/build-quota.ts';
-import { concurrencyFinding, fitConcurrency } from '../../doctor/concurrency.ts';
-import type { Probes } from '../../doctor/probes.ts';
+import { findRemote } from '../../checkout/git/remote.ts';
+import { buildQuotaFinding } from '../../doctor/installation/build-quota.ts';
+import { concurrencyFinding, fitConcurrency } from '../../doctor/installation/concurrency.ts';
+import type { Probes } from '../../doctor/installation/probes.ts';
 import { ask, type SetupSession } from '../session/session.ts';
 import { clientSecretInput } from '../session/supplied-secrets.ts';
 

@@ -1,17 +1,17 @@
 import { checkSetting } from '../../../../infra/constructs/settings.ts';
 import { problemOf, usageError } from '../../../../shared/errors/error.ts';
-import { githubApp } from '../../../../shared/platform/github/app.ts';
-import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
+import { githubApp } from '../../../../shared/platform/github/client/app.ts';
+import type { AppKey } from '../../../../shared/platform/github/client/as-app.ts';
 import {
   configureWebhook,
   convertManifest,
   type RegisteredApp,
   readInstallUrl,
-} from '../../../../shared/platform/github/registration.ts';
-import type { GithubSend } from '../../../../shared/platform/github/send.ts';
-import { entriesOf } from '../../doctor/cloudformation.ts';
-import { callbackUrlOf } from '../../doctor/console.ts';
-import { parseAppKey } from '../../doctor/secrets.ts';
+} from '../../../../shared/platform/github/client/registration.ts';
+import type { GithubSend } from '../../../../shared/platform/github/client/send.ts';
+import { entriesOf } from '../../doctor/installation/cloudformation.ts';
+import { callbackUrlOf } from '../../doctor/installation/console.ts';
+import { parseAppKey } from '../../doctor/installation/secrets.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
 import { ask, browserSeconds, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 import { githubKeyInput } from '../session/supplied-secrets.ts';

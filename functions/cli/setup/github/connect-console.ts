@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { consoleSecret } from '../../../../infra/constructs/settings.ts';
-import { type AppClient, readAppClient } from '../../../../shared/platform/github/app-client.ts';
-import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
-import type { GithubSend } from '../../../../shared/platform/github/send.ts';
-import { callbackUrlOf, parseConsoleSecret } from '../../doctor/console.ts';
+import { type AppClient, readAppClient } from '../../../../shared/platform/github/client/app-client.ts';
+import type { AppKey } from '../../../../shared/platform/github/client/as-app.ts';
+import type { GithubSend } from '../../../../shared/platform/github/client/send.ts';
+import { callbackUrlOf, parseConsoleSecret } from '../../doctor/installation/console.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
 import { type SetupSession, setupFailed } from '../session/session.ts';
 import { clientSecretInput } from '../session/supplied-secrets.ts';

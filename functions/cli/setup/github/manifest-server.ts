@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { finished } from 'node:stream/promises';
-import { type AppRegistration, appManifest } from '../../../../shared/platform/github/registration.ts';
+import { type AppRegistration, appManifest } from '../../../../shared/platform/github/client/registration.ts';
 import { browserSeconds, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 
 export interface ManifestFlow extends AppRegistration {

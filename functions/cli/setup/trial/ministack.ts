@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { usageError } from '../../../../shared/errors/error.ts';
-import { isLoopback } from '../../../../shared/platform/github/urls.ts';
+import { isLoopback } from '../../../../shared/platform/github/client/urls.ts';
 import type { Context } from '../../model/context.ts';
 import { setupFailed, waitFor } from '../session/session.ts';
 

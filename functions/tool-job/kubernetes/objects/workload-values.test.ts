@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fieldsOf } from '../../../../shared/engine/stacks/fields.ts';
+import { fieldsOf } from '../../../../shared/engine/stacks/changes/fields.ts';
 import { compareObject } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { addressOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import type { JsonMap } from '../../../../shared/json/json-value.ts';

@@ -2,8 +2,8 @@
 
 import { outputVariable } from '../../../model/iac/command-work.ts';
 import type { DestroyCommand } from '../../../model/ledger/command-entry.ts';
-import { type Scripts, textOf } from '../destroy-scripts.ts';
-import type { CommandValues, SealedValues } from '../values.ts';
+import { type Scripts, textOf } from '../records/destroy-scripts.ts';
+import type { CommandValues, SealedValues } from '../records/values.ts';
 
 export interface Target {
   /** What the command and its scripts build from variables and outputs, such as `shop-db` for `$APP-db`. */

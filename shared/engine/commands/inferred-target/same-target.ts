@@ -6,11 +6,11 @@ import type { CommandAttempt, CommandEntry } from '../../../model/ledger/command
 import type { Entry } from '../../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../../model/ledger/teardown.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
-import { plainVariables } from '../../stacks/inputs.ts';
-import { textOf } from '../destroy-scripts.ts';
-import type { Comparison, Likeness, OpenedTeardown } from '../opened-teardown.ts';
-import { declaredTarget, isSameTeardown, openTeardown } from '../opened-teardown.ts';
-import { hasValue } from '../values.ts';
+import { plainVariables } from '../../stacks/state/inputs.ts';
+import { textOf } from '../records/destroy-scripts.ts';
+import type { Comparison, Likeness, OpenedTeardown } from '../records/opened-teardown.ts';
+import { declaredTarget, isSameTeardown, openTeardown } from '../records/opened-teardown.ts';
+import { hasValue } from '../records/values.ts';
 import { partsOf, type Target, targetOf, withoutCommit } from './read-target.ts';
 
 export async function inferLikeness(

@@ -2,8 +2,8 @@
 
 import { outputVariable } from '../../../model/iac/command-work.ts';
 import type { Teardown } from '../../../model/ledger/command-entry.ts';
-import { textOf } from '../destroy-scripts.ts';
-import type { CommandValues, SealedValues } from '../values.ts';
+import { textOf } from '../records/destroy-scripts.ts';
+import type { CommandValues, SealedValues } from '../records/values.ts';
 import { isSetting } from './read-target.ts';
 
 const script = /(^|\s)\.\.?\/\S|\.(sh|bash|[cm]?[jt]s|py|rb)\b/;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { sourceTree } from '../../../iac/checkout/tree.ts';
-import { digestScripts } from '../../commands/seed-scripts.ts';
+import { digestScripts } from '../../commands/databases/seed-scripts.ts';
 import { warningOf } from '../checks/line.fixture.ts';
 import { staleReader } from '../checks/skipped.ts';
 import { declaredFiles } from '../listing/declared.ts';

@@ -1,4 +1,4 @@
-import { readKeptCheckout } from '../../../engine/commands/kept-checkout.ts';
+import { readKeptCheckout } from '../../../engine/commands/records/kept-checkout.ts';
 import type { CommandsPolicy } from '../../../model/config/policy.ts';
 import type { EncryptedArtifact } from '../../../model/iac/encrypted-artifact.ts';
 import { commandEntryIn } from '../../../model/kinds/command.ts';
@@ -6,20 +6,20 @@ import type { Teardown } from '../../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../../model/ledger/teardown.ts';
 import type { CommandLine } from '../../../model/op/kinds.ts';
-import type { LineSpec } from '../../../model/run/line-spec.ts';
+import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import { modeOf } from '../../../model/run/mode.ts';
 import { isSecretAllowed } from '../../../policy/authorize/authorize-lines.ts';
 import { commandsOf } from '../../../policy/environment-defaults.ts';
 import { environmentPolicy, policyOf } from '../../../policy/policy.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';
-import { withMigrations } from '../../prepare/prepare-migrations.ts';
-import { protectedByPolicy } from '../../prepare/protected-by-policy.ts';
-import { watchCommands } from '../../prepare/watch-stacks.ts';
-import { findHeirs } from '../../transfer/find-heirs.ts';
-import { passTeardowns, withPassedTeardowns } from '../../transfer/pass-teardowns.ts';
-import type { ControllerKind, RemovalContext, RemovalNeeds } from '../controller-kind.ts';
-import { withoutPreparation } from '../controller-kind.ts';
+import { protectedByPolicy } from '../../plan/protected-by-policy.ts';
+import type { ControllerKind, RemovalContext, RemovalNeeds } from '../definition/controller-kind.ts';
+import { withoutPreparation } from '../definition/controller-kind.ts';
+import { findHeirs } from './find-heirs.ts';
+import { passTeardowns, withPassedTeardowns } from './pass-teardowns.ts';
+import { withMigrations } from './prepare-migrations.ts';
+import { watchCommands } from './watch-files.ts';
 
 export const commandController: ControllerKind = {
   ...withoutPreparation,

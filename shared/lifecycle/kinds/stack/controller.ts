@@ -1,5 +1,5 @@
-import { kubeconfigSecret } from '../../../engine/stacks/inputs.ts';
-import { watchStack } from '../../../engine/stacks/stack-files.ts';
+import { watchStack } from '../../../engine/stacks/files/stack-files.ts';
+import { kubeconfigSecret } from '../../../engine/stacks/state/inputs.ts';
 import { advised } from '../../../errors/advice.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import { stackEntriesIn } from '../../../model/kinds/stack.ts';
@@ -9,10 +9,10 @@ import { asKind } from '../../../model/op/line-kind.ts';
 import { isSecretAllowed } from '../../../policy/authorize/authorize-lines.ts';
 import { policyOf } from '../../../policy/policy.ts';
 import { isStack, opOf } from '../../../runtime/line-call.ts';
-import { releasesOfRemoval, withScopeReleases } from '../../prepare/scope-releases.ts';
-import type { ControllerKind, RemovalContext, RemovalNeeds } from '../controller-kind.ts';
-import { withoutPreparation } from '../controller-kind.ts';
+import type { ControllerKind, RemovalContext, RemovalNeeds } from '../definition/controller-kind.ts';
+import { withoutPreparation } from '../definition/controller-kind.ts';
 import { stackLinks } from './links.ts';
+import { releasesOfRemoval, withScopeReleases } from './scope-releases.ts';
 import { stackSecrets, withStackSettings, withStacks } from './settings.ts';
 
 export const stackController: ControllerKind = {

@@ -1,6 +1,6 @@
 import type { ActiveLine } from '../../../model/config/plan.ts';
 import { reachable } from '../../../model/config/reachable.ts';
-import type { StackLinks } from '../../../model/run/stack-job.ts';
+import type { StackLinks } from '../../../model/run/lines/stack-job.ts';
 import { outputsIn } from '../../../plan/references.ts';
 import { isStack } from '../../../runtime/line-call.ts';
 import type { Ports } from '../../../runtime/ports.ts';

@@ -1,16 +1,16 @@
 import { together } from '../../../async/together.ts';
-import { savedPlanOf } from '../../../engine/stacks/effects.ts';
-import { targetingOf } from '../../../engine/stacks/targeting.ts';
+import { savedPlanOf } from '../../../engine/stacks/changes/effects.ts';
+import { targetingOf } from '../../../engine/stacks/state/targeting.ts';
 import { backendId, splitInitArgs } from '../../../iac/terraform/backend.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { Policy } from '../../../model/config/policy.ts';
 import { asStackSpec, stackJobOf } from '../../../model/kinds/stack.ts';
 import { stackOpOf } from '../../../model/op/line-kind.ts';
-import type { LineSpec } from '../../../model/run/line-spec.ts';
-import { traitsOf } from '../../../model/run/purpose-traits.ts';
+import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
+import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
+import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
 import { notSavedNote } from '../../../model/run/report.ts';
 import type { Run } from '../../../model/run/run.ts';
-import type { StackSettings } from '../../../model/run/stack-job.ts';
 import { secretsIn } from '../../../plan/references.ts';
 import { inexactInputs } from '../../../policy/after-merge.ts';
 import { environmentPolicy, isProtected } from '../../../policy/policy.ts';
@@ -19,7 +19,7 @@ import type { LeasePorts } from '../../../store/lease/lease.ts';
 import { listEarlierStacks } from '../../../store/lease/state-index.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';
 import { readRunLines } from '../../../store/runs/run-store.ts';
-import { clusterLimits } from '../../prepare/cluster-limits.ts';
+import { clusterLimits } from './cluster-limits.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
 function stackSettings(policy: Policy, run: Pick<Run, 'environment' | 'request'>): StackSettings {

@@ -4,7 +4,7 @@ import { eventsOf, eventTypesOf } from '../../../../test/support/harness/bus-eve
 import { commitOf, createHarness, type Harness } from '../../../../test/support/harness/harness.ts';
 import { createChain } from '../../../../test/support/harness/promotion.ts';
 import type { Run } from '../../../model/run/run.ts';
-import { announce } from '../../../reporting/publish/announce.ts';
+import { announce } from '../../../reporting/publish/notifications/announce.ts';
 
 async function pushed(harness: Harness, commit: string, production?: object): Promise<Run> {
   harness.clock.advance(1000);

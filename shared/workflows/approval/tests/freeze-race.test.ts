@@ -5,8 +5,8 @@ import { comesFrom, deliverUntil } from '../../../../test/support/harness/delive
 import { createHarness, type Harness, maintainer, repository } from '../../../../test/support/harness/harness.ts';
 import { deployedTo } from '../../../../test/support/harness/rounds.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
-import { withdrawDecisionByDigest } from '../../../approvals/withdraw-decision.ts';
-import { outcomeOf } from '../../../render/text/outcome.ts';
+import { withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
+import { outcomeOf } from '../../../render/text/run/outcome.ts';
 import { freeze, unfreeze } from '../../../store/freezes/freeze.ts';
 
 const one = [{ id: 'a', things: { x: '1' } }];

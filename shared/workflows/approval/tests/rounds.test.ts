@@ -4,7 +4,7 @@ import { commitOf, createHarness, type Harness } from '../../../../test/support/
 import { approvedRun, deployedTo, nextRun, plannedIn } from '../../../../test/support/harness/rounds.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
 import type { StoredObject } from '../../../ports/objects.ts';
-import { outcomeOf } from '../../../render/text/outcome.ts';
+import { outcomeOf } from '../../../render/text/run/outcome.ts';
 
 const site = [
   { id: 'a', things: { x: '1' } },

@@ -12,7 +12,7 @@ import { commitOf, createHarness, type Harness, planOf, planPath } from '../../.
 import { approvedRun, deployedTo, nextRun } from '../../../../test/support/harness/rounds.ts';
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
-import { outcomeOf } from '../../../render/text/outcome.ts';
+import { outcomeOf } from '../../../render/text/run/outcome.ts';
 
 const openQuestions = (harness: Harness): unknown[] =>
   harness.memory

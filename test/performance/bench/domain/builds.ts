@@ -2,7 +2,7 @@
  * Builds and billed minutes of a release of 20 small roots: the real engine and build lists, on a model of CodeBuild in
  * simulated time.
  */
-import { controlHeader } from '../../../../events/control-codec.ts';
+import { controlHeader } from '../../../../events/control/control-codec.ts';
 import { tokenVariable } from '../../../../shared/iac/jobs/job-environment.ts';
 import { jobsPerBuild } from '../../../../shared/platform/aws/codebuild-runner.ts';
 import { putPolicy, wake, writeDecision } from '../../../support/harness/approvals.ts';

@@ -1,4 +1,4 @@
-import { controlMessage } from '../../../../events/control-message.ts';
+import { controlMessage } from '../../../../events/control/control-message.ts';
 import { approvalStates } from '../../../../infra/constructs/approval-states.ts';
 import { readDefinition } from '../../../../infra/local/states/definition.ts';
 import { createMachines } from '../../../../infra/local/states/machines.ts';

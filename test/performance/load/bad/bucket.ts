@@ -1,7 +1,7 @@
 /** Feeds corrupt receipts, reports and plans to each of their readers. */
 
 import type { LocatedScope } from '../../../../functions/cli/checkout/release.ts';
-import { latestReceipt, receiptOfRun } from '../../../../functions/cli/commands/receipt.ts';
+import { latestReceipt, receiptOfRun } from '../../../../functions/cli/commands/inspection/receipt.ts';
 import type { View } from '../../../../functions/queries/view.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
 import { commandTable } from '../../../../functions/cli/command-table.ts';
 import { commandPaths } from '../../../../functions/cli/command-words.ts';
-import { ingestCommand } from '../../../../functions/cli/commands/drift-ingest.ts';
+import { ingestCommand } from '../../../../functions/cli/commands/release/drift-ingest.ts';
 import { validate } from '../../../../functions/cli/commands/validate.ts';
 import { createConsole } from '../../../../functions/cli/output/console.ts';
 import { printDiagnostics } from '../../../../functions/cli/output/print-result.ts';

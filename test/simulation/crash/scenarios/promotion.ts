@@ -1,5 +1,5 @@
 /** A commit soaks in staging and is promoted, while a newer one waits (P14). */
-import { isVerification } from '../../../../shared/model/run/selection.ts';
+import { isVerification } from '../../../../shared/model/run/purpose/selection.ts';
 import { withCommand } from '../../../support/harness/commands.ts';
 import { commitOf, planOf } from '../../../support/harness/harness.ts';
 import { commitToChain, linesOf, minute, smoke } from '../../../support/harness/promotion.ts';

@@ -1,5 +1,5 @@
 /** Judges `wait_for`: no run starts to write a commit unless CI's latest report on it is a success. */
-import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
+import type { PurposeName } from '../../../../shared/model/run/purpose/purpose.ts';
 import type { Actor } from '../hosts/host.ts';
 import type { CiReport } from '../model/move.ts';
 import type { Commit, Repository } from '../model/repository.ts';

@@ -1,7 +1,7 @@
 /** Judges production's gates from the repository, the providers' resources, what people did and the runs' results. */
 
-import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
 import type { LineReport } from '../../../../shared/model/run/report.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/status/environment-status.ts';
 import type { Actor, Resources, Result } from '../hosts/host.ts';
 import {
   hasAllowRule,

@@ -1,6 +1,6 @@
 /** Compares what results and `status` say of requests, stopped runs and applied changes with what has happened. */
-import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
-import { stillNeeded } from '../../../../shared/model/run/possible-approvers.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/status/environment-status.ts';
+import { stillNeeded } from '../../../../shared/model/run/status/possible-approvers.ts';
 import type { Actor, Result } from '../hosts/host.ts';
 import { isApprover, type Person } from '../model/people.ts';
 import { Violation } from '../oracle.ts';

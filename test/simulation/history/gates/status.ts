@@ -1,5 +1,5 @@
 /** Compares what `lockkeeper status` says of each environment with the providers. */
-import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/status/environment-status.ts';
 import type { Actor, Resources, Result } from '../hosts/host.ts';
 import type { Declared } from '../model/lines.ts';
 import type { Commit, Repository } from '../model/repository.ts';

@@ -1,5 +1,5 @@
 /** Tells the oracles what a run of an installation was asked to do. */
-import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
+import type { PurposeName } from '../../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { Commit, Repository } from '../model/repository.ts';
 import type { Actor } from './host.ts';

@@ -1,11 +1,11 @@
 /** What people do to an installation outside a terminal: on GitHub, in Slack, in the console and at a provider. */
-import { status } from '../../../../functions/cli/commands/status.ts';
+import { status } from '../../../../functions/cli/commands/inspection/status.ts';
 import type { Cloud } from '../../../../infra/simulator/cloud.ts';
 import { controlOf } from '../../../../infra/simulator/control.ts';
 import type { Repository as HostedRepository } from '../../../../infra/simulator/github/state.ts';
 import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
 import { buttonsOf, payloadOf, signed } from '../../../../infra/simulator/slack/press.ts';
-import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/status/environment-status.ts';
 import type { CheckRun, Repository } from '../../../../shared/ports/code-host.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { sendFromConsole } from '../../../support/harness/console.ts';

@@ -2,9 +2,9 @@
 import type { ConsoleAction } from '../../../../events/console-request.ts';
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
-import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
-import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
+import type { PurposeName } from '../../../../shared/model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/status/environment-status.ts';
 import type { Random } from '../../interleaving/random.ts';
 import type { CiReport, HandEdit, RepositoryEvent, Trouble } from '../model/move.ts';
 import type { Person } from '../model/people.ts';

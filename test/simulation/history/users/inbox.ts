@@ -1,5 +1,5 @@
 /** What Lockkeeper has shown to the people of a history, and what they can therefore act on. */
-import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/status/environment-status.ts';
 import { pullRequestOf } from '../gates/changes.ts';
 import type { Result } from '../hosts/host.ts';
 import { type Branch, branchOf } from '../model/repository.ts';

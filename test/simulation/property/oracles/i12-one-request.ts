@@ -1,4 +1,4 @@
-import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import type { PlanStale } from '../../../../shared/model/run/report.ts';
 import { holdPrefix } from '../../../../shared/table/keys.ts';
 import { type Observations, runsOf } from '../state.ts';

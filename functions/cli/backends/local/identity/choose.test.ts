@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createHarness } from '../../../../../test/support/harness/harness.ts';
-import type { Names } from '../../../checkout/repository.ts';
+import type { Names } from '../../../checkout/git/repository.ts';
 import { chooseRepository, type History } from './choose.ts';
 import { readRecords, recordNames } from './records.ts';
 

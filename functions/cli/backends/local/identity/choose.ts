@@ -2,7 +2,7 @@
 
 import { codedError, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { sha256 } from '../../../../../shared/json/sha256.ts';
-import type { Names } from '../../../checkout/repository.ts';
+import type { Names } from '../../../checkout/git/repository.ts';
 import { hasId, type RepositoryRecord } from './records.ts';
 
 /** Whether anything was applied under an id and, if so, whether the checkout has one of those commits. `planned`: it has scopes, but no commits. */

@@ -2,13 +2,13 @@
 
 import type { Table } from '../../../../../shared/ports/table.ts';
 import { listEveryHead } from '../../../../../shared/store/ledger/head.ts';
-import { hostRepositoryId } from '../../../checkout/ci-variables.ts';
-import { git } from '../../../checkout/git.ts';
-import { localGit } from '../../../checkout/local-git.ts';
+import { hostRepositoryId } from '../../../checkout/git/ci-variables.ts';
+import { git } from '../../../checkout/git/git.ts';
+import { localGit } from '../../../checkout/git/local-git.ts';
+import type { Names } from '../../../checkout/git/repository.ts';
+import { localRepository } from '../../../checkout/git/repository.ts';
+import { stateHome } from '../../../checkout/project/state-home.ts';
 import { idInDatabase } from '../../../checkout/release.ts';
-import type { Names } from '../../../checkout/repository.ts';
-import { localRepository } from '../../../checkout/repository.ts';
-import { stateHome } from '../../../checkout/state-home.ts';
 import type { Context } from '../../../model/context.ts';
 import { type Choice, chooseRepository, type History, unconfirmedError } from './choose.ts';
 import { hasId, readRecords } from './records.ts';

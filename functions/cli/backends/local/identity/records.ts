@@ -5,7 +5,7 @@ import { absent, equal } from '../../../../../shared/ports/condition.ts';
 import type { Item, Table } from '../../../../../shared/ports/table.ts';
 import { assertReadableItem } from '../../../../../shared/table/damaged.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
-import type { Names } from '../../../checkout/repository.ts';
+import type { Names } from '../../../checkout/git/repository.ts';
 
 export interface RepositoryRecord {
   /** The id that the state is stored under. */

@@ -1,8 +1,8 @@
 /** The item that says which runner executes a run (P15). It decides who works; leases and job claims keep the work safe. */
 
+import { isVerification } from '../../../../../shared/model/run/purpose/selection.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../../shared/model/run/run-codec.ts';
-import { isVerification } from '../../../../../shared/model/run/selection.ts';
 import { absent, any, below, equal } from '../../../../../shared/ports/condition.ts';
 import type { Key } from '../../../../../shared/ports/table.ts';
 import { runTtl } from '../../../../../shared/store/runs/run-log.ts';

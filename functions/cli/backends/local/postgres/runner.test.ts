@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
 import { anyReader } from '../../../../../shared/advice/reader.ts';
 import { say } from '../../../../../shared/advice/sentences.ts';
-import { checkScopeHistory } from '../../../../../shared/lifecycle/prepare/check-commit.ts';
+import { checkScopeHistory } from '../../../../../shared/lifecycle/start/check-commit.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 import { ResponseLost, type Table } from '../../../../../shared/ports/table.ts';

@@ -1,6 +1,6 @@
 /** Decides which runs this process executes on a state that many runners share (P15). */
 
-import { controlFormat } from '../../../../../events/control-format.ts';
+import { controlFormat } from '../../../../../events/control/control-format.ts';
 import { codedError, hasCode } from '../../../../../shared/errors/error.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { runScope } from '../../../../../shared/model/run/run-scope.ts';

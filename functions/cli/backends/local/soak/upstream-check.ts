@@ -2,7 +2,7 @@
 
 import { readPlanLines } from '../../../../../shared/engine/plan-file/plan-lines.ts';
 import { type Problem, problemOf } from '../../../../../shared/errors/error.ts';
-import { endsTheRun } from '../../../../../shared/lifecycle/prepare/load-plan.ts';
+import { endsTheRun } from '../../../../../shared/lifecycle/plan/load-plan.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { mainScope } from '../../../../../shared/plan/scope.ts';
 import { environmentPolicy, isProtected } from '../../../../../shared/policy/policy.ts';

@@ -6,10 +6,10 @@ import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
 import { openDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 import { sqliteTable } from '../../../../../shared/platform/sqlite/table.ts';
 import { listEveryHead } from '../../../../../shared/store/ledger/head.ts';
-import { repositoryRoot } from '../../../checkout/project-folder.ts';
+import { localRepository } from '../../../checkout/git/repository.ts';
+import { realPath, worktreesOf } from '../../../checkout/git/worktrees.ts';
+import { repositoryRoot } from '../../../checkout/project/project-folder.ts';
 import { cloneVariable } from '../../../checkout/release.ts';
-import { localRepository } from '../../../checkout/repository.ts';
-import { realPath, worktreesOf } from '../../../checkout/worktrees.ts';
 import type { Context } from '../../../model/context.ts';
 import { databaseFile, hasState } from '../migration/migrate.ts';
 

@@ -1,5 +1,5 @@
 import type { Transport } from '../../../../../shared/http/checked-fetch.ts';
-import type { PurposeName } from '../../../../../shared/model/run/purpose.ts';
+import type { PurposeName } from '../../../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { type LocalNetwork, localNetwork } from './network.ts';

@@ -3,8 +3,8 @@ import { remoteOf, tipOf } from '../../../../../shared/platform/git/default-tip.
 import { type Git, gitIn } from '../../../../../shared/platform/git/git.ts';
 import { hostedAddress } from '../../../../../shared/platform/git/remote-address.ts';
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
-import { ciFacts, inCi } from '../../../checkout/ci-variables.ts';
-import { localGit } from '../../../checkout/local-git.ts';
+import { ciFacts, inCi } from '../../../checkout/git/ci-variables.ts';
+import { localGit } from '../../../checkout/git/local-git.ts';
 import { readPullRequest } from '../../../ci/pull-requests.ts';
 import type { Context } from '../../../model/context.ts';
 

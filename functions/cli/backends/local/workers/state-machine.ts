@@ -1,4 +1,4 @@
-import type { ControlMessage } from '../../../../../events/control-message.ts';
+import type { ControlMessage } from '../../../../../events/control/control-message.ts';
 import { approvalStates } from '../../../../../infra/constructs/approval-states.ts';
 import type { LocalLog } from '../../../../../infra/local/process/log.ts';
 import type { Definition } from '../../../../../infra/local/states/definition.ts';

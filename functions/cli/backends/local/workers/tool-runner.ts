@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { controlHeader } from '../../../../../events/control-codec.ts';
+import { controlHeader } from '../../../../../events/control/control-codec.ts';
 import type { BuildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
 import {

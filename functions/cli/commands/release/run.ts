@@ -1,0 +1,83 @@
+import type { LineCommandRequest } from '../../../../events/line-command.ts';
+import { spellProblem } from '../../../../shared/advice/problem.ts';
+import { usageError } from '../../../../shared/errors/error.ts';
+import { listed } from '../../../../shared/text/quoted.ts';
+import { readerOf } from '../../../queries/reader.ts';
+import type { PlanChoice } from '../../backends/backend.ts';
+import { namesScope } from '../../backends/find-pull-request.ts';
+import {
+  buildLineCommand,
+  type Input,
+  type LineVerb,
+  ledgerOptions,
+  moveTarget,
+  type RunCommand,
+  selectionOptions,
+  worksFromLedger,
+} from '../../model/input.ts';
+import { runResult, withTimeout } from '../../output/run-result.ts';
+import { leftByDestroy } from '../../queries/left-by-destroy.ts';
+import type { CommandHandler } from '../command.ts';
+import { forEachPlan } from './each-plan.ts';
+
+type RunInput = Input<
+  never,
+  | 'reconcile'
+  | 'recreate'
+  | 'wait'
+  | 'waitTimeout'
+  | 'line'
+  | 'all'
+  | 'orphans'
+  | 'yes'
+  | 'to'
+  | 'as'
+  | 'only'
+  | 'target'
+  | 'replace'
+  | 'ifUnplanned'
+>;
+
+/** `plan`, `apply`, `destroy`, `prune`, `forget`, `move` and `recover`: starts a run and waits until it pauses or finishes. */
+export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest): CommandHandler<RunInput> {
+  return async ({ ifUnplanned, ...input }, context) => {
+    if (ifUnplanned) {
+      const { applyIfUnplanned } = await import('./if-unplanned.ts');
+      return applyIfUnplanned(input, context, async () => runCommand(intent)(input, context));
+    }
+    const { backend } = context;
+    const { reconcile = false, recreate } = input;
+    const options = {
+      reconcile,
+      ...(recreate && { recreate: [...recreate] }),
+      ...selectionOptions(input),
+      ...ledgerOptions({ ...input, command: intent }),
+    };
+    const target = moveTarget(input);
+    const plans = worksFromLedger(intent) ? coveredPlans(intent, input, await backend.plansInScope(input)) : [];
+    return forEachPlan(input, plans, async (selected) => {
+      const outcome = await backend.run({ ...selected, ...target, intent, options, lineCommand });
+      const { report, facts, timeout, removals = [] } = outcome;
+      // Without these flags, a local command has asked `gh` and named the other scopes.
+      if (intent === 'destroy' && (input.installation !== undefined || namesScope(input, context))) {
+        const left = await backend.read((state) => leftByDestroy(state, selected, report)).catch(() => []);
+        for (const note of left) context.reporter.note(note);
+      }
+      const result = { ...runResult(report, selected, facts), ...(removals.length > 0 && { removals }) };
+      return timeout ? withTimeout(result, spellProblem(timeout, readerOf(input, report))) : result;
+    });
+  };
+}
+
+/** @throws LockkeeperError USAGE if a `forget` or `move` could mean several plans. */
+function coveredPlans(intent: RunCommand, { line, to }: RunInput, all: readonly PlanChoice[]): string[] {
+  const holders = all.filter(({ plan, lines }) => plan !== to && (line === undefined || lines.includes(line)));
+  const plans = (holders.length > 0 ? holders : all.slice(0, 1)).map(({ plan }) => plan);
+  if (plans.length <= 1 || (intent !== 'forget' && intent !== 'move')) return plans;
+  throw usageError(`Several plans have such resources: ${listed(plans)}.`, 'Select one with --plan.');
+}
+
+/** `adopt`, `accept`, `reconcile`, `recreate` and `confirm`: an apply with an instruction for one line. */
+export function applyLineCommand(verb: LineVerb): CommandHandler<Input<'line', 'until' | 'reason'>> {
+  return (input, context) => runCommand('apply', buildLineCommand(input, verb))(input, context);
+}

@@ -1,0 +1,109 @@
+/** Whether GitHub would start the workflow, and whether it still fits the plans. */
+
+import { z } from 'zod';
+import type { Step } from '../../../../shared/errors/advice.ts';
+import { adviceOf, LockkeeperError } from '../../../../shared/errors/error.ts';
+import { storeSettings } from '../../../../shared/secrets/store-settings.ts';
+import { isStateVariable } from '../../checkout/state-variables.ts';
+import { githubPath } from '../../ci/workflow-names.ts';
+import type { SettingsApi } from '../../github-settings/api.ts';
+import { type NeededEnvironment, workflowText } from '../../github-settings/workflow-needs.ts';
+import { eventTypes } from '../../init/ci/github.ts';
+import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../../init/ci/pipeline.ts';
+import { readProject } from '../../init/ci/project.ts';
+import { type Finding, failure, passed, warning } from '../finding.ts';
+import { triggerFindings } from './github-triggers.ts';
+import { checkWorkflowText, isSameText } from './workflow-text.ts';
+
+export async function workflowFindings(
+  api: SettingsApi,
+  needs: readonly NeededEnvironment[],
+  cwd: string,
+): Promise<Finding[]> {
+  const text = workflowText(cwd, githubPath);
+  const findings = await Promise.all([
+    checkActions(api, text).catch(notChecked('GitHub Actions')),
+    checkWorkflow(api, text).catch(notChecked('GitHub workflow')),
+    checkFit(api, needs, text, cwd).catch(notChecked('plans')),
+  ]);
+  return findings.flat();
+}
+
+/** Not everyone who may use the state may read the repository's settings. An invalid policy would stop the jobs too. */
+export const notChecked =
+  (check: string) =>
+  (error: unknown): Finding[] => {
+    if (!(error instanceof LockkeeperError)) throw error;
+    const { code, message, at } = error.problem;
+    const advice = adviceOf(error.problem);
+    const says = at ? `${at.file}:${at.line}:${at.column} ${message}` : message;
+    return [
+      code === 'POLICY_INVALID' ? failure(check, says, ...advice) : warning(check, `not checked: ${says}`, ...advice),
+    ];
+  };
+
+/** https://docs.github.com/en/rest/actions/permissions */
+async function checkActions(api: SettingsApi, workflow: string): Promise<Finding[]> {
+  const check = 'GitHub Actions';
+  const remedy = 'Under Settings > Actions > General, allow the actions that the workflow uses.';
+  const shape = z.object({ enabled: z.boolean(), allowed_actions: z.string().default('all') });
+  const found = await api.find('actions/permissions', shape);
+  if (!found) return [warning(check, 'not checked: GitHub does not show this setting', remedy)];
+  if (!found.enabled) return [failure(check, 'turned off for this repository', remedy)];
+  if (found.allowed_actions === 'all') return [passed(check, 'turned on')];
+  // On GitHub Enterprise Server, the organization `actions` is local.
+  const usesOthers = api.address.startsWith('github.com/') && workflow.includes('uses: actions/');
+  return found.allowed_actions === 'local_only' && usesOthers
+    ? [failure(check, 'only the owner’s actions may run', remedy)]
+    : [warning(check, 'only some actions may run, and that list was not checked', remedy)];
+}
+
+/** https://docs.github.com/en/rest/actions/workflows#get-a-workflow */
+async function checkWorkflow(api: SettingsApi, text: string): Promise<Finding[]> {
+  const check = 'GitHub workflow';
+  const file = githubPath.split('/').at(-1);
+  const found = await api.find(`actions/workflows/${file}`, z.object({ state: z.string() }));
+  if (found?.state.startsWith('disabled'))
+    return [failure(check, `${file} starts no job (${found.state})`, `Run \`gh workflow enable ${file}\`.`)];
+  const merged = await api.find(`contents/${githubPath}`, z.object({ content: z.string().default('') }));
+  if (merged && !isSameText(Buffer.from(merged.content, 'base64').toString(), text)) {
+    const says = `${api.defaultBranch} has another version of ${file}, which was not checked`;
+    return [warning(check, says, 'Merge your change, or pull.')];
+  }
+  if (merged) return [passed(check, `${file} is on ${api.defaultBranch}`)];
+  const remedy = 'Merge it. Until then there are no releases, no daily clean-up and no Run workflow.';
+  return [warning(check, `${file} is not on ${api.defaultBranch} yet`, remedy)];
+}
+
+async function checkFit(
+  { defaultBranch }: SettingsApi,
+  needs: readonly NeededEnvironment[],
+  text: string,
+  cwd: string,
+): Promise<Finding[]> {
+  const pipeline = pipelineOf(await readProject(cwd, undefined, {}));
+  const { previews, releases } = pipeline;
+  const pullRequestTypes = previews.length > 0 ? eventTypes(previews) : [];
+  const expected = { defaultBranch, hasReleases: releases.length > 0, pullRequestTypes };
+  return [checkWorkflowText(text, pipeline), ...triggerFindings(text, expected), ...checkPlans(needs, pipeline)];
+}
+
+/** Only warns, because a step or another workflow may supply what is missing. */
+function checkPlans(needs: readonly NeededEnvironment[], pipeline: Pipeline): Finding[] {
+  const remedy: Step = {
+    verb: 'init',
+    flags: { ci: 'github' },
+    when: 'Unless you supply that another way',
+    to: 'update the workflow',
+  };
+  const optional = Object.values(storeSettings).flat();
+  return environmentsOf(pipeline).flatMap((stage) => {
+    const { environment } = stage;
+    const jobs = needs.filter((need) => need.environment === environment);
+    if (jobs.length === 0) return [warning('plans', `the workflow has no job for ${environment}`, remedy)];
+    const given = [...optional, ...jobs.flatMap(({ secrets }) => secrets)];
+    const missing = variablesOf(stage).filter((name) => !isStateVariable(name) && !given.includes(name.toUpperCase()));
+    const says = `${environment} needs ${missing.join(', ')}, but its jobs get no such secret`;
+    return missing.length > 0 ? [warning('plans', says, remedy)] : [];
+  });
+}

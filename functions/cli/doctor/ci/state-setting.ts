@@ -1,0 +1,22 @@
+import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { stateHome } from '../../checkout/project/state-home.ts';
+import { githubPath, gitlabPath } from '../../ci/workflow-names.ts';
+import { workflowText } from '../../github-settings/workflow-needs.ts';
+import type { Context } from '../../model/context.ts';
+import { type Finding, warning } from '../finding.ts';
+
+const hosts = [
+  { path: githubPath, ci: 'github' },
+  { path: gitlabPath, ci: 'gitlab' },
+];
+
+/** Only warns, because jobs work without the setting. */
+export async function checkStateSetting({
+  cwd,
+  environment,
+}: Pick<Context, 'cwd' | 'environment'>): Promise<Finding[]> {
+  const host = hosts.find(({ path }) => workflowText(cwd, path) !== '');
+  if (!host || (await stateHome(cwd, environment)).store !== 'undeclared') return [];
+  const says = `${policyPath} has no \`state\`, so a clone without the secret would start a second ledger`;
+  return [warning('state setting', says, { verb: 'init', flags: { ci: host.ci }, how: 'and merge its changes' })];
+}

@@ -1,8 +1,0 @@
-import type { InspectContext } from '../inspect/context.ts';
-import type { LineDependency } from '../values/inputs.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
-
-export interface CommandContext extends InspectContext {
-  readonly needs: readonly LineDependency[];
-  readonly secrets: RunSecrets;
-}

@@ -1,0 +1,79 @@
+/** Records the outcome of a stack's tool job in the ledger. */
+
+import { isJobOpen, type ToolRecord } from '../../../model/iac/tool-record.ts';
+import { stackEntryOf } from '../../../model/kinds/stack.ts';
+import type { Entry, LedgerLine } from '../../../model/ledger/entry.ts';
+import { identityHash } from '../../../model/ledger/identity.ts';
+import type { StackEntry, StackInputs } from '../../../model/ledger/stack-entry.ts';
+import type { RunLine } from '../../../model/run/lines/run-line.ts';
+import { dropClaim, readClaim } from '../../../store/lease/claim.ts';
+import { saveLedgerLine } from '../../../store/ledger/ledger-line.ts';
+import type { ApplyContext } from '../../inspect/ownership/context.ts';
+import type { RunSecrets } from '../../values/run-secrets.ts';
+import type { ResolvedStack } from '../job/job.ts';
+import { untouchedEntry } from './entry.ts';
+import { withRoomForValues } from './last-apply.ts';
+
+export interface StackApplyContext extends ApplyContext {
+  readonly line: RunLine;
+  readonly secrets: RunSecrets;
+  readonly resolved: ResolvedStack;
+}
+
+export function saveEntry(
+  { ports, scope, lease, run, ledger, line, resolved }: StackApplyContext,
+  entry: StackEntry,
+): Promise<LedgerLine> {
+  const { adapter, op } = line.spec;
+  return saveLedgerLine(ports, scope, lease, run.id, ledger, {
+    entries: replaced(ledger, resolved, entry),
+    adapter,
+    op,
+  });
+}
+
+function replaced(ledger: LedgerLine, resolved: ResolvedStack, entry: StackEntry | undefined): Entry[] {
+  const wanted = identityHash(resolved.identity);
+  return withRoomForValues([
+    ...ledger.entries.filter((one) => identityHash(one) !== wanted),
+    ...(entry ? [entry] : []),
+  ]);
+}
+
+/**
+ * Reverts the entry after a job that wrote nothing. If the stack was new in this run, removes its entry and claim.
+ * @param released inputs that count as released all the same.
+ */
+export async function recordNoWrites(
+  job: StackApplyContext,
+  record: ToolRecord | undefined,
+  released?: StackInputs,
+): Promise<void> {
+  const { ports, scope, run, line, resolved } = job;
+  const isNew = (entry: StackEntry) =>
+    entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
+  const entry = stackEntryOf(job.ledger, resolved.identity);
+  const claim = entry && isNew(entry) ? await readClaim(ports, resolved.identity) : undefined;
+  await recordJobEnd(job, record, (one) => (isNew(one) ? undefined : untouchedEntry(one, released)));
+  if (claim?.scope === scope && claim.line === line.spec.id) await dropClaim(ports, resolved.identity, claim);
+}
+
+/**
+ * Updates the entry and closes the job record in one atomic write, even when the deadline is near.
+ * @param next returns the new entry, or undefined to remove it.
+ */
+export async function recordJobEnd(
+  { ports, scope, lease, run, ledger, resolved }: StackApplyContext,
+  record: ToolRecord | undefined,
+  next: (entry: StackEntry) => StackEntry | undefined,
+): Promise<void> {
+  const entry = stackEntryOf(ledger, resolved.identity);
+  const entries = entry ? { entries: replaced(ledger, resolved, next(entry)) } : {};
+  const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
+  if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;
+  await saveLedgerLine(ports, scope, lease, run.id, ledger, {
+    ...entries,
+    ...external,
+    ...(ledger.left ? { left: null } : {}),
+  });
+}

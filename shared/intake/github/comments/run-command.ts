@@ -1,0 +1,67 @@
+import type { InboundEventOf } from '../../../../events/inbound-event.ts';
+import { authorizeActor } from '../../../approvals/decisions/authorize.ts';
+import { givenBefore, withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
+import { authorizeHold } from '../../../approvals/holds/hold-voters.ts';
+import { codedError } from '../../../errors/error.ts';
+import { affectedEnvironments, cancelRun } from '../../../lifecycle/control/cancel.ts';
+import { retryRun } from '../../../lifecycle/control/retry.ts';
+import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
+import { followsBranch } from '../../../model/run/run.ts';
+import type { Repository } from '../../../ports/code-host.ts';
+import type { Ports } from '../../../runtime/ports.ts';
+import { loadPolicy } from '../../../store/repositories/load-policy.ts';
+import { findRun } from '../../../store/runs/find-run.ts';
+import { logEvent } from '../../../store/runs/run-log.ts';
+import { undoRun } from '../../../store/runs/undo.ts';
+import { attempt, type CommentRequest, refusal } from './request.ts';
+
+type CommentEvent = InboundEventOf<'issue_comment'>;
+type CommentCommand = NonNullable<CommentEvent['comment']['runCommand']>;
+
+/** Handles the comment `withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
+export async function handleRunComment(
+  ports: Ports,
+  request: CommentRequest,
+  { verb, of }: CommentCommand,
+): Promise<string | undefined> {
+  const problem = await attempt(() =>
+    verb === 'withdraw' ? withdraw(ports, request, of) : actOnRun(ports, request.event, verb, of, request.repository),
+  );
+  return problem && refusal(ports, request, problem, verb === 'withdraw' ? { digest: of } : { run: of });
+}
+
+async function withdraw(ports: Ports, { event, repository, posted }: CommentRequest, digest: string): Promise<void> {
+  const by = { name: event.sender.login, through: 'github' } as const;
+  const given = givenBefore(Math.min(Date.parse(posted.at), Date.parse(event.receivedAt)), ports.timing);
+  const run = await withdrawDecisionByDigest(ports, repository.id, digest, by, given);
+  await logEvent(ports, run, 'withdrawn', { detail: `by ${by.name}` });
+}
+
+/** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
+async function actOnRun(
+  ports: Ports,
+  { id, sender, comment }: CommentEvent,
+  verb: 'cancel' | 'undo' | 'retry',
+  of: string,
+  repository: Repository,
+): Promise<void> {
+  const run = await findRun(ports, repository.id, of);
+  const policy = await loadPolicy(ports, repository);
+  // Like "Re-run" on its check, retrying an event's run needs only write access.
+  const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
+  await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
+  if (verb === 'retry' && hasPurpose(run, 'rollback'))
+    await authorizeHold(
+      ports,
+      { repository, policy, environment: run.environment },
+      { name: sender.login, through: 'github', via: 'comment' },
+    );
+  if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
+  if (verb === 'undo') {
+    const undo = { start: id, restore: comment.runCommand?.restore, triggeredBy: sender.login };
+    return void (await undoRun(ports, run, undo));
+  }
+  if ((await cancelRun(ports, run, { name: sender.login })) === 'stopped') return;
+  const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;
+  throw codedError('RUN_OVER', message);
+}

@@ -1,0 +1,151 @@
+/** Reads the plan that a rollback returns to. */
+
+import { together } from '../../async/together.ts';
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { codedError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
+import { describeEntry } from '../../model/kinds/entry-kinds.ts';
+import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import { stackOpOf, traitsOfKind } from '../../model/op/line-kind.ts';
+import type { Outputs } from '../../model/op/resource.ts';
+import { rollbackStep } from '../../model/run/advice/run-steps.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
+import {
+  type LineRollback,
+  type RollbackRequest,
+  type StayingLine,
+  stayFor,
+} from '../../model/run/purpose/rollback.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { isStack, opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { receiptKey } from '../../store/receipts/chain.ts';
+import { tryParseOwnReceipt } from '../../store/receipts/codec.ts';
+import type { Receipt } from '../../store/receipts/receipt.ts';
+import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
+import { scopePath } from '../../table/keys.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+import { codeKeptBy } from './kept-code.ts';
+import type { PastPlan } from './past-lines.ts';
+import { readRoles } from './rollback-roles.ts';
+
+/**
+ * Undefined for any other run. The plan's `rollback` and `on_failure` do not apply: restoring would bring the fault back.
+ * @throws LockkeeperError USAGE, ROLLBACK_REFUSED, RECEIPT_CORRUPT, or an error of the plan file.
+ */
+export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan | undefined> {
+  const request = purposeIf(run, 'rollback');
+  if (!request) return undefined;
+  const replaced = await replacedRelease(ports, run, request);
+  const [plan, released, ledger] = await together([
+    readPlanLines(ports, run),
+    releasedLedger(ports, run, request),
+    readLedger(ports.table, runScope(run)),
+  ]);
+  if (plan.hash !== (request.to.planHash ?? plan.hash))
+    throw codedError(
+      'ROLLBACK_REFUSED',
+      `Run ${request.to.run.slice(0, 12)} released a plan file that differs from the one in commit ${run.commit.slice(0, 7)}, and that is no longer stored.`,
+      'Name another release with --to, or release a revert.',
+    );
+  const ids = plan.lines.map(({ id }) => id);
+  const roleOf = await readRoles(ports, run, request, { ids, released, ledger });
+  const added = addedSince(released, ledger, ids, request.include);
+  const newer = ledger.filter(({ line }) => added.some((one) => one.line === line));
+  const specs = plan.lines.map((line) => {
+    const outputs = releasedOutputs(released.find((one) => one.line === line.id));
+    const current = request.include && isStack(ports, line) && { current: outputsAfter(replaced, line.id) };
+    const rollback = {
+      role: roleOf(line),
+      ...outputs,
+      ...current,
+      ...heirsOf(ports, line, newer),
+      ...definedFields({ codeKeptBy: codeKeptBy(ports, run, line, { earlier: plan.lines, roleOf, newer }) }),
+    };
+    return [line.id, { rollsBack: true, rollback }] as const;
+  });
+  return {
+    ...{ ...plan, rollback: undefined, onFailure: undefined },
+    lines: plan.lines.map((line) => withoutUpstream(ports, line)),
+    past: { specs: new Map(specs), added },
+  };
+}
+
+/** The write gate loads the plan again under the lease, so an old request or its retry cannot take back a newer release. */
+async function replacedRelease({ objects }: Ports, run: Run, request: RollbackRequest): Promise<Receipt> {
+  for await (const { receipt } of releasesOf(objects, runAddress(run))) {
+    if (receipt.run === request.from.run) return receipt;
+    // A repair or retry of the faulty commit leaves the fault in place.
+    if (!receipt.rollback && receipt.commit === request.from.commit) return receipt;
+    // mutation-point: rollback.outdated
+    if (receipt.rollback ? receipt.commit !== run.commit : leftChanges(receipt)) break;
+  }
+  throw codedError(
+    'ROLLBACK_REFUSED',
+    `${run.environment} has changed since this rollback was requested.`,
+    { verb: 'status', flags: { history: true }, to: 'see what has changed' },
+    { ...rollbackStep(run, run.commit, request), to: 'go back anyway' },
+  );
+}
+
+async function releasedLedger({ objects }: Ports, run: Run, { to }: RollbackRequest): Promise<readonly LedgerLine[]> {
+  const key = receiptKey(scopePath(runAddress(run)), to.run, to.round);
+  const receipt = tryParseOwnReceipt((await objects.get(key))?.body ?? '');
+  if (receipt) return receipt.ledger;
+  throw codedError('RECEIPT_CORRUPT', `The receipt ${key} is missing or damaged.`, 'Name another release with --to.');
+}
+
+/** A cluster knows the owner of each object, so its lines need none. */
+function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLine[]): Pick<LineRollback, 'heirs'> {
+  const op = opOf({ registry }, line);
+  const stack = stackOpOf(op);
+  const isAlike = (other: LedgerLine): unknown =>
+    stack
+      ? !stack.inCluster && other.adapter === line.adapter
+      : op.databases && registry.find(other.adapter, other.op)?.databases;
+  const heirs = newer.filter(isAlike).map((one) => one.line);
+  return heirs.length > 0 ? { heirs } : {};
+}
+
+/** Only a line that ended well has reported what its state holds. */
+function outputsAfter({ lines }: Receipt, id: string): Outputs {
+  const { outputs = {} } = lines.find((line) => line.id === id && ['applied', 'unchanged'].includes(line.status)) ?? {};
+  return Object.fromEntries(Object.entries(outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null));
+}
+
+function releasedOutputs(line: LedgerLine | undefined): Pick<LineRollback, 'released'> {
+  const entries = (line?.entries ?? []).filter((entry) => !isOrphan(entry));
+  return definedFields({ released: entries.map((entry) => describeEntry(entry).released).find(Boolean) });
+}
+
+/** A release in a cluster reads no remote state, so it can be planned, and go back, before the stacks that it depends on. */
+function withoutUpstream(ports: Ports, line: ActiveLine): ActiveLine {
+  return stackOpOf(opOf(ports, line))?.inCluster ? { ...line, dependsOn: [] } : line;
+}
+
+/** The list is stored in the run's item. */
+const maxAddedLines = 50;
+
+/** A stack or command of both plans is reported by its own line, unless that is included and leaves its newer stack behind. */
+function addedSince(
+  released: readonly LedgerLine[],
+  ledger: readonly LedgerLine[],
+  ids: readonly string[],
+  included: readonly string[] = [],
+): StayingLine[] {
+  const known = new Set(released.flatMap(({ entries }) => entries.filter((one) => !isOrphan(one)).map(identityHash)));
+  const lines = ledger.flatMap(({ line, entries }) => {
+    const isLeftBehind = (entry: Entry): boolean =>
+      included.includes(line) && traitsOfKind(entry).isWhole && !describeEntry(entry).continues;
+    const added = entries
+      .filter((one) => !isOrphan(one) && !known.has(identityHash(one)))
+      .filter((one) => !ids.includes(line) || isLeftBehind(one) || traitsOfKind(one).hasObjects)
+      .flatMap((entry) => [entry.label, ...(describeEntry(entry).files ?? []).map(foreignText).sort().reverse()]);
+    return added.length === 0 ? [] : [{ line, ...stayFor('added', added) }];
+  });
+  return lines.slice(0, maxAddedLines);
+}

@@ -1,0 +1,66 @@
+import type { LineProgress } from '../../iac/job-progress.ts';
+import type { RetryHistory, ToolRecord } from '../../iac/tool-record.ts';
+import type { EncryptedObjectRef } from '../../iac/tool-work.ts';
+import type { LinePhase } from '../../phase/phase.ts';
+import type { Stay } from '../purpose/rollback.ts';
+import type { JobRecord } from './job-record.ts';
+import type { LineResult } from './line-result.ts';
+import type { LineSpec } from './line-spec.ts';
+
+/** The item `RUN#<id>` / `LINE#<line>`. `result` is there exactly when the line is final for its round and phase. */
+export interface RunLine {
+  /** The scope key of an apply, so that a job can read its lease and ledger line without waiting for the run. Older versions omit it. */
+  readonly scope?: string;
+  readonly run: string;
+  readonly spec: LineSpec;
+  readonly round: number;
+  readonly phase: LinePhase;
+  /** Never reset between phases or rounds. */
+  readonly attempt: number;
+  readonly until: number;
+  readonly result?: LineResult;
+  /** The apply's result, kept while the line is rolled back. */
+  readonly applied?: LineResult;
+  /** Logs of the line's earlier jobs in this run, and of a stack's destroy or restore. `jobOutputsOf` adds the result's log. */
+  readonly jobOutputs?: readonly EncryptedObjectRef[];
+  /** What the line's running job has reported. */
+  readonly progress?: LineProgress;
+  /** Sensitive outputs, encrypted with the run's key, which is deleted when the round ends. */
+  readonly sealed?: string;
+  /** When a provisioning poll began, epoch ms. */
+  readonly pollingSince?: number;
+  /** When the line first requeued itself in this round and phase, epoch ms. */
+  readonly deferredSince?: number;
+  /** The end of a provider's pause that is longer than one message delay, epoch ms. */
+  readonly notBefore?: number;
+  /** The number of the latest message that the line queued for itself in this round and phase. */
+  readonly poll?: number;
+  /** The tool job that plans the line in this round and phase (P9). */
+  readonly tool?: ToolRecord;
+  /** Retry state after a planning tool job gave no result. `tries` repeats the count for conditional writes. */
+  readonly again?: RetryHistory;
+  readonly tries?: number;
+  /** Who holds its tool's lock, which job found that, and how long that job took. Empty once the wait is over. */
+  readonly lockWait?: { readonly holder?: string; readonly token?: string; readonly attemptMs?: number };
+  /** Scans only: the stack's activity before the scan began. */
+  readonly quiet?: LineActivity;
+}
+
+/** `quiet`: no run was working on the line. `mark` is compared later to detect activity in between. */
+export interface LineActivity {
+  readonly quiet: boolean;
+  readonly mark: string;
+}
+
+/** Where the line's tool output and diff are stored, if it has any. */
+export const storedToolOutput = ({ result, applied }: RunLine): JobRecord | undefined =>
+  [result?.record, applied?.record].find((record) => record?.toolOutput ?? record?.diff);
+
+/** Why a rollback leaves the line as it is, once the line is planned. */
+export const stayOf = ({
+  spec,
+  result,
+}: {
+  readonly spec: LineSpec;
+  readonly result?: LineResult | undefined;
+}): Stay | undefined => result?.stays ?? spec.rollback?.planned?.stays;

@@ -1,0 +1,113 @@
+/** The event `run.settled`, and which of a run's endings are notifications. */
+
+import { problemOf } from '../../../errors/error.ts';
+import { definedFields } from '../../../json/defined-fields.ts';
+import type { NotifyTopic } from '../../../model/config/notify.ts';
+import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
+import { appliesPlan } from '../../../model/run/purpose/run-kind.ts';
+import type { RunReport } from '../../../model/run/report.ts';
+import type { Run } from '../../../model/run/run.ts';
+import { runScope } from '../../../model/run/run-scope.ts';
+import { receiversOf } from '../../../policy/notify.ts';
+import { runNotice } from '../../../render/notice.ts';
+import type { Ports } from '../../../runtime/ports.ts';
+import { readLedger } from '../../../store/ledger/ledger-line.ts';
+import { writtenByLine } from '../../../store/ledger/written-by.ts';
+import { withInstallationName } from '../outbox/published.ts';
+import { aboutRun, eventIdOf } from './announce.ts';
+import { type PublishedEvent, queueNotification, wantsNotification } from './notification.ts';
+import { loadNotifyPolicy } from './notify-policy.ts';
+
+function settledEvent(ports: Pick<Ports, 'consoleUrl'>, run: Run, report: RunReport): PublishedEvent {
+  const { kind, status, selection } = report;
+  const type = 'run.settled';
+  const id = eventIdOf(type, [run.id, run.round, status]);
+  const detail = { id, ...aboutRun(ports, run), kind, status, ...(selection && { only: selection.only }) };
+  return { type, detail };
+}
+
+/** The event is informational, so bus errors are only logged. */
+export async function announceRunEnd(ports: Ports, run: Run, report: RunReport): Promise<void> {
+  const { type, detail } = settledEvent(ports, run, report);
+  try {
+    await ports.bus.publish(type, detail);
+  } catch (error) {
+    ports.log.warn('could not publish the run.settled event', { run: run.id, code: problemOf(error).code });
+  }
+}
+
+export async function notifyRunEnd(ports: Ports, run: Run, ended: RunReport): Promise<void> {
+  const topic = isRelease(run, ended) ? 'released' : isFailure(ports, run, ended) ? 'failed' : undefined;
+  if (topic === undefined || !(await hasReceivers(ports, run, ended, topic))) return;
+  const isCancelled = ended.status === 'cancelled';
+  const report = topic === 'released' || isCancelled ? await withEarlierWrites(ports, run, ended) : ended;
+  // A run that changed nothing, such as a repeated CI job, is no news.
+  if (topic === 'released' && !hasChanged(report)) return;
+  if (isCancelled && !mayHaveChanged(report)) return;
+  // A destroy that failed is repeated in later rounds, and then every night.
+  const subject = report.kind === 'destroy' && run.pullRequest !== undefined ? [runScope(run), run.commit] : run.id;
+  const notice = runNotice(withInstallationName(ports, run, ports.redactor.maskJson(report)), run.request.triggeredBy);
+  await queueNotification(ports, run, {
+    topic,
+    event: settledEvent(ports, run, report),
+    notice,
+    once: [topic, subject],
+  });
+}
+
+/** A repair or verification releases no commit. */
+function isRelease(run: Run, { kind, status }: RunReport): boolean {
+  const { releasesCommit, recordsHistory } = traitsOf(run);
+  const releases = (releasesCommit && recordsHistory) || hasPurpose(run, 'rollback');
+  return releases && appliesPlan(kind) && status === 'complete';
+}
+
+const hasChanged = ({ lines, done = [] }: RunReport): boolean =>
+  done.length > 0 || lines.some(({ status, earlier }) => status === 'applied' || earlier);
+
+/** Also counts removals, and lines that were stopped in the middle. */
+const mayHaveChanged = (report: RunReport): boolean =>
+  hasChanged(report) ||
+  report.stays !== undefined ||
+  report.lines.some(
+    ({ status, problem }) =>
+      ['failed', 'rollback_failed', 'destroyed', 'destroy_failed'].includes(status) ||
+      problem?.code === 'COMMAND_INTERRUPTED',
+  );
+
+/** A line whose worker crashed after its write reads as unchanged on the next attempt. The ledger knows better. */
+async function withEarlierWrites({ table }: Pick<Ports, 'table'>, run: Run, report: RunReport): Promise<RunReport> {
+  if (hasChanged(report)) return report;
+  const written = writtenByLine(run.id, await readLedger(table, runScope(run)));
+  return {
+    ...report,
+    lines: report.lines.map((line) => ({ ...line, ...definedFields({ earlier: written.get(line.id) }) })),
+  };
+}
+
+/** These only turn a command away, and its user is told. */
+const refusals: readonly string[] = ['LOCK_HELD', 'ENV_NOT_APPROVED', 'PROMOTION_PENDING', 'USAGE'];
+
+function isFailure(ports: Ports, run: Run, report: RunReport): boolean {
+  const { status, problem } = report;
+  if (traitsOf(run).onlyReads || refusals.includes(problem?.code ?? '')) return false;
+  // The ledger is read for earlier rounds only if somebody listens.
+  if (status === 'cancelled') return mayHaveChanged(report) || wantsNotification(ports, run, 'failed');
+  return status === 'failed' || status === 'fenced-out' || ranOutOfTime(report);
+}
+
+/** The run expired while it waited for a deployment or a manual step, not for approval. */
+export const ranOutOfTime = ({ status, problem }: RunReport): boolean =>
+  status === 'expired' && problem?.code === 'EXPIRED';
+
+/** Only a prepared apply has the policy's answer in its settings. If the policy cannot be read now, the outbox finds out later. */
+export async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
+  if (wantsNotification(ports, run, topic)) return true;
+  const isPrepared = appliesPlan(report.kind) && (report.lines.length > 0 || topic === 'released');
+  if (!ports.receivers || isPrepared) return false;
+  return loadNotifyPolicy(ports, run.repository).then(
+    (policy) => receiversOf(policy, run.environment, topic).length > 0,
+    () => true,
+  );
+}
