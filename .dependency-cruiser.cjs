@@ -17,14 +17,16 @@ const roots = ['events', 'shared', 'infra', 'functions'];
  * `*` is every subfolder that is not listed; those may not import each other. Both come last by default.
  */
 const layers = {
-  'events': 'control . comments',
-  'shared': 'text time async errors input json redact yaml ports http table secrets drift model runtime plan advice policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
+  events: 'control . comments',
+  shared:
+    'text time async errors input json redact yaml ports http table secrets drift model runtime plan advice policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
   'shared/adapters': 'definition params http servers sigv4 http-api',
   'shared/adapters/http-api': '. unmanaged resource',
   'shared/adapters/http-api/resource': 'line find diff write restore',
   'shared/approvals': 'conftest decisions rules gate . holds',
   'shared/drift': 'format readers',
-  'shared/engine': 'values migrations inspect apply remove actions manual stacks commands redeploy restore rollback kinds jobs',
+  'shared/engine':
+    'values migrations inspect apply remove actions manual stacks commands redeploy restore rollback kinds jobs',
   'shared/engine/commands': 'records inferred-target teardown databases',
   'shared/engine/inspect': 'ownership values rebuild',
   'shared/engine/migrations': 'model tools guesses listing history tables watch checks judge attempts',
@@ -32,6 +34,8 @@ const layers = {
   'shared/engine/stacks': 'changes files job state',
   'shared/iac': 'values diff hcl checkout file-search definition * . usage',
   'shared/iac/kubernetes': '. rollout manifests',
+  'shared/iac/pulumi': 'refresh commands',
+  'shared/iac/terraform': 'configuration commands state plan edits',
   'shared/intake': 'requests schedule',
   'shared/intake/github': 'triggers comments',
   'shared/lifecycle': 'control promotion finish plan rules sources start transfer kinds prepare lost',
@@ -48,15 +52,17 @@ const layers = {
   'shared/render/text': '. approval run',
   'shared/reporting': 'report status publish dashboard drift',
   'shared/reporting/publish': 'outbox github slack notifications',
-  'shared/store': 'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans promotion sides moves',
+  'shared/store':
+    'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans promotion sides moves',
   'shared/store/runs': '. lines',
   'shared/workflows': 'promotion checks gate release approval',
-  'infra': 'constructs simulator local * . cdk',
+  infra: 'constructs simulator local * . cdk',
   'infra/adapter-testing': 'contract memory',
   'infra/local': 'process template wire iam data-plane lambda events * aws resources',
   'infra/simulator': 'kit rest * registry wire published',
-  'functions': 'runtime recording queries web-app * demo',
-  'functions/cli': 'model runs output checkout selectors ci github-settings backends plugins secrets init doctor drift queries * commands command-specs . action',
+  functions: 'runtime recording queries web-app * cli demo',
+  'functions/cli':
+    'model runs output checkout selectors ci github-settings backends plugins secrets init doctor drift queries * commands command-specs . action',
   'functions/cli/backends': '.',
   'functions/cli/backends/local': 'lock migration state workers identity postgres',
   'functions/cli/checkout': 'git . project pull-requests',
@@ -69,6 +75,8 @@ const layers = {
   'functions/demo': 'harness output context actions chapters',
   'functions/tool-job': 'diagnostics process cache checkout install driver toolchain stack',
   'functions/tool-job/kubernetes': 'access objects rollout * neighbours .',
+  'functions/tool-job/kubernetes/helm': 'client release plan apply',
+  'functions/tool-job/terraform': 'output calls prepare plan apply . terragrunt',
   'functions/web-app': 'model',
   'functions/web-app/browser': 'lib components',
 };
@@ -128,6 +136,12 @@ const boundaryRules = [
     to: { path: '^shared/engine/migrations/guesses/', pathNot: '/index\\.ts$' },
   },
   {
+    name: 'inferred-target-through-entry',
+    comment: 'The guesses about what a `destroy` without a `target` removes stay behind infer.ts.',
+    from: { pathNot: ['^shared/engine/commands/inferred-target/', tests] },
+    to: { path: '^shared/engine/commands/inferred-target/(?!infer\\.ts$)' },
+  },
+  {
     name: 'migration-tools-through-registry',
     comment:
       'Other code asks the registry, and names no migration tool. Only a tool’s own detector may import its module.',
@@ -174,6 +188,13 @@ const boundaryRules = [
       'A webhook verifies, records and queues. Its bundle must not reach adapters, the engine, renderers or the CDK.',
     from: { path: '^functions/(github-webhook|slack-interaction)/', pathNot: tests },
     to: { path: ['^shared/(adapters|engine|render)/', '^infra/'], reachable: true },
+  },
+  {
+    name: 'cli-parts-are-lazy',
+    comment:
+      'Functions are bundled without a stack tool’s `cli` folder, so only its description and the CLI may import it.',
+    from: { pathNot: ['^functions/cli/', '^shared/iac/.+/cli/', '^test/', tests] },
+    to: { path: '^shared/iac/.+/cli/', dynamic: false },
   },
   {
     name: 'no-infra-in-handlers',

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { emitDeclarations } from './adapter-kit.ts';
-import { allEntries } from './bundle.ts';
+import { allEntries, withoutCliParts } from './bundle.ts';
 import { adaptersImport, bundleOptions } from './bundle-options.ts';
 import { inlineUi } from './bundle-ui.ts';
 import { type BundledFile, bundledFiles } from './bundled-packages.ts';
@@ -32,7 +32,7 @@ export async function bundleCdk(root: string, outdir: string): Promise<BundledFi
     ...options,
     splitting: true,
     external: ['zod'],
-    plugins: [leaveAdaptersOut(root), inlineUi],
+    plugins: [leaveAdaptersOut(root), inlineUi, withoutCliParts],
     entryPoints: [
       ...withAdapters.map((entry) => ({ in: `functions/${entry}/handler.ts`, out: `functions/${entry}/index` })),
       { in: 'shared/adapters/kit.ts', out: 'kit' },

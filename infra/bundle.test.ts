@@ -2,8 +2,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { allEntries, type BundleResult, bundle } from './bundle.ts';
+import { allEntries, type BundleResult, bundle, options, withoutCliParts } from './bundle.ts';
 
 const handler = `
 import { SQSClient } from '@aws-sdk/client-sqs';
@@ -84,4 +85,18 @@ describe('a bundle', () => {
     await expect(bundle(broken, join(broken, 'dist'), 'silent')).rejects.toThrow('Could not resolve "./nowhere.ts"');
     rmSync(broken, { recursive: true });
   });
+});
+
+it('a function gets the descriptions of the stack tools without their CLI parts, and starts no process for them', async () => {
+  const { metafile } = await build({
+    ...options(join(import.meta.dirname, '..'), tmpdir(), 'silent'),
+    entryPoints: ['shared/iac/stack-tools.ts'],
+    plugins: [withoutCliParts],
+    write: false,
+  });
+  const inputs = Object.entries(metafile.inputs);
+  const cliParts = inputs.filter(([path]) => path.includes('/cli/'));
+  expect(cliParts.length).toBeGreaterThan(5);
+  expect(cliParts.filter(([, { bytes }]) => bytes > 100)).toEqual([]);
+  expect(inputs.flatMap(([, { imports }]) => imports.map(({ path }) => path))).not.toContain('node:child_process');
 });

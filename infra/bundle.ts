@@ -54,6 +54,16 @@ export const options = (root: string, outdir: string, logLevel: LogLevel) => ({
   logLevel,
 });
 
+/** A stack tool's description imports its `cli` folder lazily. Without chunks, esbuild would inline that into each function. */
+export const withoutCliParts: Plugin = {
+  name: 'without-cli-parts',
+  setup({ onLoad }) {
+    onLoad({ filter: /shared.iac.+[\\/]cli[\\/]/ }, () => ({
+      contents: 'throw new Error("Only the CLI has this module.");',
+    }));
+  },
+};
+
 /** Bundles each function into `outdir`/functions/<entry>/index.mjs and the CLI into `outdir`/cli, replacing earlier output. @throws if esbuild fails. */
 export async function bundle(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<BundleResult> {
   const { bundles, missing } = await bundleFunctions(root, outdir, logLevel);
@@ -71,7 +81,7 @@ export async function bundleFunctions(
   rmSync(join(outdir, 'functions'), { recursive: true, force: true });
   const functions = await build({
     ...options(root, outdir, logLevel),
-    plugins: [inlineUi],
+    plugins: [inlineUi, withoutCliParts],
     entryPoints: existing.map(({ entry, file }) => ({ in: file, out: `functions/${entry}/index` })),
   });
   const bundles = [...describe(root, functions.metafile), ...(await bundleToolJob(root, outdir, logLevel))];
@@ -84,7 +94,8 @@ const toolJob = 'functions/tool-job/main.ts';
 async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): Promise<Bundle[]> {
   if (!existsSync(join(root, toolJob))) return [];
   const entryPoints = [{ in: toolJob, out: 'functions/tool-job/index' }];
-  const { metafile } = await build({ ...options(root, outdir, logLevel), target: 'node22', entryPoints });
+  const plugins = [withoutCliParts];
+  const { metafile } = await build({ ...options(root, outdir, logLevel), target: 'node22', plugins, entryPoints });
   return describe(root, metafile);
 }
 

@@ -27,6 +27,8 @@ const processState = new RegExp(
     String.raw`vi\.(stub\w+|use\w+Timers|setSystemTime)|spyOn\((process|console|Date|Math|globalThis)\b`,
     String.raw`process\.env\[[^\]]+\] (\?\?)?= |(delete |assign\()process\.env|process\.(chdir|on|emit)\(`,
     String.raw`globalThis\.\w+ = `,
+    // Adds a stack tool to the registry.
+    String.raw`/tables/add-description\.ts`,
   ].join('|'),
 );
 

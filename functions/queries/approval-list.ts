@@ -62,10 +62,10 @@ export function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, '
   };
 }
 
-type Place = Pick<ListedApproval, 'plan' | 'environment' | 'scope'>;
+type ListedScope = Pick<ListedApproval, 'plan' | 'environment' | 'scope'>;
 
 /** For example `production/main`, or `production/main (billing)` if the list has a plan with its own name. */
-export function placeText({ plan, environment, scope }: Place, listed: readonly Place[]): string {
+export function placeText({ plan, environment, scope }: ListedScope, listed: readonly ListedScope[]): string {
   const namesPlan = listed.some((one) => one.plan !== defaultPlanName);
   return `${plain(environment)}/${plain(scope)}${namesPlan ? ` (${plain(plan)})` : ''}`;
 }

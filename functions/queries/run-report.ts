@@ -5,7 +5,7 @@ import { reportOfJson } from '../../shared/model/run/report-codec.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { withPreviews } from '../../shared/plan/preview-address.ts';
 import { validateStoredReport } from '../../shared/render/text/validate-report.ts';
-import { withOutlook } from '../../shared/reporting/status/outlook.ts';
+import { withPromotionStatus } from '../../shared/reporting/status/promotion-status.ts';
 import { findActiveFreeze } from '../../shared/store/freezes/active-freeze.ts';
 import { withApprovalProgress } from '../../shared/store/runs/reports.ts';
 import type { Store } from './view.ts';
@@ -17,7 +17,7 @@ type ReportStore = Pick<Store, 'objects' | 'table' | 'clock' | 'mode'>;
  * @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION
  */
 export const loadRunReport = async (store: ReportStore, run: Run): Promise<RunReport> =>
-  withOutlook(store, run, await loadStoredReport(store, run));
+  withPromotionStatus(store, run, await loadStoredReport(store, run));
 
 async function loadStoredReport(store: ReportStore, run: Run): Promise<RunReport> {
   const { objects } = store;

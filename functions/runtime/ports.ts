@@ -87,7 +87,7 @@ export async function createWorkerPorts(environment: Environment, logging?: Logg
   };
 }
 
-/** Returns no ports for templates that predate Terraform and Pulumi support. */
+/** Returns no ports for templates that predate tool jobs. */
 function createToolPorts(environment: Environment): Pick<WorkerPorts, 'objects' | 'tools' | 'roles' | 'simulated'> {
   const { BUCKET_NAME: bucket, TOOL_PLAN_PROJECT: plan, TOOL_APPLY_PROJECT: apply } = environment;
   if (!bucket || !plan || !apply) return {};

@@ -1,12 +1,12 @@
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
-import { stackTools } from '../../shared/iac/stack-tools.ts';
+import { findTool } from '../../shared/iac/stack-tools.ts';
 import type { JobWork, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { JobRuntime } from './job.ts';
 import { commonFolderName } from './process/private-folder.ts';
 import { stackFolderName } from './stack/stack-folder.ts';
-import { predatesStackFolders } from './terraform/saved-plan.ts';
+import { predatesStackFolders } from './terraform/plan/saved-plan.ts';
 
-const isStackWork = (work: JobWork): work is ToolWork => Object.hasOwn(stackTools, work.tool);
+const isStackWork = (work: JobWork): work is ToolWork => findTool(work.tool) !== undefined;
 
 /** A stack's job runs in the stack's own folder, unless it applies a plan that an earlier version made in the common one. */
 export async function jobFolderName(work: JobWork, object: JobRuntime['object']): Promise<string> {

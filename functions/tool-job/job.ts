@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { unescape as decodePercents } from 'node:querystring';
 import { retry } from '../../shared/async/retry.ts';
+import { orUndefined } from '../../shared/errors/or-undefined.ts';
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { maxToolWarnings } from '../../shared/iac/jobs/outcome-codec.ts';
 import { sha256 } from '../../shared/json/sha256.ts';
@@ -16,7 +17,7 @@ import type {
 } from '../../shared/model/iac/tool-work.ts';
 import { openDownloadCache } from './cache/download-cache.ts';
 import type { CacheStore } from './cache/store.ts';
-import { openUnpackedCache, type UnpackedPlace } from './cache/unpacked.ts';
+import { openUnpackedCache, type UnpackedFolder } from './cache/unpacked.ts';
 import { unpackSource } from './checkout/source.ts';
 import { publicDiagnostic } from './diagnostics/public-diagnostic.ts';
 import { ToolFailed } from './diagnostics/tool-failed.ts';
@@ -37,7 +38,7 @@ export interface JobRuntime {
   /** Reads an encrypted object from the bucket. Returns undefined if it does not exist. */
   readonly object: (name: string) => Promise<string | undefined>;
   readonly cacheStore?: CacheStore;
-  readonly unpackedPlace?: UnpackedPlace | undefined;
+  readonly unpackedFolder?: UnpackedFolder | undefined;
   readonly ask?: JobContext['ask'];
   readonly progress?: Omit<ProgressReports, 'read'>;
   /** The job's `PATH`. */
@@ -137,8 +138,8 @@ function createContext(
       ? openDownloadCache({ store: cacheStore, key: work.cacheKey, staging: own, log: reporting.log, signal: ending })
       : undefined;
   const unpacked =
-    runtime.unpackedPlace && work.cacheKey
-      ? openUnpackedCache(runtime.unpackedPlace, { key: work.cacheKey, log: reporting.log, signal: ending })
+    runtime.unpackedFolder && work.cacheKey
+      ? openUnpackedCache(runtime.unpackedFolder, { key: work.cacheKey, log: reporting.log, signal: ending })
       : undefined;
   const install: JobContext['install'] = async (program, version) =>
     void installed.add(await installTool(program, version, { folder: inFolder('tool'), ending, cache }));
@@ -184,12 +185,9 @@ async function loadVerifiedObject(
 ): Promise<Buffer> {
   const body = await readObject(reference.object, runtime, what);
   if (body === undefined) throw new ToolFailed({ cause, message: `The stored object for ${what} is missing.` });
-  let bytes: Buffer;
-  try {
-    bytes = decryptObject(body, reference);
-  } catch {
+  const bytes = orUndefined(() => decryptObject(body, reference));
+  if (bytes === undefined)
     throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and cannot be decrypted.` });
-  }
   if (sha256(bytes) !== reference.sha256)
     throw new ToolFailed({
       cause,

@@ -88,7 +88,7 @@ export async function runJob({
       folder: createPrivateFolder(tmp, times?.guardGraceMs, await jobFolderName(work, object)),
       object,
       cacheStore: cacheFolder === undefined ? bucketStore(objects, place.purpose) : folderStore(cacheFolder),
-      unpackedPlace:
+      unpackedFolder:
         cacheFolder === undefined
           ? buildFolder && { lasts: 'build', folder: buildFolder }
           : { lasts: 'days', folder: () => join(cacheFolder, 'unpacked') },

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { adapters } from '../../adapters.ts';
 import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
 import { providerAdapters } from '../../shared/adapters/registry.ts';
+import { defaultTools } from '../../shared/iac/stack-tools.ts';
 import { allOps, type OpRegistry } from '../../shared/model/op/op.ts';
 import { variableNames } from '../../shared/plan/context-variables.ts';
 import { planFile } from '../../shared/plan/plan-file.ts';
@@ -60,21 +61,14 @@ const variables: Readonly<Record<string, string>> = {
 /** Generation fails if an op is missing here or no longer exists. */
 const ops: Readonly<Record<string, string>> = {
   ...Object.fromEntries(providerAdapters.flatMap(opSummaries)),
+  ...Object.fromEntries(defaultTools().map(({ op, reference }) => [typeOf(op), reference.summary])),
   'command.run':
     'A program from the commit, such as a migration, run in a tool job when its inputs change. The policy must enable `commands`. It never runs in a plan, and is never rolled back. See [Commands](../guides/commands.md).',
-  'helm.release':
-    'A Helm release, planned with a server-side dry run. The policy must enable `stacks`. See [Kubernetes](../guides/kubernetes.md).',
-  'kubernetes.manifests':
-    'The objects of a folder or a kustomization, applied server-side. Objects that leave the folder are deleted. The policy must enable `stacks`. See [Kubernetes](../guides/kubernetes.md).',
   'http.action': actionText,
   'http.list_item': listItemText,
   'http.resource': resourceText,
   'manual.step':
     'A task for a user. An apply prints the instructions, continues with independent lines and ends as `partial` (exit 2). Run `lockkeeper run confirm <line>`, or comment `/lockkeeper confirm <line>`, to resume. Steps are never rolled back. Other lines wait for one with `depends_on`.',
-  'pulumi.stack':
-    'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later.',
-  'terraform.root':
-    'A Terraform or OpenTofu root module, using the backend it declares. Lockkeeper applies exactly the saved plan, after approval if required. Stacks are not rolled back. A destroy removes the stack, unless it had state before Lockkeeper first applied it.',
 };
 
 const rules = [

@@ -1,9 +1,11 @@
+import { defaultTools } from '../../shared/iac/stack-tools.ts';
 import { policyFile } from '../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../shared/policy/read/read.ts';
 import { defaultExpires, maxExpires } from '../../shared/policy/schema/environment.ts';
 import { policyParts } from '../../shared/policy/schema/file.ts';
-import { code, generatedFrom, keyTable, page, table } from './markdown.ts';
+import { code, codes, generatedFrom, keyTable, page, table } from './markdown.ts';
 import { privateHostsSection } from './private-hosts.ts';
+import { typeOf } from './provider-lists.ts';
 
 /** The tag after `yaml` tells the documentation tests that the example is a policy. */
 const yaml = (text: string, kind = 'policy'): string => `\`\`\`yaml ${kind}\n${text.trim()}\n\`\`\``;
@@ -91,7 +93,7 @@ export function policyPage(): string {
     `### Credentials\n\nProvider credentials are read from \`lockkeeper/<environment>/<variable>\`. If \`credentials\` is set, only those listed are allowed. A variable named in a provider block (\`…_env\`) can be listed there or in \`secrets\`, as \`env://NAME\`.`,
     `### Leases\n\nA run locks its scope with a lease that it renews. After a crash, the scope is free once the lease expires. \`lockkeeper validate\` checks the five-minute minimum of \`lease_ttl\`. The installation also requires nine times its line timeout.`,
     `### Slack\n\n${keyTable(policyParts.slack)}`,
-    `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](../guides/terraform.md) (\`terraform.root\`, \`pulumi.stack\`) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
+    `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](../guides/terraform.md) (${codes(defaultTools().map(({ op }) => typeOf(op)))}) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
     `### Google Cloud and Azure\n\nSee [keyless access](stacks.md#google-cloud-and-azure). \`google\`:\n\n${keyTable(policyParts.google)}\n\n\`azure\`:\n\n${keyTable(policyParts.azure)}`,
     `### Promotion\n\nKeys of \`after\`:\n\n${keyTable(policyParts.after)}\n\nSee [Promote releases](../guides/promotion.md).`,
     `### Previews\n\n${keyTable(policyParts.previews)}\n\nThese keys and a plan's \`paths\` apply on an installation and with state in PostgreSQL. A run with a local state folder ignores them. See [Previews](../guides/previews.md).`,

@@ -1,15 +1,16 @@
 import { expect, it } from 'vitest';
 import { adapters as custom } from '../../adapters.ts';
 import { providerAdapters, registry } from '../../shared/adapters/registry.ts';
+import { defaultTools } from '../../shared/iac/stack-tools.ts';
 import { builtinRecipes } from '../../shared/plan/recipes/builtin/index.ts';
-import { sourceChecks, testedAgainst, toolChecks } from './provider-checks.ts';
+import { sourceChecks, testedAgainst } from './provider-checks.ts';
 
 it('the provider table has every built-in adapter', () => {
   const known = [
     'command',
     'http',
     'manual',
-    ...Object.keys(toolChecks),
+    ...defaultTools().map(({ op }) => op.adapter),
     ...providerAdapters.map(({ name }) => name),
     ...custom.map(({ adapter }) => adapter),
   ];

@@ -1,4 +1,4 @@
-/** How each recipe, tool and secret source was verified, for the provider table and test/contract/recipes/verify.ts. */
+/** How each adapter, recipe and secret source was verified, for the provider table and test/contract/recipes/verify.ts. */
 import type { Scheme } from '../../shared/secrets/reference.ts';
 
 /** What a provider can be tested against, and what that means. */
@@ -16,11 +16,7 @@ export type TestedAgainst = readonly [target: keyof typeof testTargets, how?: st
 /** By the name of an adapter, a recipe's provider or a secret scheme. Any other was tested only against its published description. */
 export const testedAgainst: Readonly<Record<string, TestedAgainst>> = {
   aws: ['Emulator', 'MiniStack, in CI'],
-  helm: ['Real server', 'in CI'],
   keycloak: ['Real server', '26.4.7, outside CI'],
-  kubernetes: ['Real server', 'in CI'],
-  pulumi: ['Recorded output'],
-  terraform: ['Real tool', 'in CI, with its AWS provider on the MiniStack emulator'],
   unleash: ['Real server', 'in CI'],
   vault: ['Real server', 'in CI'],
 };
@@ -61,14 +57,6 @@ export const recipeChecks: Readonly<Record<string, RecipeCheck>> = {
     note: 'The two credential outputs are documented only for its Terraform provider and CLI.',
   },
   posthog: { unvalidated: true, note: 'Conditions follow `FeatureFlagConditionGroupSchema` in its OpenAPI document.' },
-};
-
-/** Title and verification of the adapters that run a tool. `http` and `manual` have no provider. */
-export const toolChecks: Readonly<Record<string, readonly [title: string, verified: string]>> = {
-  helm: ['Helm', 'Runs of the real Helm against a real API server, without pods.'],
-  kubernetes: ['Kubernetes', 'Runs of the real kubectl against a real API server, without pods.'],
-  pulumi: ['Pulumi', 'Recorded output of the real tool.'],
-  terraform: ['Terraform, OpenTofu', 'Runs of the real Terraform, and recorded output of both tools.'],
 };
 
 /** Title and verification of the secret sources. `env://` has no provider. */

@@ -1,20 +1,15 @@
 /** The generated parts of docs/reference/providers.md. */
+
 import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
 import { providerAdapters } from '../../shared/adapters/registry.ts';
+import { defaultTools } from '../../shared/iac/stack-tools.ts';
 import type { Op, OpRegistry } from '../../shared/model/op/op.ts';
 import { listRecipe, type RecipeListing } from '../../shared/plan/catalog/recipe-listing.ts';
 import { builtinRecipes } from '../../shared/plan/recipes/builtin/index.ts';
 import { describeParam } from '../../shared/plan/recipes/example.ts';
 import { unsupportedRecipes } from '../../shared/plan/unsupported.ts';
 import { code, codes, page, table } from './markdown.ts';
-import {
-  recipeChecks,
-  sourceChecks,
-  type TestedAgainst,
-  testedAgainst,
-  testTargets,
-  toolChecks,
-} from './provider-checks.ts';
+import { recipeChecks, sourceChecks, type TestedAgainst, testedAgainst, testTargets } from './provider-checks.ts';
 import type { Lists } from './provider-lists.ts';
 
 const verification = ({ validatedAgainst }: Adapter): string =>
@@ -37,16 +32,20 @@ function connectionRow({ title, ops }: Adapter): string[] {
 }
 
 function testedTable(registry: OpRegistry): string {
-  const row = (adapter: string, title: string, verified: string): string[] => [
+  const row = (adapter: string, title: string, target: string, verified: string): string[] => [
     title,
     'adapter',
     codes(registry.ops(adapter).map((op) => `${adapter}.${op}`)),
-    testTarget(adapter),
+    target,
     verified,
   ];
   const adapters = [
-    ...providerAdapters.map((adapter) => row(adapter.name, adapter.title, verification(adapter))),
-    ...Object.entries(toolChecks).map(([adapter, check]) => row(adapter, ...check)),
+    ...providerAdapters.map((adapter) =>
+      row(adapter.name, adapter.title, testTarget(adapter.name), verification(adapter)),
+    ),
+    ...defaultTools().map(({ op, reference }) =>
+      row(op.adapter, reference.title, reference.testedAgainst, reference.verified),
+    ),
   ];
   const recipes = [...builtinRecipes].map(([provider, { title = provider, source, ops }]) => {
     const { note = '', unvalidated } = recipeChecks[provider] ?? {};

@@ -31,16 +31,18 @@ export {
   isValue,
   type Resolved,
   type ResolvedParams,
-  type Side,
-  sideOf,
+  type ShownValue,
+  type ShownValue as Side,
+  shownValueOf,
+  shownValueOf as sideOf,
   type Value,
 } from '../model/op/value.ts';
+export { invalid, keyText, known, manyValues, oneValue } from '../plan/params/param.ts';
 export { scalar, templated, value } from '../plan/value-forms.ts';
 export type { PluginSecretSource, SecretRequest } from '../secrets/plugin-source.ts';
 export { path } from './http/path.ts';
 export { refusedAsExisting } from './http/refused-create.ts';
 export { stateDigest } from './params/digest.ts';
-export { invalid, keyText, known, manyValues, oneValue } from './params/param.ts';
 
 // These two have explicit types, so that the published declarations need no Node.js types.
 export const sha256: (data: string | Uint8Array) => string = hexSha256;

@@ -1,5 +1,6 @@
 import { adapters } from '../../adapters.ts';
 import type { Problem } from '../errors/error.ts';
+import { defaultTools } from '../iac/stack-tools.ts';
 import { declaredKinds } from '../model/op/line-kind.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import { aws } from './aws/adapter.ts';
@@ -7,19 +8,15 @@ import { clerk } from './clerk/adapter.ts';
 import { cloudflare } from './cloudflare/adapter.ts';
 import { run } from './command/run.ts';
 import type { Adapter } from './definition/adapter.ts';
-import { release } from './helm/release.ts';
 import { action } from './http-api/action/action.ts';
 import { listItem } from './http-api/list-item/list-item.ts';
 import { resource } from './http-api/resource/resource.ts';
-import { manifests } from './kubernetes/manifests.ts';
 import { launchdarkly } from './launchdarkly/adapter.ts';
 import { step } from './manual/step.ts';
 import { neon } from './neon/adapter.ts';
 import { netlify } from './netlify/adapter.ts';
 import { planetscale } from './planetscale/adapter.ts';
-import { stack } from './pulumi/stack.ts';
 import { supabase } from './supabase/adapter.ts';
-import { root } from './terraform/root.ts';
 import { vercel } from './vercel/adapter.ts';
 
 /** The adapters of hosted providers. The ops, `init`, `--sim` and the reference follow from this list. */
@@ -61,10 +58,7 @@ export const bundledOps: readonly Op[] = [
   action as Op,
   step as Op,
   run as Op,
-  root as Op,
-  stack as Op,
-  release as Op,
-  manifests as Op,
+  ...defaultTools().map(({ op }) => op),
   ...adapters,
 ];
 

@@ -1,4 +1,4 @@
-/** Brings what scans have found into a plan that did not read the live resources, as Pulumi's does not. */
+/** Brings what scans have found into the plan of a tool that does not read live resources when it plans. */
 import { resourceOf } from '../model/approval/differences.ts';
 import type { DriftItem } from '../model/ledger/drift.ts';
 import { stackOpOf } from '../model/op/line-kind.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Params, Scalar } from '../model/config/plan.ts';
-import { fieldHashes, hashOfValue, outputsOf, pendingIn, sideOf, type Value } from '../model/op/value.ts';
+import { fieldHashes, hashOfValue, outputsOf, pendingIn, shownValueOf, type Value } from '../model/op/value.ts';
 import { leaves, resolveParams } from './resolve.ts';
 
 const known: Readonly<Record<string, Scalar>> = { 'db.host': 'h.example', 'db.token': 'token-of-db', 'db.port': 5432 };
@@ -21,13 +21,13 @@ describe('a string that references outputs', () => {
   it('substitutes each output verbatim', () => {
     const value = text('https://', { from: 'db.host' }, ':', { from: 'db.port' }, '/${ctx.env}');
     expect(value).toMatchObject({ kind: 'known', value: 'https://h.example:5432/${ctx.env}', sensitive: false });
-    expect(sideOf(value)).toEqual({ state: 'literal', value: 'https://h.example:5432/${ctx.env}' });
+    expect(shownValueOf(value)).toEqual({ state: 'literal', value: 'https://h.example:5432/${ctx.env}' });
   });
 
   it('inherits their sensitivity and is displayed as its template', () => {
     const value = text('postgres://u:', { from: 'db.token' }, '@h');
     expect(value).toMatchObject({ kind: 'known', value: 'postgres://u:token-of-db@h', sensitive: true });
-    expect(sideOf(value)).toEqual({ state: 'sensitive', ref: 'as it is written' });
+    expect(shownValueOf(value)).toEqual({ state: 'sensitive', ref: 'as it is written' });
   });
 
   it('is pending on an unknown output, and binds known outputs to the approval', () => {
@@ -35,7 +35,7 @@ describe('a string that references outputs', () => {
     expect(value).toMatchObject({ kind: 'pending', ref: 'as it is written', sensitive: true });
     expect(pendingIn(value)).toEqual(['web.url']);
     expect(outputsOf(value).map(({ ref }) => ref)).toEqual(['db.host', 'web.url', 'db.token']);
-    expect(sideOf(value)).toEqual({ state: 'pending', ref: 'as it is written', on: ['web.url'] });
+    expect(shownValueOf(value)).toEqual({ state: 'pending', ref: 'as it is written', on: ['web.url'] });
     expect(fieldHashes(undefined, value)).toEqual({
       hashesKnown: { 'db.host': hashOfValue('h.example'), 'db.token': hashOfValue('token-of-db') },
     });

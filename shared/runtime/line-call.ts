@@ -35,7 +35,7 @@ export function opOf(ports: Pick<Ports, 'registry'>, at: { adapter: string; op: 
   );
 }
 
-/** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
+/** Whether a line is a stack, which a tool job plans and applies. */
 export const isStack = (ports: Pick<Ports, 'registry'>, at: { adapter: string; op: string }): boolean =>
   stackOpOf(ports.registry.find(at.adapter, at.op)) !== undefined;
 

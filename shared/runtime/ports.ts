@@ -59,7 +59,7 @@ export interface WorkerPorts extends BasePorts {
   /** Local and CI runs only: a `fetch` that also reaches the run's private hosts. */
   readonly fetchFor?: (run: Run) => Fetch;
   readonly keys: Keys;
-  /** Runs Terraform, OpenTofu and Pulumi jobs (P9). */
+  /** Runs tool jobs (P9). */
   readonly tools?: ToolRunner;
   /** Reads the migration tables of a preview's parent database. */
   readonly readHistory?: ReadHistory;

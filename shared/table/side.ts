@@ -3,4 +3,4 @@ export const roleSides = ['preview', 'production'] as const;
 export type RoleSide = (typeof roleSides)[number];
 
 /** The part of a store that one database role reads and writes. A store without roles has only `single`. */
-export type Side = RoleSide | 'single';
+export type StoreSide = RoleSide | 'single';

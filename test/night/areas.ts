@@ -18,7 +18,7 @@ export const areas = {
     covers: [
       'functions/tool-job/!(command|conftest|pulumi|terraform){,/**}',
       'shared/iac/!(hcl|pulumi|terraform){,/**}',
-      'shared/{adapters/{helm,kubernetes},engine/{jobs,stacks}}/**',
+      'shared/{plan/params,engine/{jobs,stacks}}/**',
       'test/e2e/stories/**',
       'docs/examples/helm-neon/**',
     ],
@@ -28,7 +28,7 @@ export const areas = {
     covers: [
       'functions/tool-job/!(command|conftest|kubernetes|terraform){,/**}',
       'shared/iac/!(hcl|kubernetes|terraform){,/**}',
-      'shared/{adapters/pulumi,drift/readers,engine/{jobs,stacks},workflows/approval}/**',
+      'shared/{plan/params,drift/readers,engine/{jobs,stacks},workflows/approval}/**',
       'test/{e2e/stories,recordings/pulumi}/**',
       '.ci/pulumi/**',
     ],
@@ -42,9 +42,8 @@ export const areas = {
       'test/simulation/history/tofu.full.test.ts',
     ],
     covers: [
-      'shared/{drift,iac,adapters/{command,pulumi,terraform},engine/{commands,jobs,kinds,migrations,stacks}}/**',
+      'shared/{drift,iac,plan/params,adapters/command,engine/{commands,jobs,kinds,migrations,stacks}}/**',
       'shared/{approvals/conftest,platform/checkout}/**',
-      'shared/platform/terraform-*',
       'functions/cli/{drift,backends/local/workers}/**',
       'test/{recordings,support/tools}/**',
     ],
@@ -71,8 +70,9 @@ export const areas = {
       'test/simulation/history/cli.full.test.ts',
     ],
     covers: [
-      'functions/{cli,console}/**',
+      'functions/{cli,console,queries,web-app}/**',
       'shared/{adapters,plan,platform/{git,sqlite},render}/**',
+      'shared/iac/**/cli/**',
       'infra/simulator/**',
       'test/support/ui/**',
       'docs/{examples/**,guides/http.md}',

@@ -6,8 +6,8 @@ import { areaNames } from './areas.ts';
 import { touchedAreas } from './touched.ts';
 
 test.each([
-  ['functions/tool-job/terraform/apply.ts', ['stacks', 'released']],
-  ['functions/tool-job/kubernetes/helm/rendering.ts', ['kubernetes', 'released']],
+  ['functions/tool-job/terraform/apply/apply.ts', ['stacks', 'released']],
+  ['functions/tool-job/kubernetes/helm/release/rendering.ts', ['kubernetes', 'released']],
   ['functions/tool-job/pulumi/plan.ts', ['pulumi', 'stacks', 'released']],
   ['functions/tool-job/process/new.ts', ['kubernetes', 'pulumi', 'stacks', 'released']],
   ['functions/tool-job/run-job.ts', ['kubernetes', 'pulumi', 'stacks', 'released']],

@@ -39,7 +39,7 @@ describe('a drift document of an earlier version', () => {
 
   it.each(Object.entries(streams))('%s folds to the same document', (file, digest) => {
     const folded = foldDriftLines(decodeDriftLines(textOf(file)), '2027-01-01T00:00:00Z');
-    expect(folded.doubts).toEqual([]);
+    expect(folded.defects).toEqual([]);
     expect(driftDocumentDigest(folded)).toBe(digest);
   });
 

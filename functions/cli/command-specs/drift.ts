@@ -1,8 +1,10 @@
-import { reads } from '../../../shared/drift/format/record.ts';
-import { readEngines } from '../../../shared/drift/readers/engines.ts';
+import { engines, reads } from '../../../shared/drift/format/record.ts';
 import { noSelectors, ofRelease, ofScope } from '../selectors/declarations.ts';
 import { flag, line, repeatable, required } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
+
+/** The others write only drift documents, which name their engine. */
+const readEngines = engines.filter((engine) => !['warden', 'sql', 'lockkeeper', 'kubernetes'].includes(engine));
 
 const driftOutput = [
   repeatable('--show <type#path>', 'show the values of this attribute of a stack, and of its children'),

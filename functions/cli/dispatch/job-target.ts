@@ -22,7 +22,7 @@ export interface DispatchJob extends Checkout {
   readonly policy: Policy;
 }
 
-type Place = { readonly [Field in 'environment' | 'pullRequest' | 'branch']?: Run[Field] | undefined };
+type JobScope = { readonly [Field in 'environment' | 'pullRequest' | 'branch']?: Run[Field] | undefined };
 
 const follows = ({ policy, environment }: DispatchJob, event: keyof PlanEvents): boolean =>
   policy.plans.some(({ events }) => events[event].includes(environment));
@@ -44,7 +44,7 @@ export async function namedRun({ invocation, rule }: TypedCommand, backend: Back
 /** Returns the pull request that the command is for, if any. @throws LockkeeperError USAGE, NOT_AN_APPROVER */
 export function checkJobTarget(
   typed: TypedCommand,
-  run: Place | undefined,
+  run: JobScope | undefined,
   job: DispatchJob,
   variables: Context['environment'],
 ): number | undefined {
@@ -65,7 +65,7 @@ export function checkJobTarget(
 /** No close would remove what a command creates outside a pull request. */
 function checkPreview(
   { invocation, rule }: TypedCommand,
-  place: Place,
+  place: JobScope,
   job: DispatchJob,
   variables: Context['environment'],
 ): void {
@@ -93,7 +93,7 @@ function checkPreview(
 
 function checkRelease(
   { invocation, rule }: TypedCommand,
-  place: Place,
+  place: JobScope,
   job: DispatchJob,
   variables: Context['environment'],
 ): void {

@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ReadRefused } from '../../../shared/iac/definition/refused-read.ts';
 import { type Clone, cloned } from '../checkout/clone.fixture.ts';
 import type { Invocation } from '../model/input.ts';
 import { resolveMember } from './member.ts';
-import { ReadRefused } from './refused-read.ts';
 
 const plan = 'version: 1\nchanges: []\n';
 const policyOf = (...plans: readonly (readonly [name: string, path: string])[]): string =>

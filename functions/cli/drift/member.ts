@@ -1,5 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { ReadRefused } from '../../../shared/iac/definition/refused-read.ts';
 import { defaultPlanName } from '../../../shared/model/config/plan.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { listed, quoted } from '../../../shared/text/quoted.ts';
@@ -10,7 +11,6 @@ import { configuredPlans, isFile } from '../checkout/project/plan-name.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
-import { ReadRefused } from './refused-read.ts';
 
 /**
  * Sets `plan` to the file that `--member` selects. Members are the plans in lockkeeper.yaml. Locally, `main` also stands for the selected file.

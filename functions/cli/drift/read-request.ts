@@ -1,7 +1,7 @@
 import { graphPositionOf } from '../../../shared/drift/format/address.ts';
+import { ReadRefused } from '../../../shared/iac/definition/refused-read.ts';
 import { listed, quoted } from '../../../shared/text/quoted.ts';
 import type { DriftInput } from '../model/input.ts';
-import { ReadRefused } from './refused-read.ts';
 
 type PlanRead = 'live-read' | 'state';
 

@@ -4,6 +4,7 @@ import { topicOfRun } from '../../../shared/advice/topic.ts';
 import { driftDocument } from '../../../shared/drift/format/document.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
+import { ReadRefused } from '../../../shared/iac/definition/refused-read.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { isGuardWarning } from '../../../shared/policy/guards/guard-warning.ts';
@@ -14,7 +15,6 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { ScanOutcome } from '../backends/backend.ts';
 import { filterRecords } from './filter-records.ts';
 import type { ReadRequest } from './read-request.ts';
-import { ReadRefused } from './refused-read.ts';
 
 /** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing; ReadRefused for an unknown line. */
 export function documentOfScan(

@@ -5,12 +5,12 @@ import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
 import { readDocument } from '../../../shared/drift/format/read-document.ts';
 import type { ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { readToolOutput } from '../../../shared/drift/readers/read-output.ts';
-import { read } from '../../../shared/drift/readers/reader.fixture.ts';
+import { read, toolReports } from '../../../shared/drift/readers/reader.fixture.ts';
 import { planOf, role, rolePolicy } from '../../../shared/drift/readers/refresh.fixture.ts';
+import { graphOf } from '../../../shared/iac/definition/drift-reader.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { filterRecords } from './filter-records.ts';
 import { driftText } from './text.ts';
-import { graphOf } from './tool/tool-read.ts';
 
 const recording = (name: string) => readFileSync(join(import.meta.dirname, '../../../test/recordings', name));
 
@@ -18,7 +18,10 @@ const recording = (name: string) => readFileSync(join(import.meta.dirname, '../.
 function list(name: string, show: readonly ShowPattern[] = []): string {
   const context = { member: 'network', observedAt: '2026-11-30T12:00:00Z', show, graph: graphOf('network') };
   return driftText(
-    readDocument({ member: 'network' }, readToolOutput({ bytes: recording(name) }, context).reading.records),
+    readDocument(
+      { member: 'network' },
+      readToolOutput({ bytes: recording(name) }, context, toolReports).reading.records,
+    ),
     { paint: painter(false) },
   );
 }

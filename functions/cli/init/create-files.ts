@@ -37,12 +37,15 @@ interface Generated {
 }
 
 /** Creates a plan file from the repository's files, and the policy that it needs. @throws LockkeeperError USAGE */
-export function createPlanFile(input: Input<never, 'adopt' | 'dryRun' | AnswerName>, cwd: string): CommandResult {
+export async function createPlanFile(
+  input: Input<never, 'adopt' | 'dryRun' | AnswerName>,
+  cwd: string,
+): Promise<CommandResult> {
   const { dryRun = false } = input;
   if ((input.adopt ?? []).length > 0)
     throw usageError(`Cannot adopt resources: ${input.plan} does not exist.`, 'Run the command without --adopt first.');
   const schema = linkSchema(cwd, input.plan);
-  const generated = generate(cwd, input.plan, schema.modeline, input);
+  const generated = await generate(cwd, input.plan, schema.modeline, input);
   const { plan, policy, warnings } = generated;
   if (!dryRun)
     createAll(cwd, [plan, ...(policy ? [policy] : []), ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
@@ -65,14 +68,14 @@ export function createPlanFile(input: Input<never, 'adopt' | 'dryRun' | AnswerNa
   };
 }
 
-function generate(cwd: string, path: string, modeline: string, answers: Answers): Generated {
+async function generate(cwd: string, path: string, modeline: string, answers: Answers): Promise<Generated> {
   const files = repositoryFiles(cwd);
   const detected = detect(files, answers);
   // This includes the lines that the user may uncomment.
   const withoutStacks = starterPlan(detected, answers);
   const otherLines = withoutStacks.assumed ? '' : withoutStacks.text;
   const root = repositoryRoot(cwd);
-  const stacks = stackLines(files, otherLines.match(/(?<=- (\{ )?id: )[\w-]+/g) ?? [], previewEnvironments(root));
+  const stacks = await stackLines(files, otherLines.match(/(?<=- (\{ )?id: )[\w-]+/g) ?? [], previewEnvironments(root));
   const starter = starterPlan(detected, answers, stacks.rows);
   const text = `${modeline}\n${starter.text}`;
   const { plan, problems } = readPlan(text, path, registry);

@@ -6,7 +6,7 @@ import { problemSentences } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
+import { readFileUpTo } from '../../../shared/input/read-limited.ts';
 import { createFile, replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -54,7 +54,7 @@ export async function createWorkflow(
   const pinned = sourceIfUnedited(current ?? '');
   const source = await sourceFor(host, input.ciSource, pinned);
   const hasPlan = hasListedPlan(cwd, policyForCi(cwd)) || existsSync(resolve(cwd, input.plan));
-  const starter = hasPlan ? undefined : createPlanFile(input, cwd);
+  const starter = hasPlan ? undefined : await createPlanFile(input, cwd);
   const { text: plan, policyText: policy, warnings: planWarnings = [] } = starter?.document ?? {};
   const pipeline = pipelineOf(await readProject(cwd, input.plan, { plan, policy } as Drafts));
   if (pipeline.previews.length + pipeline.releases.length === 0)

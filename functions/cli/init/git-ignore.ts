@@ -1,7 +1,7 @@
 import { isAbsolute, join } from 'node:path';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
+import { readFileUpTo } from '../../../shared/input/read-limited.ts';
 import { appendToFile, writing } from '../../../shared/platform/write-file.ts';
 
 /** Returns the `.gitignore` entry to add for the state folder, or undefined if it is already listed or outside the project. */

@@ -1,15 +1,16 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { advised, type Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
+import type { FoundStack, FoundStacks, PlacedStack } from '../../../shared/iac/definition/detection.ts';
+import { defaultToolOf } from '../../../shared/iac/stack-tools.ts';
+import { noBackendNote } from '../../../shared/iac/terraform/cli/init/find-roots.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { annotate, oneLine } from './line-notes.ts';
 import { flowText, type NewLine } from './line-text.ts';
 import { type RepositoryFiles, repositoryFiles } from './repository/repository-files.ts';
 import { atlantisProjects } from './stacks/atlantis.ts';
-import { clusterStacks, paramsOf } from './stacks/cluster-stacks.ts';
 import { environmentsOf } from './stacks/environments.ts';
-import { findRoots, noBackendNote } from './stacks/find-roots.ts';
-import type { FoundStack, PlacedStack } from './stacks/found-stack.ts';
+import { findStacks, isInCluster } from './stacks/find-stacks.ts';
 import { lineIds } from './stacks/line-ids.ts';
 import { type Links, linkStacks } from './stacks/link-stacks.ts';
 
@@ -30,12 +31,12 @@ export interface StackLines {
  *   would apply unmerged code to it.
  * @throws LockkeeperError USAGE for an `atlantis.yaml` that is not valid.
  */
-export function stackLines(
+export async function stackLines(
   files: RepositoryFiles,
   reserved: readonly string[],
   previews: readonly string[],
-): StackLines {
-  const found = stacksIn(files);
+): Promise<StackLines> {
+  const found = await stacksIn(files);
   const { accepted, refusals } = usable(found.stacks);
   const stacks = place(accepted, reserved, previews);
   const links = linkStacks(stacks);
@@ -54,19 +55,19 @@ export function stackLines(
 }
 
 /** A list of Atlantis projects is taken as complete: a root that is not on it may have been left out on purpose. */
-function stacksIn(files: RepositoryFiles): { readonly stacks: FoundStack[]; readonly notes: string[] } {
-  const found = findRoots(files);
+async function stacksIn(files: RepositoryFiles): Promise<FoundStacks> {
+  const found = await findStacks(files);
   const { stacks, notes, discovers } = atlantisProjects(files);
-  const others = found.stacks.filter((root) => !stacks.some(({ params }) => params.path === root.params.path));
-  const added = others.filter(({ adapter, params }) => adapter === 'pulumi' || discovers(params.path));
+  const others = found.stacks.filter(
+    (root) => isInCluster(root) || !stacks.some(({ params }) => params.path === root.params.path),
+  );
+  const added = others.filter(({ adapter, params }) => adapter !== 'terraform' || discovers(params.path));
   const unlisted = others.filter((root) => !added.includes(root) && !root.notes.includes(noBackendNote));
   const paths = unlisted.map(({ params }) => params.path).join(', ');
-  const inCluster = clusterStacks(files);
   return {
-    stacks: [...stacks, ...added, ...inCluster.stacks],
+    stacks: [...stacks, ...added],
     notes: [
       ...found.notes,
-      ...inCluster.notes,
       ...notes,
       ...(paths ? [`No line was written for ${paths}: not among the Atlantis projects.`] : []),
     ],
@@ -77,8 +78,7 @@ function usable(stacks: readonly FoundStack[]): { readonly accepted: FoundStack[
   const byState = new Map<string, FoundStack>();
   const refusals: string[] = [];
   for (const stack of stacks) {
-    const { path, workspace, stack: name, backend_config, namespace, name: release } = stack.params;
-    const state = JSON.stringify(release ? [namespace, release] : [path, workspace, name, backend_config, namespace]);
+    const state = stateOf(stack);
     const line = flowText(lineOf({ ...stack, id: 'stack', environment: 'production' }, undefined));
     const problem = byState.has(state)
       ? `it would share its state with ${byState.get(state)?.name}.`
@@ -87,6 +87,12 @@ function usable(stacks: readonly FoundStack[]): { readonly accepted: FoundStack[
     else refusals.push([`No line was written for ${stack.name}: ${problem}`, ...stack.notes].join(' '));
   }
   return { accepted: [...byState.values()], refusals };
+}
+
+/** As in the ledger, a stack with a `name` is identified by that instead of its folder. */
+function stateOf({ adapter, params }: FoundStack): string {
+  const keys = [...(defaultToolOf(adapter)?.op.keyParams ?? []), 'backend_config', params['name'] ? 'name' : 'path'];
+  return JSON.stringify(keys.map((key) => [key, params[key]]));
 }
 
 function place(stacks: readonly FoundStack[], reserved: readonly string[], previews: readonly string[]): PlacedStack[] {
@@ -112,13 +118,9 @@ function onTerraform(stacks: readonly PlacedStack[]): string[] {
 }
 
 /** For a plan file that exists: a warning about the stacks that it has no line for. */
-export function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Problem[] {
-  const files = repositoryFiles(cwd);
-  const missing = new Set(
-    [...findRoots(files).stacks, ...clusterStacks(files).stacks].flatMap(({ params: { path } }) =>
-      paths.includes(path) ? [] : [path],
-    ),
-  );
+export async function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Promise<Problem[]> {
+  const { stacks } = await findStacks(repositoryFiles(cwd));
+  const missing = new Set(stacks.map(({ params }) => params.path).filter((path) => !paths.includes(path)));
   if (missing.size === 0) return [];
   const step: Step = {
     verb: 'init',
@@ -139,7 +141,7 @@ function lineOf(stack: PlacedStack, links: Links | undefined): NewLine {
     op: registry.ops(adapter)[0] ?? '',
     environments: [environment],
     params: {
-      ...paramsOf(stack),
+      ...(stack.paramsIn?.(environment) ?? stack.params),
       ...(after.length > 0 && { depends_on: after }),
       ...(skips && { when_changed: watches?.length ? watches : true }),
     },

@@ -1,6 +1,8 @@
 import type { Tool } from '@modelcontextprotocol/server';
 import { z } from 'zod';
 import { reads } from '../../../shared/drift/format/record.ts';
+import { defaultTools } from '../../../shared/iac/stack-tools.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import type { Target } from '../model/input.ts';
 
 /** Names reach git's arguments and the commands that a person pastes. */
@@ -8,6 +10,10 @@ const name = z
   .string()
   .max(255)
   .regex(/^[^\s`-][^\s`]*$/, 'must not be empty, start with "-", or contain spaces or backquotes');
+
+const stackReads = defaultTools().flatMap(({ op, drift }) =>
+  drift.reader ? `${listed(drift.reads, 'or')} for ${op.adapter}.${op.name}` : [],
+);
 
 const selector = {
   plan: z
@@ -94,9 +100,7 @@ export const tools = {
       ...selector,
       env: name.describe('Environment. Required if the plan has several.'),
       member: name.describe('Plan name from lockkeeper.yaml, or the id of a stack line.'),
-      read: z
-        .enum(reads)
-        .describe('live-read (default) or state for a plan, state or plan for Terraform, refresh for Pulumi.'),
+      read: z.enum(reads).describe(`live-read (default) or state for a plan, ${stackReads.join(', ')}.`),
       resource: z
         .string()
         .max(1024)

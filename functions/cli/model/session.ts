@@ -41,7 +41,7 @@ export interface Runner {
 }
 
 /** A scope and environment of a repository, with all of its plans. */
-export type Place = Pick<Run, 'environment' | 'scope'> & { readonly repository: { readonly id: string } };
+export type EnvironmentScope = Pick<Run, 'environment' | 'scope'> & { readonly repository: { readonly id: string } };
 
 /** A session that changes when this process takes over from one that has exited. */
 export interface RecoverableSession {

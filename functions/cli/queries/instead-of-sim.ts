@@ -3,6 +3,7 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { defaultTools } from '../../../shared/iac/stack-tools.ts';
 import { stackOpOf } from '../../../shared/model/op/line-kind.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -10,8 +11,10 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult } from '../../queries/result.ts';
 import { readPlanFile } from '../checkout/project/plan-file.ts';
 
+const titles = defaultTools().map(({ reference }) => reference.title);
+
 const forStacks =
-  '--sim cannot run Terraform, Pulumi or Helm. For a simulated release with an approval and drift, follow Lockkeeper’s tutorial (docs/tutorial.md). ' +
+  `--sim cannot run ${titles.slice(0, -1).join(', ')} or ${titles.at(-1)}. For a simulated release with an approval and drift, follow Lockkeeper’s tutorial (docs/tutorial.md). ` +
   'To see what your own stacks would change, merge lockkeeper.yaml and plan them with your credentials. This changes nothing:';
 
 /** Adds a command to the text, and to the JSON as `tryInstead`. */

@@ -20,7 +20,7 @@ import { Interrupted, throwIfInterrupted } from '../../queries/interrupted.ts';
 import type { Store } from '../../queries/view.ts';
 import type { Progress } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { Place, RecoverableSession, Session } from '../model/session.ts';
+import type { EnvironmentScope, RecoverableSession, Session } from '../model/session.ts';
 import { hasDecision } from './decided-runs.ts';
 
 export interface PollOptions {
@@ -55,7 +55,7 @@ export const hasLineJobs = ({ phase }: Pick<Run, 'phase'>): boolean =>
 export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean =>
   phase === 'done' || phase === 'waiting' || phase === 'awaiting';
 
-export const isSamePlace = (one: Place, other: Place): boolean =>
+export const isSamePlace = (one: EnvironmentScope, other: EnvironmentScope): boolean =>
   one.repository.id === other.repository.id && one.environment === other.environment && one.scope === other.scope;
 
 const isBeingSuperseded = ({ phase, progress }: Run): boolean =>

@@ -11,7 +11,7 @@ import { emptySelectors } from './check.ts';
 import type { Selectors } from './declarations.ts';
 import { isOnlyCandidate, isOnlyScopeOf, type RepositoryState, type SelectedScope } from './other-candidates.ts';
 
-type Place = Pick<Context, 'cwd' | 'environment' | 'reporter'> & {
+type RemovalContext = Pick<Context, 'cwd' | 'environment' | 'reporter'> & {
   readonly backend: {
     plansInScope(selector: Selector): Promise<readonly Pick<Selector, 'plan'>[]>;
     readScope<T>(selector: Selector, use: (state: RepositoryState, at: ResolvedScope) => Promise<T>): Promise<T>;
@@ -42,7 +42,11 @@ function mayBeAboutOtherScope(environment: Context['environment'], env: string |
 }
 
 /** @throws LockkeeperError USAGE */
-export async function checkRemoval(removes: Selectors['removes'], flags: Selector, place: Place): Promise<void> {
+export async function checkRemoval(
+  removes: Selectors['removes'],
+  flags: Selector,
+  place: RemovalContext,
+): Promise<void> {
   const { environment, reporter } = place;
   const { LOCKKEEPER_CTX_PR: pr, LOCKKEEPER_CTX_BRANCH: branch } = environment;
   if ((flags.branch || branch) === 'HEAD')
@@ -73,7 +77,7 @@ function emptyFlagDoubt(flags: Selector, isNamed: boolean): Doubt | undefined {
   };
 }
 
-async function commitDoubt(flags: Selector, { cwd, environment }: Place): Promise<Doubt | undefined> {
+async function commitDoubt(flags: Selector, { cwd, environment }: RemovalContext): Promise<Doubt | undefined> {
   const sha = (flags.sha?.trim() || environment['LOCKKEEPER_CTX_SHA'])?.toLowerCase();
   if (!sha) return undefined;
   const own = [ciFacts(environment).sha, await fullSha(cwd, 'HEAD')].filter((one) => one !== undefined);
@@ -89,7 +93,7 @@ async function commitDoubt(flags: Selector, { cwd, environment }: Place): Promis
 }
 
 /** The name of the scope that the command will use. Undefined if the doubt remains, or the state cannot be read. */
-async function settledScope(doubt: Doubt, flags: Selector, { backend }: Place): Promise<string | undefined> {
+async function settledScope(doubt: Doubt, flags: Selector, { backend }: RemovalContext): Promise<string | undefined> {
   try {
     const [{ plan } = flags] = await backend.plansInScope(flags);
     return await backend.readScope({ ...flags, plan }, async (state, at) =>

@@ -15,13 +15,13 @@ import type { Selector, Target } from '../model/input.ts';
 import type { Selectors } from './declarations.ts';
 import { type Filter, filterOf } from './filter.ts';
 
-type Place = Pick<Context, 'cwd' | 'environment'>;
+type SelectorContext = Pick<Context, 'cwd' | 'environment'>;
 
 /** Replaces a git revision with its SHA, and a plan's name with its file. What cannot be resolved stays, for the command to report. */
 export async function resolveSelectors<I extends Partial<Selector>>(
   { uses, readsPlanFile }: Selectors,
   input: I,
-  place: Place,
+  place: SelectorContext,
 ): Promise<I> {
   const [plan, sha] = await Promise.all([
     readsPlanFile && input.plan ? fileOfPlan(input.plan, place) : undefined,
@@ -38,7 +38,7 @@ export async function resolveSelectors<I extends Partial<Selector>>(
 export async function resolveFilter(
   input: Selector & Pick<Target, 'installation'>,
   defaultBranch: string,
-  { cwd, environment }: Place,
+  { cwd, environment }: SelectorContext,
 ): Promise<Filter> {
   const filter = filterOf(input, defaultBranch);
   if (filter.plan === undefined) return filter;
@@ -50,7 +50,7 @@ export async function resolveFilter(
   return { ...filter, plan: planWithPath(plans, path)?.name ?? filter.plan };
 }
 
-async function fileOfPlan(name: string, { cwd, environment }: Place): Promise<string | undefined> {
+async function fileOfPlan(name: string, { cwd, environment }: SelectorContext): Promise<string | undefined> {
   if (!isPlanName(name) || isFile(cwd, name)) return undefined;
   const checkout = await resolveCheckout(cwd, environment);
   const { plans, problem } = await listedPlans(checkout);
@@ -61,5 +61,5 @@ async function fileOfPlan(name: string, { cwd, environment }: Place): Promise<st
   return planSpellings(path).find((one) => isFile(cwd, one)) ?? path;
 }
 
-const shaOfRevision = async (revision: string, { cwd }: Place): Promise<string | undefined> =>
+const shaOfRevision = async (revision: string, { cwd }: SelectorContext): Promise<string | undefined> =>
   revision.startsWith('-') ? undefined : fullSha(cwd, revision);

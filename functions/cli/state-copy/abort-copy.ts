@@ -2,8 +2,8 @@
 
 import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { type MoveMark, stateMoved } from '../../../shared/store/moves/move-mark.ts';
+import type { CopyEnd } from './copy-end.ts';
 import { changeMark, markOf } from './marks.ts';
-import type { Place } from './place.ts';
 import { hasEntries, nameOf, readScopes } from './read-scopes.ts';
 import { clearScope } from './write-scope.ts';
 
@@ -12,7 +12,7 @@ import { clearScope } from './write-scope.ts';
  * @param target undefined if it cannot be reached. It then keeps its mark, and goes on refusing runs.
  * @throws LockkeeperError STATE_MOVED once the source has given the state up.
  */
-export async function abortCopy(source: Place, target: Place | undefined): Promise<boolean> {
+export async function abortCopy(source: CopyEnd, target: CopyEnd | undefined): Promise<boolean> {
   const [from, to] = [await markOf(source), target && (await markOf(target))];
   if (from?.step === 'moved')
     throw codedError(
@@ -36,7 +36,7 @@ export async function abortCopy(source: Place, target: Place | undefined): Promi
  * Copied receipts cannot be deleted, and `recover` would make a second ledger of them. So the target is marked as
  * moved, unless it has resources of its own to manage.
  */
-async function releaseTarget(source: Place, target: Place, mark: MoveMark): Promise<void> {
+async function releaseTarget(source: CopyEnd, target: CopyEnd, mark: MoveMark): Promise<void> {
   if (mark.step === 'reserved' || mark.before) return changeMark(target, mark, mark.before);
   const copied = new Set((await readScopes(source)).map(nameOf));
   const scopes = await readScopes(target);

@@ -7,14 +7,14 @@ import { parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { keysNeededBy, readKeyRecord } from '../../../shared/store/keys/key-use.ts';
 import { formatKeySecret } from '../backends/key-secret.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
-import type { Part, Place } from './place.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 import type { StoredScope } from './read-scopes.ts';
 import type { Route } from './transfer.ts';
 
 export const keysOfPart = ({ secrets }: Part): Keys => keysOf(secrets, randomBytes);
 
 /** @throws LockkeeperError KEY_CHANGED unless each part has the keys that its record and these scopes name. */
-export async function verifyPlaceKeys({ name, parts }: Place, scopes: readonly StoredScope[]): Promise<void> {
+export async function verifyPlaceKeys({ name, parts }: CopyEnd, scopes: readonly StoredScope[]): Promise<void> {
   for (const part of parts) {
     const [keys, recorded] = [keysOfPart(part), await readKeyRecord(part.store.table)];
     const needed = keysNeededBy(scopes.filter((scope) => scope.part === part).flatMap(({ ledger }) => ledger));

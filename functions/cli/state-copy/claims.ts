@@ -13,7 +13,7 @@ import { inBatches } from '../../../shared/table/in-batches.ts';
 import { claimKey, scopeAddress, scopeKey, scopeText } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
 import { keysOfPart } from './carry-keys.ts';
-import type { Part } from './place.ts';
+import type { Part } from './copy-end.ts';
 import type { StoredScope } from './read-scopes.ts';
 import { contentOf, partFor, type Transfer, unchangedSince } from './transfer.ts';
 

@@ -17,8 +17,8 @@ import { keysIn } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
 import { abortCopy } from './abort-copy.ts';
 import { keysOfPart } from './carry-keys.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 import { markOf } from './marks.ts';
-import type { Part, Place } from './place.ts';
 import {
   emptyPlace,
   killAt,
@@ -54,7 +54,7 @@ beforeEach(async () => {
   team.remove();
 });
 
-const isOpen = async ({ parts, repository }: Place): Promise<boolean[]> =>
+const isOpen = async ({ parts, repository }: CopyEnd): Promise<boolean[]> =>
   Promise.all(parts.map(async ({ store }) => (await readMoveMark(store.table, repository.id)) === undefined));
 const itemsOf = async (part: MemoryPart, prefix: string): Promise<Item[]> =>
   (await part.items()).filter(({ pk }) => pk.startsWith(prefix));
@@ -312,7 +312,7 @@ it('the known edits of a stack are readable with the target’s key alone', asyn
     const { sealing, ...keys } = keysOfPart(part);
     return { ...part.store, keys: { ...keys, sealing: { ...sealing, previous: [] } } } as never;
   };
-  const at = ({ repository }: Place) => ({ scope: `${repository.id}#main#production#main`, stack: 'network' });
+  const at = ({ repository }: CopyEnd) => ({ scope: `${repository.id}#main#production#main`, stack: 'network' });
   await updateKnownEdits(portsOf(source.parts[0]), at(source), () => edits);
   await move(source, target, context);
   expect(await readKnownEdits(portsOf(target.parts[0]), at(target))).toEqual(edits);
@@ -367,7 +367,7 @@ describe('what does not transfer', () => {
     const [source, sides, next] = [await sourceOf(), emptyPlace('7', context, 2), emptyPlace('8', context, 2)];
     const own = sides.parts.map(({ secrets }) => sha256(secrets.sealing));
     const [fingerprint = '', sealing = ''] = keysIn(source.parts[0].secrets);
-    const holding = ({ parts }: Place, key = ''): string[] =>
+    const holding = ({ parts }: CopyEnd, key = ''): string[] =>
       parts.filter(({ secrets }) => keysIn(secrets).includes(key)).map(({ side }) => side);
     await move(source, sides, context);
     expect([holding(sides, fingerprint), holding(sides, sealing)]).toEqual([['production', 'preview'], ['production']]);

@@ -5,7 +5,7 @@ import { freeze, unfreeze } from '../../../shared/store/freezes/freeze.ts';
 import { recordAdoption, wasAdopted } from '../../../shared/store/lease/adoption-record.ts';
 import { findGateTrail } from '../audit/gate-trail.ts';
 import type { Context } from '../model/context.ts';
-import type { Part } from './place.ts';
+import type { Part } from './copy-end.ts';
 import { emptyPlace, move } from './places.fixture.ts';
 
 const context = {

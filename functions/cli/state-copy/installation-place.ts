@@ -14,14 +14,14 @@ import type { KeySecrets } from '../backends/state-key.ts';
 import { findRemote, type Remote } from '../checkout/git/remote.ts';
 import type { Context } from '../model/context.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
-import type { Place, PlaceUse } from './place.ts';
+import type { CopyEnd, PlaceUse } from './copy-end.ts';
 
 /**
  * Uses the table, the bucket and the keys with the caller's own credentials. Only an administrator can read the keys,
  * so they are read first.
  * @throws LockkeeperError STACK_UNKNOWN, STACK_INCOMPLETE, NOT_FOUND, POLICY_DENIED; AWS errors.
  */
-export async function openInstallationPlace(name: string, use: PlaceUse, context: Context): Promise<Place> {
+export async function openInstallationPlace(name: string, use: PlaceUse, context: Context): Promise<CopyEnd> {
   const { cwd, environment, redactor } = context;
   const remote = await findRemote(cwd);
   const outputs = await outputsOf(name, environment);

@@ -13,10 +13,10 @@ import { keyName, loadKeys, openSecretsFile } from '../backends/local/workers/ke
 import type { KeySecrets } from '../backends/state-key.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
-import type { Place, PlaceUse } from './place.ts';
+import type { CopyEnd, PlaceUse } from './copy-end.ts';
 
 /** @throws LockkeeperError NOT_FOUND for a source without state; STATE_FOLDER, KEY_CHANGED, KEY_INVALID */
-export async function openLocalPlace(stateDir: string, { role, access }: PlaceUse, context: Context): Promise<Place> {
+export async function openLocalPlace(stateDir: string, { role, access }: PlaceUse, context: Context): Promise<CopyEnd> {
   const folder = resolve(context.cwd, stateDir);
   const { repository } = await resolveCheckout(context.cwd, await identityVariables(context.cwd, stateDir));
   if (role === 'source' && !hasState(folder))

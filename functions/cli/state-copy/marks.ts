@@ -2,10 +2,10 @@ import { codedError } from '../../../shared/errors/error.ts';
 import { absent, all, always, equal } from '../../../shared/ports/condition.ts';
 import { type MoveMark, moveKey, readMoveMark } from '../../../shared/store/moves/move-mark.ts';
 import { write } from '../../../shared/table/write.ts';
-import type { Part, Place } from './place.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 
 /** The mark on the part that decides. */
-export const markOf = ({ parts: [{ store }], repository }: Place): Promise<MoveMark | undefined> =>
+export const markOf = ({ parts: [{ store }], repository }: CopyEnd): Promise<MoveMark | undefined> =>
   readMoveMark(store.table, repository.id);
 
 /**
@@ -13,7 +13,7 @@ export const markOf = ({ parts: [{ store }], repository }: Place): Promise<MoveM
  * deciding part last, so that an interrupted removal is seen.
  * @throws LockkeeperError STATE_CONFLICT if another command changed it.
  */
-export async function changeMark(place: Place, from: MoveMark | undefined, to: MoveMark | undefined): Promise<void> {
+export async function changeMark(place: CopyEnd, from: MoveMark | undefined, to: MoveMark | undefined): Promise<void> {
   const [first, ...others] = place.parts;
   const key = moveKey(place.repository.id);
   const change = to ? { put: { ...to, format: 1 } } : ({ delete: true } as const);

@@ -4,11 +4,11 @@ import { usageError } from '../../../shared/errors/error.ts';
 import { keysIn } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
-import type { Place, PlaceUse } from './place.ts';
+import type { CopyEnd, PlaceUse } from './copy-end.ts';
 
 /** `at` is a folder, the prefix of a database's variables, or an installation's name. */
 export interface PlaceAddress {
-  readonly kind: Place['kind'];
+  readonly kind: CopyEnd['kind'];
   readonly at: string;
 }
 
@@ -30,7 +30,7 @@ export async function withPlace<T>(
   address: PlaceAddress,
   use: PlaceUse,
   context: Context & Pick<Target, 'stateDir'>,
-  work: (place: Place) => Promise<T>,
+  work: (place: CopyEnd) => Promise<T>,
 ): Promise<T> {
   const place = await (await openers[address.kind]())(address.at, use, context);
   try {

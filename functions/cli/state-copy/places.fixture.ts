@@ -5,14 +5,14 @@ import { type ObjectRow, putObject } from '../../../shared/platform/sqlite/objec
 import { putItem } from '../../../shared/platform/sqlite/table.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import { ResponseLost } from '../../../shared/ports/table.ts';
-import type { Side } from '../../../shared/table/side.ts';
+import type { StoreSide } from '../../../shared/table/side.ts';
 import { newKey } from '../backends/key-secret.ts';
 import { createLocalStore } from '../backends/local/state/store.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 import { type CopyOutcome, copyState } from './copy-state.ts';
 import { openLocalPlace } from './local-place.ts';
-import type { Part, Place } from './place.ts';
 
 /** Runs each write. A test replaces `send` to lose or refuse some. */
 export interface Wire {
@@ -46,11 +46,11 @@ export interface MemoryPart extends Part {
   items(): Promise<Item[]>;
 }
 
-export interface MemoryPlace extends Place {
+export interface MemoryPlace extends CopyEnd {
   readonly parts: readonly [MemoryPart, ...MemoryPart[]];
 }
 
-function memoryPart(side: Side, wire: Wire, context: Context, keys?: KeySecrets): MemoryPart {
+function memoryPart(side: StoreSide, wire: Wire, context: Context, keys?: KeySecrets): MemoryPart {
   const database = createDatabase(':memory:');
   const { table, objects, ...rest } = createLocalStore(database, context);
   let secrets = keys ?? { fingerprint: newKey(), sealing: newKey() };
@@ -79,7 +79,7 @@ function memoryPart(side: Side, wire: Wire, context: Context, keys?: KeySecrets)
 
 /** An empty store in which the repository has the id `id`. */
 export function emptyPlace(id: string, context: Context, sides: 1 | 2 = 1, wire: Wire = openWire()): MemoryPlace {
-  const part = (side: Side): MemoryPart => memoryPart(side, wire, context);
+  const part = (side: StoreSide): MemoryPart => memoryPart(side, wire, context);
   return {
     kind: 'postgres',
     name: `store ${id}`,
@@ -109,7 +109,7 @@ export async function snapshotOf(context: Context): Promise<(wire?: Wire) => Pro
   };
 }
 
-export const move = (source: Place, target: Place, context: Context): Promise<CopyOutcome> =>
+export const move = (source: CopyEnd, target: CopyEnd, context: Context): Promise<CopyOutcome> =>
   copyState(
     { source, target, flags: '--from a --to b', isProtected: (environment) => environment === 'production' },
     { ...context, dryRun: false, environments: ['production'] },

@@ -12,7 +12,7 @@ import { credentialParts } from '../../../shared/redact/credentials.ts';
 import { keyUses } from '../../../shared/secrets/key-ring.ts';
 import { parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { keyRecordKey } from '../../../shared/store/keys/key-use.ts';
-import type { Side } from '../../../shared/table/side.ts';
+import type { StoreSide } from '../../../shared/table/side.ts';
 import { write } from '../../../shared/table/write.ts';
 import { confirmRepository } from '../backends/local/identity/identify.ts';
 import { createStateFolder } from '../backends/local/state/state-folder.ts';
@@ -24,7 +24,7 @@ import { stateAccessIn } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
 import { keysOfPart, withPreviousKeys } from './carry-keys.ts';
-import type { Part, Place, PlaceUse } from './place.ts';
+import type { CopyEnd, Part, PlaceUse } from './copy-end.ts';
 
 type PlaceContext = Context & Pick<Target, 'stateDir'>;
 
@@ -33,7 +33,7 @@ type PlaceContext = Context & Pick<Target, 'stateDir'>;
  * @param prefix the variable of the secret. The preview role's ends in `_PREVIEW`. Each can be given as `_URL` and `_KEY`.
  * @throws LockkeeperError USAGE, KEY_INVALID, STATE_ROLE, STATE_DATABASE, STORE_UNREACHABLE
  */
-export async function openPostgresPlace(prefix: string, use: PlaceUse, context: PlaceContext): Promise<Place> {
+export async function openPostgresPlace(prefix: string, use: PlaceUse, context: PlaceContext): Promise<CopyEnd> {
   const { environment, redactor } = context;
   const named = {
     ...environment,
@@ -56,7 +56,7 @@ export async function openPostgresPlace(prefix: string, use: PlaceUse, context: 
     opened.push(database);
     return database;
   }
-  function partOf(database: PostgresDatabase, side: Side): Part {
+  function partOf(database: PostgresDatabase, side: StoreSide): Part {
     const variable = `${prefix}${side === 'preview' ? '_PREVIEW' : ''}`;
     const ports = database.hasSchema && {
       table: postgresTable(database, side),
@@ -70,7 +70,7 @@ export async function openPostgresPlace(prefix: string, use: PlaceUse, context: 
     };
     return part;
   }
-  async function partsOf(main: PostgresDatabase): Promise<Place['parts']> {
+  async function partsOf(main: PostgresDatabase): Promise<CopyEnd['parts']> {
     if (main.side === 'single') return [partOf(main, 'single')];
     const hint =
       `Set ${prefix} to production’s secret and ${prefix}_PREVIEW to the preview role’s. ` +

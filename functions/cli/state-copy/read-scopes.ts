@@ -15,7 +15,7 @@ import {
   scopePath,
 } from '../../../shared/table/keys.ts';
 import { addressOfPath, storedScopes } from '../queries/stored-scopes.ts';
-import type { Part, Place } from './place.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 
 export interface StoredScope {
   readonly at: ScopeAddress;
@@ -38,7 +38,7 @@ export const labelOf = ({ at }: Pick<StoredScope, 'at'>): string =>
 export const hasEntries = ({ ledger }: StoredScope): boolean => ledger.some(({ entries }) => entries.length > 0);
 
 /** @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION for an unreadable ledger. */
-export async function readScopes({ parts, repository }: Place): Promise<StoredScope[]> {
+export async function readScopes({ parts, repository }: CopyEnd): Promise<StoredScope[]> {
   return (await inBatches(parts, (part) => scopesOf(part, repository.id))).flat();
 }
 

@@ -17,7 +17,7 @@ import { inBatches } from '../../../shared/table/in-batches.ts';
 import { runKey, runPartition } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
-import type { Part, Place } from './place.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 import { contentOf, partFor, type Route, receiptKeyIn } from './transfer.ts';
 
 const listRuns = ({ store }: Part, repository: string, prefix: 'run#' | 'scan#'): Promise<Item[]> =>
@@ -26,7 +26,7 @@ const listRuns = ({ store }: Part, repository: string, prefix: 'run#' | 'scan#')
 const maxNamed = 10;
 
 /** @throws LockkeeperError RUN_NOT_OVER */
-export async function refuseOpenRuns({ name, parts, repository, flags }: Place): Promise<void> {
+export async function refuseOpenRuns({ name, parts, repository, flags }: CopyEnd): Promise<void> {
   for (const part of parts) {
     const listed = [
       ...(await listRuns(part, repository.id, 'run#')),

@@ -2,13 +2,13 @@ import type { Condition } from '../../../shared/ports/condition.ts';
 import { absent, equal, present } from '../../../shared/ports/condition.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import { indexes } from '../../../shared/table/indexes.ts';
-import type { Part, Place } from './place.ts';
+import type { CopyEnd, Part } from './copy-end.ts';
 import type { IsProtected, StoredScope } from './read-scopes.ts';
 
 /** The two ends of a copy. */
 export interface Route {
-  readonly source: Place;
-  readonly target: Place;
+  readonly source: CopyEnd;
+  readonly target: CopyEnd;
   /** The flags that name them. */
   readonly flags: string;
   readonly isProtected: IsProtected;

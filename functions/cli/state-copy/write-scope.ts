@@ -12,7 +12,7 @@ import { inBatches } from '../../../shared/table/in-batches.ts';
 import { ledgerKey, ledgerPrefix, type ScopeAddress, scopeKey, scopePartition } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
 import { keysOfPart } from './carry-keys.ts';
-import type { Part } from './place.ts';
+import type { Part } from './copy-end.ts';
 import { nameOf, type StoredScope } from './read-scopes.ts';
 import { concurrentCopy } from './receipts.ts';
 import { contentOf, partFor, receiptKeyIn, type Transfer, unchangedSince } from './transfer.ts';

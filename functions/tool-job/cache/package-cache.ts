@@ -2,12 +2,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestFiles, packageFiles } from '../../../shared/iac/checkout/file-sets.ts';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { allTools, findTool } from '../../../shared/iac/stack-tools.ts';
 import type { JobWork } from '../../../shared/model/iac/tool-work.ts';
 import type { DownloadCache } from './download-cache.ts';
 
 /** Download folders under `HOME`. None holds credentials or settings, and the install command still runs. */
 const downloadFolders = [
-  '.pulumi/plugins',
+  ...allTools().flatMap(({ source }) => source.downloads ?? []),
   '.npm/_cacache',
   '.cache/yarn',
   '.yarn/berry/cache',
@@ -26,13 +27,8 @@ export async function withCachedPackages(
   install: () => Promise<void>,
 ): Promise<void> {
   const manifests = packageFiles(tree, work.root.path);
-  // A YAML program takes any installed version of a plugin, so a plan and its apply could get different ones.
-  const isYaml =
-    work.tool === 'pulumi' &&
-    /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(
-      new TextDecoder().decode(tree.files.get(join(work.root.path, 'Pulumi.yaml'))?.body),
-    );
-  if (!cache || manifests.length === 0 || isYaml) return install();
+  const takesAny = findTool(work.tool)?.source.takesAnyDownload?.(tree, work.root.path);
+  if (!cache || manifests.length === 0 || takesAny) return install();
   const id = digestFiles(tree, manifests);
   const entries = downloadFolders
     .map((folder) => ({ label: `~/${folder}`, id, folder: join(home, folder) }))

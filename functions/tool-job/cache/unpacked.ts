@@ -14,13 +14,13 @@ import { type CacheEntry, type CacheOptions, entryName } from './download-cache.
 import { lifetimeMs } from './store.ts';
 
 /** Where the entries are: in the local cache folder, or in a folder that ends with a shared build. */
-export interface UnpackedPlace {
+export interface UnpackedFolder {
   readonly lasts: 'days' | 'build';
   folder(): string;
 }
 
 /** No method throws: without the cache, the tool downloads what it needs. */
-export interface UnpackedCache extends Pick<UnpackedPlace, 'lasts'> {
+export interface UnpackedCache extends Pick<UnpackedFolder, 'lasts'> {
   /** Makes the entry's folder a link to the cached one. Returns the entry's metadata, or undefined on a miss. */
   link(entry: CacheEntry): string | undefined;
   /** Caches the entry's folder whole or not at all. @param how `link` refers to a folder that outlives the job. */
@@ -51,7 +51,7 @@ const longestWaitMs = 60_000;
 const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true }).catch(() => undefined);
 
 export function openUnpackedCache(
-  { lasts, folder }: UnpackedPlace,
+  { lasts, folder }: UnpackedFolder,
   { key, log, signal }: Pick<CacheOptions, 'key' | 'log' | 'signal'>,
 ): UnpackedCache {
   const indexKey = encryptionKey(key, randomBytes);

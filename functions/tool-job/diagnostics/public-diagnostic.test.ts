@@ -6,7 +6,7 @@ import { diagnosticSentences } from '../../../shared/engine/stacks/job/diagnosti
 import type { ProcessOutput } from '../process/run-tool.ts';
 import { callFailed as pulumiFailed } from '../pulumi/call.ts';
 import type { StackContext } from '../stack/driver.ts';
-import { callFailed, collectEvents } from '../terraform/call-result.ts';
+import { callFailed, collectEvents } from '../terraform/output/call-result.ts';
 import { publicDiagnostic } from './public-diagnostic.ts';
 import type { ToolFailed } from './tool-failed.ts';
 import { createToolLog } from './tool-log.ts';

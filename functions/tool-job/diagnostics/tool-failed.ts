@@ -9,3 +9,10 @@ export class ToolFailed extends Error {
     this.failure = { did: 'failed', diagnostics: [], ...failure };
   }
 }
+
+/** Adds facts to an expected failure, and rethrows it. Any other error stays as it is. */
+export const rethrowWith =
+  (facts: Partial<ToolFailure>) =>
+  (error: unknown): never => {
+    throw error instanceof ToolFailed ? new ToolFailed({ ...error.failure, ...facts }) : error;
+  };

@@ -8,7 +8,7 @@ import { deflateRawSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packedFiles } from '../../../shared/iac/checkout/tar-file.ts';
 import { type ReleaseSites, releaseSites } from '../../../shared/iac/definition/program.ts';
-import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { stackTool, stackTools } from '../../../shared/iac/stack-tools.ts';
 import { versionFault } from '../../../shared/iac/values/version.ts';
 import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import { type DownloadCache, openDownloadCache } from '../cache/download-cache.ts';
@@ -75,7 +75,7 @@ afterEach(() => {
 const sites = (): ReleaseSites => ({ hashicorp: origin, github: origin, helm: origin, kubernetes: origin });
 
 const install = (tool: keyof typeof stackTools, version?: string, ending = new AbortController().signal) =>
-  installTool(stackTools[tool], version, {
+  installTool(stackTool(tool), version, {
     folder,
     ending,
     sites: sites(),
@@ -186,9 +186,9 @@ describe('installTool', () => {
     for (const tool of ['terraform', 'tofu', 'pulumi'] as const)
       expect([
         tool,
-        stackTools[tool].minimumVersion,
-        versionFault(stackTools[tool], stackTools[tool].defaultVersion, undefined),
-      ]).toEqual([tool, stackTools[tool].minimumVersion, undefined]);
+        stackTool(tool).minimumVersion,
+        versionFault(stackTool(tool), stackTool(tool).defaultVersion, undefined),
+      ]).toEqual([tool, stackTool(tool).minimumVersion, undefined]);
   });
 });
 

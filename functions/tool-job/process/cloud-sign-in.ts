@@ -41,7 +41,7 @@ const googleVariables = (file: string): Variables => ({
   CLOUDSDK_AUTH_CREDENTIAL_FILE_OVERRIDE: file,
 });
 
-/** Providers and the `azurerm` backend read `ARM_…`. The Azure SDKs, and so Pulumi's backend, read `AZURE_…`. */
+/** Providers and the `azurerm` backend read `ARM_…`. The Azure SDKs, and the backends that are built on them, read `AZURE_…`. */
 const azureVariables = ({ tenantId, clientId }: NonNullable<CloudIdentities['azure']>, file: string): Variables => ({
   ARM_USE_OIDC: 'true',
   ARM_TENANT_ID: tenantId,

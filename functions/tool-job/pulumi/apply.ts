@@ -4,12 +4,12 @@ import {
   saveRefreshArgs,
   streamingEnvironment,
   upArgs,
-} from '../../../shared/iac/pulumi/commands.ts';
-import { createdThenDeleted, findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
-import { diagnosticsOf } from '../../../shared/iac/pulumi/diagnostics.ts';
-import { goneUrns, managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
-import { outputsIn } from '../../../shared/iac/pulumi/outputs.ts';
-import { createUpdateReader, type OnStep, type UpdateOutput } from '../../../shared/iac/pulumi/update.ts';
+} from '../../../shared/iac/pulumi/commands/arguments.ts';
+import { createdThenDeleted, findDeviations } from '../../../shared/iac/pulumi/commands/deviations.ts';
+import { diagnosticsOf } from '../../../shared/iac/pulumi/commands/diagnostics.ts';
+import { goneUrns, managedUrns, updateProgress } from '../../../shared/iac/pulumi/commands/exported-state.ts';
+import { outputsIn } from '../../../shared/iac/pulumi/commands/outputs.ts';
+import { createUpdateReader, type OnStep, type UpdateOutput } from '../../../shared/iac/pulumi/commands/update.ts';
 import { targetingArgs } from '../../../shared/iac/values/targeting.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
@@ -28,7 +28,7 @@ export interface UpdateOptions {
   /** The preview, which matches the approved changes. */
   readonly planned: SavedPreview;
   /** Path of the saved plan that constrains the update. */
-  readonly file?: string;
+  readonly file: string | undefined;
   readonly refresh: boolean;
   /** Set when this job has just run the preview, so Pulumi need not repeat it. */
   readonly skipPreview: boolean;
@@ -43,9 +43,7 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
   const stack = stackOf(job);
   const destroys = job.work.destroys === true;
   const reader = createUpdateReader(logMessage(job), showStep(job));
-  const args = destroys
-    ? destroyArgs(stack)
-    : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
+  const args = destroys ? destroyArgs(stack) : upArgs(stack, { plan: file, refresh, skipPreview });
   const end = await pulumi(job, [...args, ...targetingArgs(job.work.targeting, '--')], {
     lines: reader.take,
     environment: streamingEnvironment,
@@ -70,10 +68,10 @@ export async function update(job: StackContext, options: UpdateOptions): Promise
 
 /** After a rename without an alias, Pulumi creates and then deletes. If both name the same object, the update succeeds and leaves nothing. */
 async function rejectLostResources(job: StackContext, output: UpdateOutput, done: readonly string[]): Promise<void> {
-  const doubtful = new Set(createdThenDeleted(output.done));
-  if (doubtful.size === 0) return;
-  const records = (await liveDrift(job, doubtful))?.records ?? [];
-  const lost = records.flatMap(({ address, status }) => (status === 'missing' && doubtful.has(address) ? address : []));
+  const suspect = new Set(createdThenDeleted(output.done));
+  if (suspect.size === 0) return;
+  const records = (await liveDrift(job, suspect))?.records ?? [];
+  const lost = records.flatMap(({ address, status }) => (status === 'missing' && suspect.has(address) ? address : []));
   if (lost.length === 0) return;
   // Otherwise the next release would find nothing to change.
   const isSaved = isSuccess(await pulumi(job, saveRefreshArgs(stackOf(job), lost)));

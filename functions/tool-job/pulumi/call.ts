@@ -1,6 +1,11 @@
-import { pulumiEnvironment } from '../../../shared/iac/pulumi/commands.ts';
-import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from '../../../shared/iac/pulumi/diagnostics.ts';
-import type { PulumiMessage } from '../../../shared/iac/pulumi/event.ts';
+import { pulumiEnvironment } from '../../../shared/iac/pulumi/commands/arguments.ts';
+import {
+  causeOf,
+  diagnosticOfExit,
+  diagnosticsOf,
+  parseLockHolder,
+} from '../../../shared/iac/pulumi/commands/diagnostics.ts';
+import type { PulumiMessage } from '../../../shared/iac/pulumi/commands/event.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';

@@ -2,10 +2,15 @@ import { createMasking } from '../../../shared/drift/format/masking.ts';
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { urnParts } from '../../../shared/drift/format/urn.ts';
 import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
-import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
-import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
-import { type ExportedState, goneUrns, isManaged, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
-import { type ComparedRefresh, withKnownEdits } from '../../../shared/iac/pulumi/known-edits.ts';
+import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands/arguments.ts';
+import {
+  type ExportedState,
+  goneUrns,
+  isManaged,
+  managedUrns,
+} from '../../../shared/iac/pulumi/commands/exported-state.ts';
+import { type ComparedRefresh, withKnownEdits } from '../../../shared/iac/pulumi/commands/known-edits.ts';
+import { readPulumiStream } from '../../../shared/iac/pulumi/refresh/stream.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackChange } from '../../../shared/model/iac/tool-work.ts';

@@ -1,11 +1,11 @@
 import { type DriftRecord, hasDrifted } from '../../../shared/drift/format/record.ts';
-import { managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
-import type { ComparedRefresh } from '../../../shared/iac/pulumi/known-edits.ts';
-import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/outputs.ts';
+import { managedUrns } from '../../../shared/iac/pulumi/commands/exported-state.ts';
+import type { ComparedRefresh } from '../../../shared/iac/pulumi/commands/known-edits.ts';
+import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/commands/outputs.ts';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import { namedAddresses } from '../../../shared/iac/values/targeting.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
-import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { rethrowWith, ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { rejectMissingOutputs, rejectMissingTargets } from '../stack/validate.ts';
 import { readOutputs, update } from './apply.ts';
@@ -75,7 +75,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
     const { records: drift, edits } = await requireLiveDrift(planned);
     const refresh = drift.some(hasDrifted);
     if (!refresh) return { planned, drift, edits, refresh };
-    const repairing = await preview(job, { refresh }).catch(rethrowWithDrift(drift));
+    const repairing = await preview(job, { refresh }).catch(rethrowWith({ drift }));
     return {
       planned: { ...repairing, changes: repairing.changes.map(markDriftRepairs(planned.changes, drift)) },
       drift,
@@ -100,12 +100,6 @@ export function pulumiDriver(job: StackContext): StackDriver {
     });
   }
 
-  const rethrowWithDrift =
-    (drift: readonly DriftRecord[]) =>
-    (thrown: unknown): never => {
-      throw thrown instanceof ToolFailed ? new ToolFailed({ ...thrown.failure, drift }) : thrown;
-    };
-
   /** After a failed preview, skips the drift check and attaches the state's resources to the error. */
   async function rethrowWithRecordedState(thrown: unknown): Promise<never> {
     if (!(thrown instanceof ToolFailed) || thrown.failure.cause !== 'plan-failed' || !work.drift) throw thrown;
@@ -115,15 +109,8 @@ export function pulumiDriver(job: StackContext): StackDriver {
   }
 
   async function apply({ file, changes }: PlanToApply): Promise<ApplyResult> {
-    if (ownPlan !== undefined && ownPlan.planned.changes === changes) {
-      const { planned, refresh } = ownPlan;
-      return update(job, {
-        planned,
-        refresh,
-        skipPreview: true,
-        ...(planned.file === undefined ? {} : { file: planned.file }),
-      });
-    }
+    if (ownPlan !== undefined && ownPlan.planned.changes === changes)
+      return update(job, { ...ownPlan, file: ownPlan.planned.file, skipPreview: true });
     const { planned, drift, refresh } = await previewWithDrift(false);
     // A read needs no approval. If it returns another value now, the resources that use it differ.
     const { actions, values } = compareChanges(withoutReads(changes), withoutReads(planned.changes));
@@ -136,7 +123,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
       });
     }
     if (file !== undefined) unpackSavedPlan(file);
-    return update(job, { planned, refresh, skipPreview: false, ...(file === undefined ? {} : { file }) });
+    return update(job, { planned, refresh, skipPreview: false, file });
   }
 
   const maskAndRethrow = (thrown: unknown): Promise<never> => withSecretsHidden(job, thrown);

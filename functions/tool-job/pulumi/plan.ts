@@ -1,20 +1,21 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
-import { valuesOfSteps } from '../../../shared/iac/pulumi/change.ts';
 import {
   destroyPreviewArgs,
   eventLogEnvironment,
   previewArgs,
   streamingEnvironment,
-} from '../../../shared/iac/pulumi/commands.ts';
+} from '../../../shared/iac/pulumi/commands/arguments.ts';
+import { valuesOfSteps } from '../../../shared/iac/pulumi/commands/change.ts';
 import {
   buildPreview,
   type Preview,
   type PreviewOutput,
   parsePreviewOutput,
-} from '../../../shared/iac/pulumi/preview.ts';
+} from '../../../shared/iac/pulumi/commands/preview.ts';
 import { namedAddresses, targetingArgs } from '../../../shared/iac/values/targeting.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { inputBytes, maxInputBytes } from '../../../shared/json/input-bytes.ts';
@@ -28,6 +29,7 @@ import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess, type ToolExit } from '../process/run-tool.ts';
 import { type DescribedValues, describeValues } from '../stack/describe-values.ts';
 import type { StackContext } from '../stack/driver.ts';
+import { readerContext } from '../stack/reader-context.ts';
 import { callFailed, logMessage, parseOrFail, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 import { hideStateSecrets } from './state.ts';
@@ -59,8 +61,7 @@ export async function preview(job: StackContext, { refresh }: { readonly refresh
     document: events && parsePreviewOutput(end.stdout),
     savedPlan: file === undefined ? undefined : readPlanFile(file),
   }));
-  const { key, id } = job.work.fingerprintKey;
-  const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.maskValue };
+  const display = { key: readerContext(job).key, show: job.work.show, mask: job.log.maskValue };
   const build = (): Preview => parseOrFail(what, () => buildPreview(output, display, details));
   const first = build();
   const values = valuesOfSteps(first.steps, first.rootEnd);
@@ -138,16 +139,8 @@ function outputOf(
 ): PreviewOutput | undefined {
   if (events === undefined) return undefined;
   const read = (): PreviewOutput => parsePreviewOutput(events);
-  if (isSuccess(end)) return logMessages(job, parseOrFail(what, read));
-  try {
-    return logMessages(job, read());
-  } catch {
-    return undefined;
-  }
-}
-
-function logMessages(job: StackContext, output: PreviewOutput): PreviewOutput {
-  output.messages.forEach(logMessage(job));
+  const output = isSuccess(end) ? parseOrFail(what, read) : orUndefined(read);
+  output?.messages.forEach(logMessage(job));
   return output;
 }
 

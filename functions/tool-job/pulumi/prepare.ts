@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands.ts';
+import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { validateVersion } from '../stack/validate.ts';

@@ -1,16 +1,18 @@
 import { join } from 'node:path';
-import { markState } from '../../../shared/drift/readers/pulumi.ts';
-import { exportArgs } from '../../../shared/iac/pulumi/commands.ts';
-import { type ExportedState, parseExportedState } from '../../../shared/iac/pulumi/exported-state.ts';
-import { stateFactsOf, stateLocation } from '../../../shared/iac/pulumi/state-facts.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { exportArgs } from '../../../shared/iac/pulumi/commands/arguments.ts';
+import { type ExportedState, parseExportedState } from '../../../shared/iac/pulumi/commands/exported-state.ts';
+import { stateFactsOf, stateLocation } from '../../../shared/iac/pulumi/commands/state-facts.ts';
+import { markState } from '../../../shared/iac/pulumi/refresh/findings.ts';
+import { optionalText } from '../../../shared/iac/terraform/configuration/module-files.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { rootNode } from '../../../shared/json/json-node.ts';
 import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
-import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { holdsInputSecret } from '../diagnostics/tool-log.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
@@ -18,11 +20,7 @@ import { stackOf } from './prepare.ts';
 /** Exports the state, even after the job has timed out. Returns undefined if the state cannot be read. */
 export async function exportState(job: StackContext): Promise<ExportedState | undefined> {
   const document = await exportDocument(job, false);
-  try {
-    return document === undefined ? undefined : parseExportedState(document);
-  } catch {
-    return undefined;
-  }
+  return document === undefined ? undefined : orUndefined(() => parseExportedState(document));
 }
 
 export async function readStateFacts(job: StackContext): Promise<StateFacts | undefined> {
@@ -39,12 +37,7 @@ export async function readStateFacts(job: StackContext): Promise<StateFacts | un
 
 async function exportDocument(job: StackContext, secrets: boolean): Promise<Json | undefined> {
   const end = await pulumi(job, exportArgs(stackOf(job), { secrets }), { readsBack: true });
-  if (end.end !== 'exited' || end.exit !== 0) return undefined;
-  try {
-    return parseJson(inputBytes(end.stdout));
-  } catch {
-    return undefined;
-  }
+  return isSuccess(end) ? orUndefined(() => parseJson(inputBytes(end.stdout))) : undefined;
 }
 
 /**

@@ -1,12 +1,10 @@
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
-import type { KeptObject } from '../../../shared/model/iac/cluster-work.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import type {
   StackChange,
-  StackOutput,
   StackPlan,
+  StackResult,
   StateVersion,
-  Tool,
   ToolWork,
 } from '../../../shared/model/iac/tool-work.ts';
 import type { JobContext, JobScope } from '../driver/driver.ts';
@@ -23,14 +21,7 @@ export interface StackContext extends JobScope<ToolWork> {
   readonly droppedVariables?: () => Promise<readonly string[]>;
 }
 
-export interface ApplyResult {
-  readonly changes: readonly StackChange[];
-  readonly differs: readonly string[];
-  readonly outputs: Readonly<Record<string, StackOutput>>;
-  readonly state?: StateVersion;
-  readonly resources: readonly string[];
-  readonly kept?: readonly KeptObject[];
-}
+export type ApplyResult = Omit<Extract<StackResult, { did: 'applied' }>, 'did' | 'plan'>;
 
 /** An approved plan, or one that this job has just created. */
 export interface PlanToApply {
@@ -85,8 +76,6 @@ export interface StackSupport {
   ): StackDriver;
   /** Runs before the tool is installed. @throws ToolFailed `source-unusable` */
   checkSource?(tree: SourceTree, source: string, work: ToolWork): void;
-  /** For a wrapper: the tool that it will run, which is installed too. */
-  engine?(tree: SourceTree, work: Pick<ToolWork, 'root' | 'environment'>): Tool;
   /** The version that wrote a saved plan, if the file tells. */
   plannedWith?(file: string): unknown;
 }

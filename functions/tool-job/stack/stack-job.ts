@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
-import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { stackTool } from '../../../shared/iac/stack-tools.ts';
 import { hasWrites, unapprovedAddresses, unownedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import { planSizeProblem } from '../../../shared/iac/values/plan-size.ts';
 import type { EncryptedObjectRef, StackPlan, StackResult, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { pathInSource } from '../checkout/source.ts';
-import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { rethrowWith, ToolFailed } from '../diagnostics/tool-failed.ts';
 import { createToolLog, type ToolLog } from '../diagnostics/tool-log.ts';
 import type { JobContext, JobDriver } from '../driver/driver.ts';
 import { checkSource, withGapNamed } from './check-source.ts';
@@ -42,7 +42,7 @@ export const stackJob = (support: StackSupport & Generating): JobDriver<ToolWork
     // A commit chooses only the version of a tool, never where it comes from.
     if (install)
       for (const [tool, version] of versionsToInstall(tree, work, support, approved?.file))
-        await install(stackTools[tool], version);
+        await install(stackTool(tool), version);
     try {
       if (generated) await restoreGenerated(job, tree, generated, () => checkOut(job, support));
       const files = generated ?? (await generateFiles(job, tree, generate));
@@ -102,7 +102,7 @@ async function planOrApply(
   if (!isIdle) showApply(log, plan);
   const { changes, state } = plan;
   const result = isIdle ? driver.leaveAsIs(plan) : driver.apply({ changes, ...(state && { state }) });
-  return { did: 'applied', plan, ...(await result.catch((error) => rethrowWithPlan(error, plan)).finally(readBack)) };
+  return { did: 'applied', plan, ...(await result.catch(rethrowWith({ planned: plan })).finally(readBack)) };
 }
 
 /** Changes to a line's own records have no values to compare, but `show --full` needs a diff of every plan that writes. */
@@ -155,10 +155,6 @@ function rejectSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
     message: 'A resource address would contain a secret value. Nothing was applied.',
     diagnostics,
   });
-}
-
-function rethrowWithPlan(error: unknown, planned: StackPlan): never {
-  throw error instanceof ToolFailed ? new ToolFailed({ ...error.failure, planned }) : error;
 }
 
 /** Verifies the saved plan against its approved hash and writes those exact bytes to a file for the tool. */

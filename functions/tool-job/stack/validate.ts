@@ -1,4 +1,4 @@
-import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { stackTool } from '../../../shared/iac/stack-tools.ts';
 import { findOutputError, type OutputNames } from '../../../shared/iac/values/output-check.ts';
 import { findTargetError } from '../../../shared/iac/values/targeting.ts';
 import { versionFault } from '../../../shared/iac/values/version.ts';
@@ -24,7 +24,7 @@ export function rejectMissingTargets(
 
 /** @throws ToolFailed `tool-too-old`, `wrong-version` */
 export function validateVersion({ work: { tool, version: pinned } }: StackContext, found: string | undefined): string {
-  const fault = versionFault(stackTools[tool], found, pinned);
+  const fault = versionFault(stackTool(tool), found, pinned);
   if (fault === 'wrong')
     throw new ToolFailed({
       cause: 'wrong-version',
@@ -34,6 +34,6 @@ export function validateVersion({ work: { tool, version: pinned } }: StackContex
   const installed = fault === 'unknown' ? 'an unknown version' : found;
   throw new ToolFailed({
     cause: 'tool-too-old',
-    message: `${tool} ${stackTools[tool].minimumVersion} or newer is required, but ${installed} is installed.`,
+    message: `${tool} ${stackTool(tool).minimumVersion} or newer is required, but ${installed} is installed.`,
   });
 }

@@ -6,7 +6,7 @@ import { type SourceTree, sourceTree } from '../../../shared/iac/checkout/tree.t
 import { stackTools } from '../../../shared/iac/stack-tools.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
-import { engineOf, plannedWith } from '../terraform/jobs.ts';
+import { plannedWith } from '../terraform/job.ts';
 import { versionsToInstall, versionWarning } from './versions.ts';
 
 const work = { tool: 'terraform', root: { path: 'infra/net', varFiles: [] }, environment: {} } as const;
@@ -40,11 +40,7 @@ describe('the version that a job installs', () => {
       { terraform: '1.9.8', terragrunt: '1.0.1' },
     ],
   ])('comes from %s', (_, tree, more, expected) => {
-    expect(
-      Object.fromEntries(
-        versionsToInstall(tree, { ...work, ...more }, more.tool === 'terragrunt' ? { engine: engineOf } : {}),
-      ),
-    ).toEqual(expected);
+    expect(Object.fromEntries(versionsToInstall(tree, { ...work, ...more }, {}))).toEqual(expected);
   });
 
   it('stays the default for a plan that was approved before version files were read', () => {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { foldersUp, resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
-import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { stackTool } from '../../../shared/iac/stack-tools.ts';
 import { versionFault } from '../../../shared/iac/values/version.ts';
 import type { Tool, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
@@ -16,9 +16,9 @@ interface VersionFile {
 }
 
 /** The nearest version file, from the stack's folder up to the top of the repository. */
-export function versionFile(tree: SourceTree, { root }: Pick<Work, 'root'>, tool: Tool): VersionFile | undefined {
+function versionFile(tree: SourceTree, { root }: Pick<Work, 'root'>, tool: Tool): VersionFile | undefined {
   const path = foldersUp(root.path)
-    .map((folder) => posix.join(resolvePath(tree, '.', folder) ?? folder, stackTools[tool].versionFile))
+    .map((folder) => posix.join(resolvePath(tree, '.', folder) ?? folder, stackTool(tool).versionFile))
     .find((one) => tree.files.has(one) || tree.gaps.has(one));
   if (path === undefined) return undefined;
   const text = new TextDecoder()
@@ -37,14 +37,15 @@ export function versionFile(tree: SourceTree, { root }: Pick<Work, 'root'>, tool
 export function versionsToInstall(
   tree: SourceTree,
   work: Work,
-  { engine, plannedWith }: Pick<StackSupport, 'engine' | 'plannedWith'>,
+  { plannedWith }: Pick<StackSupport, 'plannedWith'>,
   savedPlan?: string,
 ): [Tool, string][] {
-  const tools = [...(engine ? [engine(tree, work)] : (stackTools[work.tool].engines ?? [])), work.tool];
-  return tools.map((tool) => {
+  const { engines = [], chooseEngine } = stackTool(work.tool);
+  const chosen = chooseEngine?.(work.environment, (tool) => versionFile(tree, work, tool) !== undefined);
+  return [...(chosen === undefined ? engines : [chosen]), work.tool].map((tool) => {
     if (tool === work.tool && work.version !== undefined) return [tool, work.version];
     const file = versionFile(tree, work, tool);
-    const { defaultVersion } = stackTools[tool];
+    const { defaultVersion } = stackTool(tool);
     // Earlier versions of Lockkeeper ignored these files. What they planned must still apply, and what they created must still be destroyed.
     if (file === undefined || (savedPlan && plannedWith?.(savedPlan)) === defaultVersion) return [tool, defaultVersion];
     const refusal = versionFileError(file, tool);
@@ -54,12 +55,12 @@ export function versionsToInstall(
 }
 
 function versionFileError({ path, text, exact }: VersionFile, tool: Tool): ToolFailed | undefined {
-  const { defaultVersion, versionParam = 'version' } = stackTools[tool];
+  const { defaultVersion, versionParam = 'version' } = stackTool(tool);
   const fix = `Write a version such as ${defaultVersion} there, or set \`${versionParam}\` on the line.`;
-  if (exact !== undefined && versionFault(stackTools[tool], exact, undefined) === 'too-old')
+  if (exact !== undefined && versionFault(stackTool(tool), exact, undefined) === 'too-old')
     return new ToolFailed({
       cause: 'tool-too-old',
-      message: `${path} asks for ${tool} ${exact}, but ${stackTools[tool].minimumVersion} is the oldest supported. ${fix}`,
+      message: `${path} asks for ${tool} ${exact}, but ${stackTool(tool).minimumVersion} is the oldest supported. ${fix}`,
     });
   // These keywords leave the choice to `required_version`, which the tool enforces itself.
   if (exact !== undefined || /^(?:latest(?:-allowed|-stable)?|min-required)$/.test(text)) return undefined;
@@ -79,6 +80,6 @@ export function versionWarning(tree: SourceTree, work: Work, running: string): s
   const fix =
     work.version === undefined
       ? `Put ${work.tool} ${file.exact} first on the PATH.`
-      : `The line's \`${stackTools[work.tool].versionParam ?? 'version'}\` wins: remove one of the two.`;
+      : `The line's \`${stackTool(work.tool).versionParam ?? 'version'}\` wins: remove one of the two.`;
   return `${file.path} asks for ${file.exact}, but ${runs}. ${fix}`;
 }

@@ -23,7 +23,7 @@ import type { ApplyResult, StackContext } from '../stack/driver.ts';
 import { type PlanFile, packBundle, unpackBundle } from '../stack/plan-bundle.ts';
 import { restoreFiles } from '../stack/plan-files.ts';
 import { terraformDriver } from './driver.ts';
-import { terragruntDriver } from './terragrunt.ts';
+import { terragruntDriver } from './terragrunt/driver.ts';
 
 const recording = (name: string): Buffer =>
   readFileSync(join(import.meta.dirname, '../../../test/recordings/terraform', name));

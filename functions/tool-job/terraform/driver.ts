@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { valuesAfterPartialApply, valuesOfState } from '../../../shared/iac/terraform/applied-values.ts';
-import { isHcp } from '../../../shared/iac/terraform/backend.ts';
-import { stateFactsOf, stateLocation } from '../../../shared/iac/terraform/state-facts.ts';
+import { isHcp } from '../../../shared/iac/terraform/configuration/backend.ts';
+import { valuesAfterPartialApply, valuesOfState } from '../../../shared/iac/terraform/state/applied-values.ts';
+import { stateFactsOf, stateLocation } from '../../../shared/iac/terraform/state/state-facts.ts';
 import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { AppliedValues, StateFacts } from '../../../shared/model/iac/state-facts.ts';
@@ -12,18 +12,18 @@ import { holdsInputSecret } from '../diagnostics/tool-log.ts';
 import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { type PlanBundle, unpackBundle } from '../stack/plan-bundle.ts';
 import { restoreFiles } from '../stack/plan-files.ts';
-import { applyPlan, readUnchanged } from './apply.ts';
-import type { StreamResult } from './call-result.ts';
-import { type Calls, terraformCalls } from './calls.ts';
-import { rejectIgnoredFiles } from './ignored-files.ts';
-import { lockFileOf } from './locked-providers.ts';
-import { createPlan } from './plan.ts';
-import { planAhead } from './plan-ahead.ts';
-import { contentOf, plannedState } from './planned-state.ts';
-import { detectVersion, type PreparedRoot, prepareRoot } from './prepare.ts';
-import { withCachedProviders } from './provider-cache.ts';
-import { rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './saved-plan.ts';
-import { deleteWorkspace, isSimulated, workspaceOf } from './workspace.ts';
+import { applyPlan, readUnchanged } from './apply/apply.ts';
+import { type Calls, terraformCalls } from './calls/calls.ts';
+import { lockFileOf } from './calls/locked-providers.ts';
+import type { StreamResult } from './output/call-result.ts';
+import { contentOf, plannedState } from './output/planned-state.ts';
+import { createPlan } from './plan/plan.ts';
+import { planAhead } from './plan/plan-ahead.ts';
+import { rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './plan/saved-plan.ts';
+import { rejectIgnoredFiles } from './prepare/check-tofu-files.ts';
+import { detectVersion, type PreparedRoot, prepareRoot } from './prepare/prepare.ts';
+import { withCachedProviders } from './prepare/provider-cache.ts';
+import { deleteWorkspace, isSimulated, workspaceOf } from './prepare/workspace.ts';
 
 /** Terraform and OpenTofu, which take the same arguments and write the same documents. */
 export function terraformDriver(job: StackContext): StackDriver {

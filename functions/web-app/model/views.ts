@@ -41,7 +41,7 @@ export interface SessionView {
   readonly repository?: string | undefined;
 }
 
-export interface Place {
+export interface ScopeView {
   readonly plan: string;
   readonly environment: string;
   readonly scope: string;
@@ -49,7 +49,7 @@ export interface Place {
   readonly title: string;
 }
 
-export interface RunSummary extends Place {
+export interface RunSummary extends ScopeView {
   readonly run: string;
   readonly kind: string;
   readonly commit: string;
@@ -62,7 +62,7 @@ export interface RunSummary extends Place {
   readonly digest: string | undefined;
 }
 
-export interface ScopeSummary extends Place {
+export interface ScopeSummary extends ScopeView {
   readonly isPreview: boolean;
   readonly pullRequestUrl?: string | undefined;
   /** The time of the oldest commit in the scope's history. */
@@ -81,7 +81,7 @@ export interface ScopeSummary extends Place {
   };
 }
 
-export interface ScanSummary extends Place {
+export interface ScanSummary extends ScopeView {
   readonly run: string;
   readonly at: string;
   readonly badges: readonly Badge[];
@@ -203,7 +203,7 @@ export interface RunView extends RunSummary {
   }[];
 }
 
-export interface ApprovalView extends Place {
+export interface ApprovalView extends ScopeView {
   readonly digest: string;
   readonly kind: string;
   readonly commit: string;
@@ -286,7 +286,7 @@ export interface ResourceHistory extends Pick<ChangeView, 'line' | 'label'> {
   readonly events: readonly ResourceEvent[];
 }
 
-export interface ReceiptsView extends Place {
+export interface ReceiptsView extends ScopeView {
   readonly links: number;
   /** Why the chain does not verify. */
   readonly broken: string | undefined;
@@ -307,7 +307,7 @@ export interface Queries {
   readonly scans: readonly ScanSummary[];
   readonly drift: DriftView;
   readonly 'drift-file': DriftView;
-  readonly scopes: readonly (Place & { readonly destroyed: boolean })[];
+  readonly scopes: readonly (ScopeView & { readonly destroyed: boolean })[];
   readonly receipts: ReceiptsView;
 }
 

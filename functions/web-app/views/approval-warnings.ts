@@ -21,7 +21,7 @@ export const sentencesOfView = (view: readonly Rows[]): string[] =>
   });
 
 /** These speak against approving, so the confirmation repeats them. */
-const objecting: ReadonlySet<SectionName> = new Set(['overwrites', 'objections', 'outlook']);
+const objecting: ReadonlySet<SectionName> = new Set(['overwrites', 'objections', 'promotion']);
 
 /** The approval page has a place of its own for each of these. */
 const laidOut: ReadonlySet<SectionName> = new Set([

@@ -14,10 +14,10 @@ import { scopeOwner } from '../../../shared/plan/scope.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import { type ChangeType, isDestructive } from '../../../shared/render/text/planned-changes.ts';
-import { sideText } from '../../../shared/render/text/shown-value.ts';
+import { shownValueText } from '../../../shared/render/text/shown-value.ts';
 import { approvalsOf, runKindOf } from '../../queries/approval-list.ts';
 import type { Screen } from '../../queries/result.ts';
-import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } from '../model/views.ts';
+import type { Badge, FieldView, Pair, ProblemView, RunSummary, ScopeView, Tone } from '../model/views.ts';
 
 export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
 
@@ -27,7 +27,7 @@ export const problemView = (problem: Problem, reader: Reader = anyReader): Probl
   hint: hintOf(problem, reader) || undefined,
 });
 
-export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Place {
+export function placeOf({ plan, environment, scope }: Omit<ScopeView, 'title'>): ScopeView {
   const owner = scopeOwner(scope);
   const title =
     typeof owner !== 'object' ? scope : 'branch' in owner ? owner.branch : `Pull request #${owner.pullRequest}`;
@@ -35,7 +35,7 @@ export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Pla
 }
 
 /** Merge previews all plan the default branch, so the pull request tells them apart. */
-export function placeOfRun(run: Run): Place {
+export function placeOfRun(run: Run): ScopeView {
   const place = placeOf(runAddress(run));
   const pull = run.approval.review?.pullRequest;
   const merged = pull === undefined ? 'a merge' : `pull request #${pull}`;
@@ -96,8 +96,8 @@ export const changeTone = (type: ChangeType): Tone =>
 /** Values are not shortened, because a page has room for them. */
 export const fieldView = ({ path, before, after, forcesReplacement }: ShownField): FieldView => ({
   path,
-  before: sideText(before, after, Number.POSITIVE_INFINITY),
-  after: sideText(after, before, Number.POSITIVE_INFINITY),
+  before: shownValueText(before, after, Number.POSITIVE_INFINITY),
+  after: shownValueText(after, before, Number.POSITIVE_INFINITY),
   ...(forcesReplacement && { forcesReplacement }),
 });
 

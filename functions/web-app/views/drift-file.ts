@@ -53,8 +53,8 @@ function parseDocument(text: string): Contents {
 }
 
 function parseStream(text: string): Contents {
-  const { records, doubts } = foldDriftLines(decodeDriftLines(text), isoNow(systemClock));
-  return { records, warnings: doubts.map(({ what, line }) => `Line ${line}: ${streamDefects[what]}.`) };
+  const { records, defects } = foldDriftLines(decodeDriftLines(text), isoNow(systemClock));
+  return { records, warnings: defects.map(({ what, line }) => `Line ${line}: ${streamDefects[what]}.`) };
 }
 
 /** The drift document or stream named on the command line. */

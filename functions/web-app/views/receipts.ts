@@ -11,12 +11,12 @@ import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import type { State } from '../../queries/view.ts';
-import type { Place, ReceiptsView, ReceiptView } from '../model/views.ts';
+import type { ReceiptsView, ReceiptView, ScopeView } from '../model/views.ts';
 import { placeOf } from './display.ts';
 import { resourceHistories } from './resource-history.ts';
 
 /** Verifies a scope's chain, and lists what the same bytes record. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT */
-export async function receiptsView(state: State, place: Omit<Place, 'title'>): Promise<ReceiptsView> {
+export async function receiptsView(state: State, place: Omit<ScopeView, 'title'>): Promise<ReceiptsView> {
   const { table, objects } = state.store;
   const address = { ...place, repository: state.repository.id };
   const recorded = await readReceiptKey(table, scopeKey(address));

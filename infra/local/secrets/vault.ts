@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { decodeText } from '../../../shared/input/decode.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
+import { readFileUpTo } from '../../../shared/input/read-limited.ts';
 import { replaceDurably } from '../../../shared/platform/durable-file.ts';
-import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 
 type VaultKind = 'secret' | 'parameter';
 

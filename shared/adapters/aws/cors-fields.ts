@@ -1,9 +1,9 @@
 /** Compares a line with its CORS rule. Lists are sets, and a parameter that the line omits keeps its live value. */
 import type { FieldChange } from '../../model/op/resource.ts';
-import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import { fieldHashes, type ResolvedParams, shownValueOf, type Value } from '../../model/op/value.ts';
+import { invalidParam, keyText, known } from '../../plan/params/param.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { stateDigest } from '../params/digest.ts';
-import { invalidParam, keyText, known } from '../params/param.ts';
 import { type CorsRule, corsRule } from './bucket-cors.ts';
 
 const elements = {
@@ -58,7 +58,7 @@ export function changedFields(params: ResolvedParams, live: CorsRule | undefined
       return {
         path: param === 'max_age' ? param : `${param}.${index}`,
         before: { state: old === undefined ? 'absent' : 'sensitive' },
-        after: wanted ? sideOf(wanted) : { state: 'absent' },
+        after: wanted ? shownValueOf(wanted) : { state: 'absent' },
         ...fieldHashes(old, wanted),
       };
     }).filter(({ hashBefore, hashAfter }) => hashBefore === undefined || hashBefore !== hashAfter);

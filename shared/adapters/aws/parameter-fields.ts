@@ -1,9 +1,9 @@
 /** Compares a line with its SSM parameter. A setting that the line omits keeps its live value. */
 import type { FieldChange } from '../../model/op/resource.ts';
-import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
-import { literalSide, literalValue } from '../params/created-fields.ts';
-import { invalidParam, known, oneValue } from '../params/param.ts';
-import { textAt } from '../params/value-tree.ts';
+import { fieldHashes, type ResolvedParams, shownValueOf, type Value } from '../../model/op/value.ts';
+import { invalidParam, known, oneValue } from '../../plan/params/param.ts';
+import { textAt } from '../../plan/params/value-tree.ts';
+import { literalValue, shownLiteral } from '../params/created-fields.ts';
 import type { Metadata, Parameter, ParameterWrite } from './parameter-store.ts';
 
 /** An SSM parameter as read. Its metadata is read only if the line sets a description, key or tier, or changes the type. */
@@ -51,7 +51,7 @@ export function changedFields(params: ResolvedParams, live: LiveParameter | unde
   return [
     // Not even `drift.show` displays a decrypted value.
     ...(live?.Type === 'SecureString' ? value.map(({ live: _live, ...field }) => field) : value),
-    ...type.map((field) => (live ? { ...field, before: literalSide(live.Type) } : field)),
+    ...type.map((field) => (live ? { ...field, before: shownLiteral(live.Type) } : field)),
     ...managedSettings(params).flatMap((one) => changed(one.param, live?.[one.member] || undefined, one.value)),
   ];
 }
@@ -59,5 +59,5 @@ export function changedFields(params: ResolvedParams, live: LiveParameter | unde
 function changed(path: string, live: string | undefined, wanted: Value): FieldChange[] {
   if (wanted.kind === 'known' && String(wanted.value) === (live ?? '')) return [];
   const state = live === undefined ? 'absent' : 'sensitive';
-  return [{ path, before: { state }, after: sideOf(wanted), ...fieldHashes(live, wanted) }];
+  return [{ path, before: { state }, after: shownValueOf(wanted), ...fieldHashes(live, wanted) }];
 }

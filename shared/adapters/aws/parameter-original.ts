@@ -1,8 +1,8 @@
 /** Saves and compares an adopted SSM parameter's description and KMS key. The hash in the ledger covers neither. */
 import type { OriginalComparison, Previous } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { known } from '../../plan/params/param.ts';
 import { fieldStates, withWritten } from '../http-api/unmanaged/written-fields.ts';
-import { known } from '../params/param.ts';
 import { managedSettings } from './parameter-fields.ts';
 
 export function extendOriginal(original: Previous, current: Previous, params: ResolvedParams): Previous {

@@ -3,7 +3,7 @@ import { hasCode, LockkeeperError, problemOf, withAdvice } from '../../errors/er
 import type { ProviderRequest } from '../../http/request.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { identityFrom, invalidParam, keyText } from '../params/param.ts';
+import { identityFrom, invalidParam, keyText } from '../../plan/params/param.ts';
 import { accountId, originOf, region } from '../sigv4/endpoints.ts';
 
 const provider = z.strictObject({

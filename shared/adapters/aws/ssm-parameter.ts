@@ -5,12 +5,12 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { invalidParam, keyText, nothingToKeep } from '../../plan/params/param.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { secretOwnership } from '../../secrets/ownership.ts';
 import { stateDigest } from '../params/digest.ts';
 import { keptHash } from '../params/named-variable.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { invalidParam, keyText, nothingToKeep } from '../params/param.ts';
 import {
   changedFields,
   isSecret,

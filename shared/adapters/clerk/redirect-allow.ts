@@ -4,13 +4,13 @@ import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { keyText, oneValue } from '../../plan/params/param.ts';
 import { value } from '../../plan/value-forms.ts';
 import { path } from '../http/path.ts';
 import { refusedWhen } from '../http/refused-create.ts';
 import { deleteAt } from '../http/requests.ts';
-import { createdAs, literalSide } from '../params/created-fields.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { keyText, oneValue } from '../params/param.ts';
+import { createdAs, shownLiteral } from '../params/created-fields.ts';
 import { baseUrl, credential, identity, provider } from './provider.ts';
 import { createRedirectUrl, findRedirectUrl, listRedirectUrls, type RedirectUrl } from './redirect-url.ts';
 
@@ -52,7 +52,7 @@ export const redirectAllow: Op<Live> = {
     const url = keyText(params, 'url');
     const base = { key: keyOf(url), label: labelOf(url), hash: sha256(url) };
     if (live.found !== undefined) return [{ ...base, kind: 'unchanged', fields: [] }];
-    return [{ ...base, kind: 'create', fields: [createdAs('url', oneValue(params, 'url'), literalSide(url))] }];
+    return [{ ...base, kind: 'create', fields: [createdAs('url', oneValue(params, 'url'), shownLiteral(url))] }];
   },
 
   async apply(params, reading, changes, call) {

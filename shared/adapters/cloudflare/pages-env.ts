@@ -6,6 +6,9 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { deployOutput } from '../../plan/params/outputs.ts';
+import { identityFrom, keyText, known, manyValues } from '../../plan/params/param.ts';
+import { literalAt } from '../../plan/params/value-tree.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
@@ -20,10 +23,7 @@ import {
   variableName,
   variableResource,
 } from '../params/named-variable.ts';
-import { deployOutput } from '../params/outputs.ts';
-import { identityFrom, keyText, known, manyValues } from '../params/param.ts';
 import { replacedValueWarnings } from '../params/shared-value.ts';
-import { literalAt } from '../params/value-tree.ts';
 import { deploymentOutputs } from './deployments.ts';
 import { labelOf, readTarget, type Variables, type VariableWrite, writeVariables } from './project.ts';
 

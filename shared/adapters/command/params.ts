@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { repositoryPath } from '../../iac/definition/stack-params.ts';
+import { command, hasNoValue, name, variables } from '../../plan/params/command-params.ts';
 import { fromForm, templateText } from '../../plan/value-forms.ts';
-import { command, hasNoValue, name, variables } from '../params/command-params.ts';
-import { repositoryPath } from '../params/stack-params.ts';
 
 const watchPattern = z
   .string()

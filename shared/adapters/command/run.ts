@@ -7,13 +7,13 @@ import type { CommandText } from '../../model/iac/command-work.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Op, OutputSpec } from '../../model/op/op.ts';
 import type { ResolvedParams, Value } from '../../model/op/value.ts';
+import { noResource } from '../../plan/params/no-resource.ts';
+import { plainOutput, secretOutput } from '../../plan/params/outputs.ts';
+import { invalidParam } from '../../plan/params/param.ts';
+import { partAt, textAt, toJsonValue } from '../../plan/params/value-tree.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import { createdField, literalValue } from '../params/created-fields.ts';
-import { noResource } from '../params/no-resource.ts';
-import { plainOutput, secretOutput } from '../params/outputs.ts';
-import { invalidParam } from '../params/param.ts';
-import { partAt, textAt, toJsonValue } from '../params/value-tree.ts';
 import { outputs, params } from './params.ts';
 
 /** `command.run`: a program from the commit. This op only describes it; a tool job runs it. */

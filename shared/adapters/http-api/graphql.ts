@@ -6,7 +6,7 @@ import type { ProviderRequest } from '../../http/request.ts';
 import { valueAt } from '../../json/pointer.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
-import { invalid } from '../params/param.ts';
+import { invalid } from '../../plan/params/param.ts';
 import { mayMutate } from './graphql-document.ts';
 
 type Operation = NonNullable<StoredRequest['graphql']>;

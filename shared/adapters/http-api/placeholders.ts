@@ -1,8 +1,8 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
-import { invalid, keyText } from '../params/param.ts';
-import { entriesAt } from '../params/value-tree.ts';
+import { invalid, keyText } from '../../plan/params/param.ts';
+import { entriesAt } from '../../plan/params/value-tree.ts';
 
 /** Matches `{name}` (a line variable) or `{id}` (the provider's id), but not the plan file's `${…}` syntax. */
 export const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;

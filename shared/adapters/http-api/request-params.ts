@@ -1,9 +1,9 @@
 /** Parameter schemas and checks shared by the HTTP ops. */
 import { z } from 'zod';
 import { isField } from '../../json/pointer.ts';
+import { valueTree } from '../../plan/params/value-tree.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { quoted } from '../../text/quoted.ts';
-import { valueTree } from '../params/value-tree.ts';
 import { rootField } from './graphql-document.ts';
 import { placeholdersIn } from './placeholders.ts';
 

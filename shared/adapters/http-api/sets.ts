@@ -4,9 +4,9 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { isWithin, parsePointer } from '../../json/pointer.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { partAt, toJsonValue } from '../../plan/params/value-tree.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { quoted } from '../../text/quoted.ts';
-import { partAt, toJsonValue } from '../params/value-tree.ts';
 import { fieldName, type ParamIssue } from './request-params.ts';
 
 export const sets = z

@@ -3,7 +3,7 @@ import type { ProviderRequest } from '../../http/request.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
 import type { Resolved, ResolvedParams } from '../../model/op/value.ts';
-import { partAt, textAt } from '../params/value-tree.ts';
+import { partAt, textAt } from '../../plan/params/value-tree.ts';
 import { explained } from '../servers/profiles.ts';
 import { apiOf } from './api-block.ts';
 import { type SendOptions, sendGraphql } from './graphql.ts';

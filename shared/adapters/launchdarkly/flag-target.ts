@@ -5,13 +5,13 @@ import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
-import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
+import { fieldHashes, type ResolvedParams, type ShownValue, shownValueOf, type Value } from '../../model/op/value.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { identityFrom, keyText, known, nothingToKeep } from '../../plan/params/param.ts';
+import { asScalar, collapseTree, valueTree } from '../../plan/params/value-tree.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { keptHash } from '../params/named-variable.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { identityFrom, keyText, known, nothingToKeep } from '../params/param.ts';
-import { asScalar, collapseTree, valueTree } from '../params/value-tree.ts';
 import { checkCritical, isProduction, provider } from './environment.ts';
 import { type Flag, labelOf, moveTarget, readFlag, servedTo, type Target, type Variation } from './flag.ts';
 import { chooseVariation } from './variation.ts';
@@ -94,9 +94,9 @@ export const flagTarget: Op<Live> = {
       flag && wanted.kind === 'known' ? chooseVariation(target.flag, flag.variations, wanted.value) : undefined;
     const base = { ...named, ...(chosen && { hash: sha256(chosen._id) }) };
     if (served && served === chosen) return [{ ...base, kind: 'unchanged', fields: [] }];
-    const before: Side = { state: served ? 'sensitive' : 'absent' };
+    const before: ShownValue = { state: served ? 'sensitive' : 'absent' };
     const hashes = fieldHashes(served && asScalar(served.value), wanted);
-    const field = { path: 'variation', before, after: sideOf(wanted), ...hashes };
+    const field = { path: 'variation', before, after: shownValueOf(wanted), ...hashes };
     return [{ ...base, kind: served ? 'update' : 'create', fields: [field] }];
   },
 

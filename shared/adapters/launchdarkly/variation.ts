@@ -1,7 +1,7 @@
 import type { Scalar } from '../../model/config/plan.ts';
+import { invalid } from '../../plan/params/param.ts';
+import { asScalar } from '../../plan/params/value-tree.ts';
 import { quoted } from '../../text/quoted.ts';
-import { invalid } from '../params/param.ts';
-import { asScalar } from '../params/value-tree.ts';
 import type { Variation } from './flag.ts';
 
 /**

@@ -4,6 +4,8 @@ import type { Step } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
 
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
+import { noResource } from '../../plan/params/no-resource.ts';
+import { invalid, oneValue } from '../../plan/params/param.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { didYouMean } from '../../text/nearest.ts';
@@ -14,8 +16,6 @@ import { placeholder, placeholdersIn } from '../http-api/placeholders.ts';
 import { variableName } from '../http-api/request-params.ts';
 import { createdField } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
-import { noResource } from '../params/no-resource.ts';
-import { invalid, oneValue } from '../params/param.ts';
 import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
 
 /** Substitutes placeholders in a single pass. */

@@ -6,13 +6,13 @@ import { valueAt } from '../../json/pointer.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection, OpCall } from '../../model/op/call.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
+import { known } from '../../plan/params/param.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { get } from '../http/requests.ts';
 import { connection, providerFor } from '../http-api/api-block.ts';
 import { expandPath } from '../http-api/placeholders.ts';
 import { fieldName, path as requestPath } from '../http-api/request-params.ts';
 import { orGone } from '../http-api/status-errors.ts';
-import { known } from '../params/param.ts';
 
 export const verify = z
   .strictObject({

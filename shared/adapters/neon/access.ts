@@ -1,7 +1,7 @@
 import type { Access } from '../../model/op/access.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { keyText } from '../params/param.ts';
+import { keyText } from '../../plan/params/param.ts';
 import { connectionOf, selectionOf } from './connection.ts';
 import { reservedAs } from './parent.ts';
 import { checkPassword, reservedBranchHint } from './password.ts';

@@ -5,17 +5,17 @@ import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { FieldChange, LiveResource, MarkedResource, Reading } from '../../model/op/resource.ts';
-import { type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
+import { type ResolvedParams, type ShownValue, shownValueOf, type Value } from '../../model/op/value.ts';
+import { plainOutput, secretOutput } from '../../plan/params/outputs.ts';
+import { identityFrom, invalidParam, keyText, known, oneValue } from '../../plan/params/param.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { templated, value } from '../../plan/value-forms.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
 import { deleteAt } from '../http/requests.ts';
 import { adoptBranches, branchKey, branchNameIn } from '../params/branch-key.ts';
-import { createdAs, createdFields, literalSide } from '../params/created-fields.ts';
+import { createdAs, createdFields, shownLiteral } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
-import { plainOutput, secretOutput } from '../params/outputs.ts';
-import { identityFrom, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { branchAccess } from './access.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
 import { creationOf, creationWarnings, withLimitHint } from './creation.ts';
@@ -164,8 +164,8 @@ export const branch: Op<LiveBranch> = {
     }
     const wanted = oneValue(params, 'parent');
     const fields = [
-      createdAs('name', oneValue(params, 'name'), literalSide(name)),
-      createdAs('parent', wanted, parentSide(live.parent, wanted)),
+      createdAs('name', oneValue(params, 'name'), shownLiteral(name)),
+      createdAs('parent', wanted, shownParent(live.parent, wanted)),
       ...createdFields(params, ['schema_only', 'expires_in_days']),
     ];
     return [{ ...base, kind: 'create', ...(live.parent && { hash: hashOf(name, live.parent.id) }), fields }];
@@ -199,9 +199,9 @@ export const branch: Op<LiveBranch> = {
 };
 
 /** When a plan recreates a branch without naming its parent, the parent is known only after apply. */
-function parentSide(found: BranchRecord | undefined, wanted: Value | undefined): Side {
-  if (found) return literalSide(found.name);
-  return wanted ? sideOf(wanted) : { state: 'unshown', unknown: true };
+function shownParent(found: BranchRecord | undefined, wanted: Value | undefined): ShownValue {
+  if (found) return shownLiteral(found.name);
+  return wanted ? shownValueOf(wanted) : { state: 'unshown', unknown: true };
 }
 
 /** Undefined while the parent's name is pending. @param matches the search results for that name. */

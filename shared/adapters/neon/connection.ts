@@ -3,7 +3,7 @@ import { together } from '../../async/together.ts';
 import { badResponse } from '../../errors/error.ts';
 import type { OutputReasons, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { invalid, known, oneValue } from '../params/param.ts';
+import { invalid, known, oneValue } from '../../plan/params/param.ts';
 import type { NeonCall } from './provider.ts';
 import { connectionUriOf, listDatabases, listEndpoints, listRoles, revealPassword } from './requests.ts';
 import { type BranchDetails, type BranchRecord, lastResetOf } from './responses.ts';

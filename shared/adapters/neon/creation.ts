@@ -4,8 +4,8 @@ import type { Step } from '../../errors/advice.ts';
 import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem, withAdvice, withHint } from '../../errors/error.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { oneValue } from '../../plan/params/param.ts';
 import { isoTime, startOfSecond } from '../../time/timestamps.ts';
-import { oneValue } from '../params/param.ts';
 import { type BranchRecord, hasSchemaSource } from './responses.ts';
 
 export interface Creation {

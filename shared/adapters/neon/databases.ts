@@ -1,7 +1,7 @@
 import { orAbsent } from '../../http/absent.ts';
 import type { DatabaseOp } from '../../model/op/database.ts';
+import { oneValue } from '../../plan/params/param.ts';
 import { branchKey } from '../params/branch-key.ts';
-import { oneValue } from '../params/param.ts';
 import { parentOf, reservedAs } from './parent.ts';
 import {
   connectionUriOf,

@@ -1,4 +1,4 @@
-import { invalid } from '../params/param.ts';
+import { invalid } from '../../plan/params/param.ts';
 import type { BranchRecord } from './responses.ts';
 
 export const usualParent = 'main';

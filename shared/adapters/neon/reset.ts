@@ -4,10 +4,10 @@ import type { Problem } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { FieldChange, Recall } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams } from '../../model/op/value.ts';
+import { keyText, oneValue } from '../../plan/params/param.ts';
 import { startOfSecond } from '../../time/timestamps.ts';
 import { branchKey } from '../params/branch-key.ts';
-import { literalSide, literalValue } from '../params/created-fields.ts';
-import { keyText, oneValue } from '../params/param.ts';
+import { literalValue, shownLiteral } from '../params/created-fields.ts';
 import { unfinishedOperation, type Waiting, waitIfUnconfirmed } from './operations.ts';
 import { reservedAs } from './parent.ts';
 import { isMarkedForReset, restoreBranch } from './requests.ts';
@@ -48,8 +48,8 @@ export async function checkReset(params: ResolvedParams, branch: BranchRecord, c
   const wanted = String(recall['reset_on']);
   const field: FieldChange = {
     path: 'reset_on',
-    before: was === undefined ? { state: 'absent' } : literalSide(was),
-    after: literalSide(wanted),
+    before: was === undefined ? { state: 'absent' } : shownLiteral(was),
+    after: shownLiteral(wanted),
     ...fieldHashes(was, literalValue(wanted)),
   };
   const isSent =

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { AdoptedLine } from '../../model/op/op.ts';
 import type { ResolvedParams, Value } from '../../model/op/value.ts';
+import { invalid, keyText, manyValues } from '../../plan/params/param.ts';
 import { templated, variablePattern } from '../../plan/value-forms.ts';
 import { keepAll, type PlannedVariable, variableMap, variableName } from '../params/named-variable.ts';
-import { invalid, keyText, manyValues } from '../params/param.ts';
 import { marksAny, sensitiveNames } from '../params/sensitive.ts';
 import { contexts, matchesBranch, parseKey, type Slot, slotAt } from './slot.ts';
 

@@ -3,11 +3,11 @@ import { z } from 'zod';
 import { sha256 } from '../../json/sha256.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
-import type { Side } from '../../model/op/value.ts';
-import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
+import { fieldHashes, shownValueOf, type Value } from '../../model/op/value.ts';
+import { nothingToKeep } from '../../plan/params/param.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { stateDigest } from './digest.ts';
-import { nothingToKeep } from './param.ts';
 
 export const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, {
   error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit',
@@ -59,8 +59,8 @@ export function diffVariable(
   const text = value.kind === 'known' ? String(value.value) : undefined;
   const hash = text !== undefined && { hash: secret ? stateDigest({ secret: text }) : sha256(text) };
   const base = { key, label, ...hash };
-  const before: Side = { state: stored ? 'sensitive' : 'absent' };
-  const fields = [{ path, before, after: sideOf(value), ...fieldHashes(stored?.text, value) }];
+  const before: ShownValue = { state: stored ? 'sensitive' : 'absent' };
+  const fields = [{ path, before, after: shownValueOf(value), ...fieldHashes(stored?.text, value) }];
   if (!stored) return { ...base, kind: 'create', fields };
   if (stored.text === undefined) return { ...base, kind: 'update', unreadable: true, fields };
   return stored.text === text && !secret

@@ -2,8 +2,8 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Params, Scalar } from '../../model/config/plan.ts';
 import type { ResolvedParams, Value } from '../../model/op/value.ts';
+import { invalid, manyValues } from '../../plan/params/param.ts';
 import { leaves } from '../../plan/resolve.ts';
-import { invalid, manyValues } from './param.ts';
 
 /**
  * Whether `sensitive` is `true` or names a variable.

@@ -6,11 +6,11 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { invalid, keyText, oneValue } from '../../plan/params/param.ts';
 import { templated, value } from '../../plan/value-forms.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
 import { createdFields } from '../params/created-fields.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { invalid, keyText, oneValue } from '../params/param.ts';
 import { planetscale, slug } from './provider.ts';
 import {
   closeDeployRequest,

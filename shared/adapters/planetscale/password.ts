@@ -5,6 +5,8 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { plainOutput, secretOutput } from '../../plan/params/outputs.ts';
+import { invalid, invalidParam, keyText, known, oneValue } from '../../plan/params/param.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
@@ -12,8 +14,6 @@ import { createdMeanwhile } from '../http/write-errors.ts';
 import { branchKey } from '../params/branch-key.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
-import { plainOutput, secretOutput } from '../params/outputs.ts';
-import { invalid, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
 import {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { CredentialSpec } from '../../http/credential.ts';
 import type { Op } from '../../model/op/op.ts';
-import { identityFrom } from '../params/param.ts';
+import { identityFrom } from '../../plan/params/param.ts';
 
 const createAt = 'https://app.planetscale.com/~/settings/service-tokens';
 const token: CredentialSpec = { variable: 'PLANETSCALE_SERVICE_TOKEN', createAt };

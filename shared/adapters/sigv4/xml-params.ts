@@ -1,6 +1,6 @@
 import { isKeep, type Params } from '../../model/config/plan.ts';
+import { invalidParam } from '../../plan/params/param.ts';
 import { valueAt } from '../../yaml/shape-problems.ts';
-import { invalidParam } from '../params/param.ts';
 
 /** An XML response has only text, so a number or boolean would never match what was written. @throws LockkeeperError */
 export function requireTextForXml(params: Params): void {

@@ -6,11 +6,11 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { invalid, keyText, oneValue } from '../../plan/params/param.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { invalid, keyText, oneValue } from '../params/param.ts';
 import { projectOf, projectRef, supabase } from './provider.ts';
 import { listBranches, readAllowList, writeAllowList } from './requests.ts';
 

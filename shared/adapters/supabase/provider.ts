@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import { identityFrom } from '../params/param.ts';
+import { identityFrom } from '../../plan/params/param.ts';
 
 export const projectRef = z
   .string()

@@ -5,10 +5,10 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { FieldChange, LiveResource, Reading, Remembered } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams } from '../../model/op/value.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { invalidParam, keyText } from '../../plan/params/param.ts';
 import { value } from '../../plan/value-forms.ts';
-import { createdFields, literalSide, literalValue } from '../params/created-fields.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { invalidParam, keyText } from '../params/param.ts';
+import { createdFields, literalValue, shownLiteral } from '../params/created-fields.ts';
 import {
   type Assignment,
   addDomain,
@@ -131,8 +131,8 @@ async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResour
 
 const verification = (): FieldChange => ({
   path: 'verified',
-  before: literalSide('false'),
-  after: literalSide('true'),
+  before: shownLiteral('false'),
+  after: shownLiteral('true'),
   ...fieldHashes('false', literalValue('true')),
 });
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
+import { invalid } from '../../plan/params/param.ts';
 import { path } from '../http/path.ts';
 import { get } from '../http/requests.ts';
-import { invalid } from '../params/param.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { isTarget } from './target.ts';
 

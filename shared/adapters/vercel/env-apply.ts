@@ -7,7 +7,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { known, manyValues } from '../params/param.ts';
+import { known, manyValues } from '../../plan/params/param.ts';
 import { isPublicName, sensitiveNames } from '../params/sensitive.ts';
 import { meaningOf } from '../servers/profiles.ts';
 import { branchHint } from './preflight.ts';

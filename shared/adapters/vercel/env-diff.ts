@@ -1,9 +1,9 @@
 import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
-import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
+import { fieldHashes, shownValueOf, type Value } from '../../model/op/value.ts';
+import { nothingToKeep } from '../../plan/params/param.ts';
 import { createdField } from '../params/created-fields.ts';
 import { keptHash } from '../params/named-variable.ts';
-import { nothingToKeep } from '../params/param.ts';
 import {
   isShared,
   keyOf,
@@ -65,6 +65,6 @@ function change(
     ...hidden,
     label: converts ? `${base.label}, made sensitive` : label,
     kind: 'update',
-    fields: [{ path, before: { state: 'sensitive' }, after: sideOf(value), ...fieldHashes(present, value) }],
+    fields: [{ path, before: { state: 'sensitive' }, after: shownValueOf(value), ...fieldHashes(present, value) }],
   };
 }

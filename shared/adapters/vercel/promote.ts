@@ -4,11 +4,11 @@ import type { ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
+import { plainOutput } from '../../plan/params/outputs.ts';
+import { invalid } from '../../plan/params/param.ts';
 import { createdField, literalValue } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
-import { plainOutput } from '../params/outputs.ts';
-import { invalid } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
 import {
@@ -204,7 +204,7 @@ function changeOf(release: Release | undefined, { sha }: ReleaseContext): Resour
       ? `${production.label}, turning automatic promotion off`
       : production.label;
   // Shown but not hashed: the live commit changes while the line polls.
-  const before: Side =
+  const before: ShownValue =
     release?.before === undefined ? { state: 'absent' } : { state: 'literal', value: release.before };
   const fields = [{ ...createdField('commit', literalValue(sha)), before }];
   return { ...production, label, kind: 'update', fields, ...(release?.reusable && { reusesBuild: true }) };

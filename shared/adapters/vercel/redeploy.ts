@@ -10,7 +10,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployOp, RedeployStatus } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
-import { deployOutput } from '../params/outputs.ts';
+import { deployOutput } from '../../plan/params/outputs.ts';
 import { startBuild } from './build.ts';
 import { type CommitBuilds, commitBuilds } from './commit-builds.ts';
 import { hasTarget } from './custom-environment.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Params } from '../../model/config/plan.ts';
-import { invalid } from '../params/param.ts';
+import { invalid } from '../../plan/params/param.ts';
 import { marksAny } from '../params/sensitive.ts';
 
 export const sensitiveParam = z

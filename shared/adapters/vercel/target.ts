@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
-import { invalid } from '../params/param.ts';
+import { invalid } from '../../plan/params/param.ts';
 
 export const targets = ['preview', 'production', 'development'] as const;
 export type Target = (typeof targets)[number];

@@ -34,7 +34,7 @@ export async function collectInputs(ports: Ports, run: Run, document: PlanDocume
   });
   const writing = lines.filter(({ planned }) => planned.effects.some(isWrite));
   const lacksJson = ({ spec, result }: RunLine): boolean =>
-    spec.adapter === stackTools.terraform.adapter && result?.kind === 'stack' && !result.record.json;
+    spec.adapter === stackTools.terraform.op.adapter && result?.kind === 'stack' && !result.record.json;
   return {
     plan: {
       format: 'lockkeeper.plan.v1',

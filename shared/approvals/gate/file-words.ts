@@ -21,7 +21,7 @@ export type WordsOfLines = ReadonlyMap<string, Words>;
 const maxBytes = 1024 * 1024;
 
 /**
- * A quoted text, which stays, or a comment in the style of HCL, YAML or a Pulumi language. A comment of several lines must
+ * A quoted text, which stays, or a comment in the style of HCL, YAML or a programming language. A comment of several lines must
  * start its line, since a path in a script can end like its opening.
  */
 const textOrComment =

@@ -7,12 +7,12 @@ import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { appliesIn, releasedCommit } from '../../store/runs/released-commit.ts';
 import { scopeKey } from '../../table/keys.ts';
 
-type Place = Pick<Hold, 'plan' | 'environment' | 'scope'>;
+type HeldScope = Pick<Hold, 'plan' | 'environment' | 'scope'>;
 
 export async function readReleasedCommit(
   { table }: Pick<Ports, 'table'>,
   repository: Repository,
-  { plan, environment, scope }: Place,
+  { plan, environment, scope }: HeldScope,
 ): Promise<string | undefined> {
   const key = scopeKey({ repository: repository.id, plan, environment, scope });
   const head = await readIntactHead(table, key);
@@ -23,7 +23,7 @@ export async function readReleasedCommit(
 export async function isReleased(
   ports: Pick<Ports, 'table' | 'codeHost'>,
   repository: Repository,
-  { commit, ...place }: Place & { readonly commit?: string | undefined },
+  { commit, ...place }: HeldScope & { readonly commit?: string | undefined },
 ): Promise<boolean> {
   const released = commit === undefined ? undefined : await readReleasedCommit(ports, repository, place);
   return commit !== undefined && released !== undefined && isOnBranch(ports, { repository }, commit, released);

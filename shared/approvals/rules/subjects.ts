@@ -1,5 +1,6 @@
 /** Describes a plan's effects in the terms that rules use. */
 
+import { allTools } from '../../iac/stack-tools.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
 import { actionsOf, type Effect, isWrite, outputPlaceholder } from '../../model/approval/effect.ts';
 import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
@@ -123,15 +124,13 @@ function impliedBy({ action }: Effect, kind: PlanDocument['kind']): RuleAction[]
 const replacesValue = ({ action, before, after }: Effect): boolean =>
   action === 'replace' && !(before && after && compareFingerprints(before, after) === 'same');
 
-/** A Kubernetes object has its kind as a type, with and without its group. */
-function typesOf(address: string): string[] {
-  const [, qualified, kind] = /^(([A-Za-z0-9-]+)(?:\.[a-z0-9.-]+)?)\//.exec(address) ?? [];
-  return kind && qualified ? [...new Set([kind, qualified])] : [typeOf(address)];
-}
+const typesOf = (address: string): string[] =>
+  allTools()
+    .map((tool) => tool.typesOf?.(address))
+    .find(Boolean) ?? [dottedType(address)];
 
-/** The type in a Pulumi URN, which lists the parents' types first, or in a Terraform address. */
-function typeOf(address: string): string {
-  if (address.startsWith('urn:pulumi:')) return address.split('::')[2]?.split('$').at(-1) ?? '';
+/** The type in an address such as `module.app.aws_eip.pool[0]`. */
+function dottedType(address: string): string {
   const names = address.replaceAll(/\[(?:"(?:[^"\\]|\\.)*"|\d+)\]/g, '').split('.');
   while (names[0] === 'module' && names.length > 2) names.splice(0, 2);
   return (names[0] === 'data' ? names[1] : names[0]) ?? '';

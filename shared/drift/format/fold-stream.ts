@@ -30,7 +30,7 @@ export interface FoldedStream {
   /** Sorted, one per member, address and read. */
   readonly records: readonly DriftRecord[];
   /** Empty if the stream is complete. */
-  readonly doubts: readonly StreamDefect[];
+  readonly defects: readonly StreamDefect[];
 }
 
 interface OpenRead {
@@ -48,7 +48,7 @@ interface OpenRead {
 export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): FoldedStream {
   const open = new Map<string, OpenRead>();
   const records: DriftRecord[] = [];
-  const doubts: StreamDefect[] = [];
+  const defects: StreamDefect[] = [];
   let last = 0;
   const close = (key: string, read: OpenRead, end: string): void => {
     const concurrent = [...open.values()].flatMap((other) => [...other.records.values()]);
@@ -57,17 +57,17 @@ export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folde
   };
   const openWithoutStart = (of: ReadIdentity, line: number): OpenRead => {
     const read = { start: driftStart(of, []), records: new Map() };
-    doubts.push({ what: 'unstarted', line });
+    defects.push({ what: 'unstarted', line });
     open.set(readKey(of), read);
     return read;
   };
   for (const line of lines) {
     last = line.number;
     if (line.type === 'cut') break;
-    if (line.type === 'unknown') doubts.push({ what: 'unknown-type', line: line.number });
+    if (line.type === 'unknown') defects.push({ what: 'unknown-type', line: line.number });
     else if (line.type === 'drift-start') {
       const unfinished = open.get(readKey(line));
-      if (unfinished) doubts.push({ what: 'restarted', line: line.number });
+      if (unfinished) defects.push({ what: 'restarted', line: line.number });
       const expected = [...(unfinished?.start.expected ?? []), ...line.expected];
       open.set(readKey(line), { start: { ...line, expected }, records: unfinished?.records ?? new Map() });
     } else if (line.type === 'drift-record') {
@@ -81,14 +81,14 @@ export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folde
       // An address that the start line lists too comes last, so that it keeps its node and type.
       const expected = [...(line.notReached ?? []).map((address) => ({ address })), ...start.expected];
       const read = { start: { ...start, expected }, records: received };
-      if (!countsMatch(line, read)) doubts.push({ what: 'miscounted', line: line.number });
+      if (!countsMatch(line, read)) defects.push({ what: 'miscounted', line: line.number });
       close(readKey(line), read, line.at ?? start.at ?? at);
     }
   }
   if (last === 0) throw invalidLine(1, 'the stream is empty');
-  if (open.size > 0) doubts.push({ what: 'cut', line: last });
+  if (open.size > 0) defects.push({ what: 'cut', line: last });
   for (const [key, read] of [...open]) close(key, read, read.start.at ?? at);
-  return { records: sortUniqueRecords(records), doubts };
+  return { records: sortUniqueRecords(records), defects };
 }
 
 const readKey = ({ member, engine, read }: ReadIdentity): string => JSON.stringify([member, engine, read]);

@@ -23,7 +23,7 @@ const context = {
 };
 const counts = Object.fromEntries(statuses.map((status) => [status, 0]));
 
-const read = (text: string) => readToolOutput({ bytes: Buffer.from(text) }, context).reading;
+const read = (text: string) => readToolOutput({ bytes: Buffer.from(text) }, context, []).reading;
 const stream = (...lines: object[]): string =>
   lines.map((line) => `${JSON.stringify({ drift: 'v1', ...head, ...line })}\n`).join('');
 const document = (records: object[], more = {}): string =>

@@ -23,8 +23,8 @@ const settle = (...records: ReturnType<typeof record>[]) => encodeDriftLine(drif
 const lines = (...objects: object[]) => objects.map((one) => `${JSON.stringify(one)}\n`).join('');
 
 const fold = (text: string) => {
-  const { records, doubts } = foldDriftLines(decodeDriftLines(text), now);
-  return { found: records.map(({ address, read, status }) => [address, read, status].join(' ')), doubts };
+  const { records, defects } = foldDriftLines(decodeDriftLines(text), now);
+  return { found: records.map(({ address, read, status }) => [address, read, status].join(' ')), defects };
 };
 const refusedAt = (text: string): unknown => {
   try {
@@ -45,7 +45,7 @@ describe('a complete stream', () => {
       recordLine('a') +
       recordLine('b', { status: 'missing' }) +
       settle(record('a'), record('b', { status: 'missing' }));
-    expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh missing'], doubts: [] });
+    expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh missing'], defects: [] });
   });
 
   it('reports an expected address without a record as not-reached', () => {
@@ -96,7 +96,7 @@ describe('a complete stream', () => {
 
   it('accepts bare addresses, CRLF, blank lines and a byte order mark', () => {
     const text = `\ufeff${lines({ type: 'drift-start', drift: 'v1', ...of, expected: ['a', { address: 'b' }] })}\n\r\n${recordLine('a').trim()}\r\n${settle(record('a')).trim()}`;
-    expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh not-observed'], doubts: [] });
+    expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh not-observed'], defects: [] });
   });
 
   it('preserves unknown fields and cost statistics', () => {
@@ -110,8 +110,8 @@ describe('a complete stream', () => {
 
   it('accepts counts that omit zeros or include unreached addresses', () => {
     const end = (counts: object) => lines({ type: 'drift-settle', drift: 'v1', ...of, counts });
-    expect(fold(start('a', 'b') + recordLine('a') + end({ 'in-sync': 1 })).doubts).toEqual([]);
-    expect(fold(start('a', 'b') + recordLine('a') + end({ 'in-sync': 1, 'not-observed': 1 })).doubts).toEqual([]);
+    expect(fold(start('a', 'b') + recordLine('a') + end({ 'in-sync': 1 })).defects).toEqual([]);
+    expect(fold(start('a', 'b') + recordLine('a') + end({ 'in-sync': 1, 'not-observed': 1 })).defects).toEqual([]);
   });
 });
 
@@ -119,7 +119,7 @@ describe('an incomplete stream', () => {
   it('marks the rest as not-reached when truncated between lines', () => {
     expect(fold(start('a', 'b') + recordLine('a'))).toEqual({
       found: ['a refresh in-sync', 'b refresh not-observed'],
-      doubts: [{ what: 'cut', line: 2 }],
+      defects: [{ what: 'cut', line: 2 }],
     });
   });
 
@@ -127,13 +127,13 @@ describe('an incomplete stream', () => {
     const text = start('a', 'b') + recordLine('a') + recordLine('b').slice(0, 30);
     expect(fold(text)).toEqual({
       found: ['a refresh in-sync', 'b refresh not-observed'],
-      doubts: [{ what: 'cut', line: 3 }],
+      defects: [{ what: 'cut', line: 3 }],
     });
   });
 
   it('reports wrong counts', () => {
     expect(fold(start('a', 'b') + recordLine('a') + settle(record('a'), record('b')))).toMatchObject({
-      doubts: [{ what: 'miscounted', line: 3 }],
+      defects: [{ what: 'miscounted', line: 3 }],
     });
   });
 
@@ -142,7 +142,7 @@ describe('an incomplete stream', () => {
       fold(start('a') + lines({ type: 'drift-progress', at: 'CANARY' }) + recordLine('a') + settle(record('a'))),
     ).toEqual({
       found: ['a refresh in-sync'],
-      doubts: [{ what: 'unknown-type', line: 2 }],
+      defects: [{ what: 'unknown-type', line: 2 }],
     });
   });
 
@@ -155,7 +155,7 @@ describe('an incomplete stream', () => {
   ])('keeps the records and reports %s', (_, text, what, line) => {
     expect(fold(text)).toMatchObject({
       found: ['a refresh in-sync'],
-      doubts: expect.arrayContaining([{ what, line }]),
+      defects: expect.arrayContaining([{ what, line }]),
     });
   });
 
@@ -193,7 +193,7 @@ it('encoding and decoding round-trips', () => {
         records.map((one) => encodeDriftLine(driftLine(one))).join('') +
         settle(...records);
       const folded = foldDriftLines(decodeDriftLines(text), now);
-      expect(folded.doubts).toEqual([]);
+      expect(folded.defects).toEqual([]);
       expect(new Set(folded.records.map((one) => JSON.stringify(one)))).toEqual(
         new Set(records.map((one) => JSON.stringify(one))),
       );

@@ -1,110 +1,97 @@
 import { inputLines } from '../../json/input-bytes.ts';
-import { isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { isMap, type Json, type JsonMap } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import { tryParseObject } from '../../json/try-parse.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
-import { refreshHint } from './pulumi.ts';
+import type { Engine } from '../format/record.ts';
+import { readDriftDocument, readDriftStream } from './drift-v1.ts';
+import type { DriftReading, ReaderContext } from './parsing/reading.ts';
+import { type Shape, unknownSections, withUnknownSections } from './parsing/unknown-sections.ts';
 
-/** Input of a supported kind. Streams and drift documents are left for their readers to parse. */
-export type Input =
-  | { readonly kind: DocumentKind; readonly document: Json }
-  | { readonly kind: UnparsedKind; readonly bytes: Uint8Array };
+/** One output of a tool. `kind` names it in messages, as in "a chant live diff". */
+export type ReportFormat = { readonly kind: string } & (DocumentFormat | StreamFormat | Mistake);
 
-type StreamKind = 'a Pulumi event stream' | 'a plunge stream' | 'a drift stream';
-type UnparsedKind = StreamKind | 'a drift document';
-export type DocumentKind =
-  | 'a Terraform or OpenTofu plan'
-  | 'a Terraform or OpenTofu state'
-  | 'a Pulumi refresh'
-  | 'a choudoufu live plan'
-  | 'a choudoufu listing'
-  | 'a chant live diff'
-  | 'a chant component status';
-export type InputKind = UnparsedKind | DocumentKind;
-
-/** Detects the kind of input from its top-level keys. @throws UnreadableError for unsupported input, with a hint for common mistakes. */
-export function detectInput(bytes: Uint8Array): Input {
-  if (!bytes.some(isNonBlank)) throw wrongInput('it is empty', 'The tool probably failed. Check its error output.');
-  const drift = driftKind(bytes);
-  if (drift !== undefined) return { kind: drift, bytes };
-  const first = firstOfSeveral(bytes);
-  if (first !== undefined) return { kind: streamKind(first), bytes };
-  const document = parseJson(bytes);
-  if (isList(document) && isMap(document[0]) && has(document[0], 'reconciliation'))
-    return { kind: 'a chant component status', document };
-  if (!isMap(document))
-    throw new UnreadableError('expected a JSON object, or a list with at least one chant component', { pointer: '' });
-  // A single event is a truncated stream, which its reader will report.
-  if (isStreamEvent(document)) return { kind: streamKind(document), bytes };
-  return { kind: documentKind(document), document };
+interface DocumentFormat {
+  isDocument(document: Json): boolean;
+  read(document: Json, context: ReaderContext, options: { readonly engine?: Engine }): DriftReading;
+  /** What `read` knows. Absent if the format has a version, and `read` refuses an unknown one. */
+  readonly shape?: Shape;
 }
 
+interface StreamFormat {
+  /** @param isAlone no other line follows, so the stream was cut off, or it is a document. */
+  startsStream(first: JsonMap, isAlone: boolean): boolean;
+  read(bytes: Uint8Array, context: ReaderContext): DriftReading;
+}
+
+/** An output that describes no live resources, and that users pass by mistake. */
+interface Mistake {
+  isMistake(first: JsonMap, isAlone: boolean): boolean;
+  readonly hint: string;
+}
+
+/** Input of a supported kind. Streams and drift documents have no `document`, because their readers parse them. */
+export interface Input {
+  readonly kind: string;
+  readonly document?: Json;
+  read(context: ReaderContext, options: { readonly engine?: Engine }): DriftReading;
+}
+
+export const hasKeys = (value: Json | undefined, ...keys: readonly string[]): boolean =>
+  isMap(value) && keys.every((key) => Object.hasOwn(value, key));
+
+/** Detects the format from its top-level keys. @throws UnreadableError for unsupported input, with a hint for a mistake. */
+export function detectInput(bytes: Uint8Array, formats: readonly ReportFormat[]): Input {
+  if (!bytes.some(isNonBlank))
+    throw new UnreadableError('it is empty', {}, 'The tool probably failed. Check its error output.');
+  const drift = driftInput(bytes);
+  if (drift !== undefined) return drift;
+  const line = firstOfSeveral(bytes);
+  const [first, isAlone] = [line ?? parseJson(bytes), line === undefined];
+  for (const format of formats)
+    if ('startsStream' in format && isMap(first) && format.startsStream(first, isAlone))
+      return { kind: format.kind, read: (context) => format.read(bytes, context) };
+  for (const format of formats)
+    if ('isDocument' in format && isAlone && format.isDocument(first)) return documentInput(format, first);
+  if (!isMap(first))
+    throw new UnreadableError('expected a JSON object, or a list with at least one chant component', { pointer: '' });
+  for (const format of formats)
+    if ('isMistake' in format && format.isMistake(first, isAlone))
+      throw new UnreadableError(`it is ${format.kind}`, {}, format.hint);
+  if (!isAlone) throw new UnreadableError('unknown stream format', { line: 1 });
+  throw new UnreadableError('unknown JSON document format', { pointer: '' });
+}
+
+const documentInput = ({ kind, read, shape }: ReportFormat & DocumentFormat, document: Json): Input => ({
+  kind,
+  document,
+  read: (context, options) =>
+    withUnknownSections(read(document, context, options), shape ? unknownSections(document, shape) : [], context),
+});
+
 /** The drift format allows any further field, and JSON that `parseJson` refuses, so it is recognized first. */
-function driftKind(bytes: Uint8Array): UnparsedKind | undefined {
+function driftInput(bytes: Uint8Array): Input | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const fieldsOf = (part: Uint8Array | undefined) => tryParseObject(new TextDecoder().decode(part)) ?? {};
   const line = inputLines(bytes).next().value?.bytes;
   const first = buffer.includes('"drift-') ? fieldsOf(line) : {};
+  const kind = first['engine'] === 'plunge' ? 'a plunge stream' : 'a drift stream';
   if (/^drift-(start|record|settle)$/.test(String(first['type'])))
-    return first['engine'] === 'plunge' ? 'a plunge stream' : 'a drift stream';
+    return { kind, read: (context) => readDriftStream(bytes, context) };
   const whole = buffer.includes('"drift"') && buffer.includes('"records"') ? fieldsOf(bytes) : {};
-  return 'drift' in whole && 'records' in whole ? 'a drift document' : undefined;
+  if (!('drift' in whole && 'records' in whole)) return undefined;
+  return { kind: 'a drift document', read: (context, { engine }) => readDriftDocument(bytes, context, engine) };
 }
 
 /** Returns the first line of multi-line input if it is a complete JSON object. This distinguishes NDJSON from pretty-printed JSON. */
 function firstOfSeveral(bytes: Uint8Array): JsonMap | undefined {
   const lines = inputLines(bytes);
-  const one = lines.next();
-  if (one.done === true || lines.next().done === true) return undefined;
-  const head = one.value.bytes;
+  const first = lines.next();
+  if (first.done === true || lines.next().done === true) return undefined;
+  const head = first.value.bytes;
   if (head.find(isNonBlank) !== 0x7b || head.findLast(isNonBlank) !== 0x7d) return undefined;
   const map = parseJson(head);
   return isMap(map) ? map : undefined;
 }
 
 const isNonBlank = (byte: number): boolean => byte > 0x20;
-
-const isStreamEvent = (map: JsonMap): boolean =>
-  (Object.hasOwn(map, 'sequence') && Object.keys(map).some((key) => key.endsWith('Event'))) ||
-  /^drift-/.test(String(map['type'])) ||
-  Object.hasOwn(map, '@level');
-
-function streamKind(first: JsonMap): StreamKind {
-  if (Object.hasOwn(first, 'sequence')) return 'a Pulumi event stream';
-  const type = first['type'];
-  if (typeof type === 'string' && type.startsWith('drift-')) return 'a drift stream';
-  if (Object.hasOwn(first, '@level'))
-    throw wrongInput(
-      'it is the log of a plan or an apply',
-      'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.',
-    );
-  throw new UnreadableError('unknown stream format', { line: 1 });
-}
-
-const has = (map: JsonMap, ...keys: readonly string[]): boolean => keys.every((key) => Object.hasOwn(map, key));
-
-const kinds: readonly (readonly [DocumentKind, (map: JsonMap) => boolean])[] = [
-  ['a Terraform or OpenTofu plan', (map) => has(map, 'format_version') && planKeys.some((key) => has(map, key))],
-  ['a Terraform or OpenTofu state', (map) => has(map, 'format_version')],
-  ['a Pulumi refresh', (map) => has(map, 'steps') || (has(map, 'changeSummary') && has(map, 'duration'))],
-  ['a choudoufu live plan', (map) => has(map, 'estate', 'bound')],
-  ['a choudoufu listing', (map) => has(map, 'estate', 'items')],
-  ['a chant live diff', (map) => has(map, 'lexicons') || isMap(map['stacks'])],
-  ['a chant component status', (map) => has(map, 'env', 'rows') || has(map, 'rows', 'comparisons')],
-];
-
-const planKeys = ['planned_values', 'resource_changes', 'resource_drift', 'prior_state', 'configuration'];
-
-function documentKind(map: JsonMap): DocumentKind {
-  const kind = kinds.find(([, is]) => is(map))?.[0];
-  if (kind !== undefined) return kind;
-  if (has(map, 'version', 'lineage'))
-    throw wrongInput('it is a raw state file', 'Pass the output of `show -json` instead.');
-  if (has(map, 'resourcePlans'))
-    throw wrongInput('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
-  if (has(map, 'version', 'deployment'))
-    throw wrongInput('it is a Pulumi stack export, which does not describe live resources', refreshHint);
-  throw new UnreadableError('unknown JSON document format', { pointer: '' });
-}
-
-const wrongInput = (what: string, hint: string): UnreadableError => new UnreadableError(what, {}, hint);

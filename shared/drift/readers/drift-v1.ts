@@ -26,8 +26,8 @@ export function readDriftStream(bytes: Uint8Array, context: ReaderContext): Drif
     line.type === 'drift-record' ? line.record : 'engine' in line ? line : [],
   );
   if (!first) throw new UnreadableError('the stream has no `drift-start` line', { line: lines.length + 1 });
-  const { records, doubts } = foldDriftLines(lines, context.observedAt);
-  const notes = doubts.flatMap(({ what, line }) => {
+  const { records, defects } = foldDriftLines(lines, context.observedAt);
+  const notes = defects.flatMap(({ what, line }) => {
     if (what === 'cut') return 'The stream is truncated. The remaining resources were not observed.';
     return what === 'unknown-type' ? 'Lines of an unknown type were skipped.' : `Line ${line}: ${streamDefects[what]}.`;
   });

@@ -3,7 +3,7 @@
 import { statuses } from '../format/record.ts';
 import type { Shape } from './parsing/unknown-sections.ts';
 
-const rows = (...known: string[]): Shape => ({ each: { known } });
+export const rows = (...known: string[]): Shape => ({ each: { known } });
 
 const lexicons: Shape = {
   each: {
@@ -61,26 +61,6 @@ export const planBesideShape: Shape = {
     ...['relevant_attributes', 'checks'],
   ],
 };
-
-export const pulumiDocumentShape: Shape = {
-  known: ['config', 'diagnostics', 'changeSummary'],
-  within: { steps: rows('oldState', 'newState', 'diffReasons', 'replaceReasons', 'detailedDiff') },
-};
-
-const stepEvent: Shape = { within: { metadata: { known: ['old', 'new', 'keys', 'diffs', 'detailedDiff'] } } };
-
-export const pulumiEventShape = {
-  known: [
-    ...['cancelEvent', 'stdoutEvent', 'diagnosticEvent', 'preludeEvent', 'progressEvent', 'errorEvent'],
-    ...['resOpFailedEvent', 'startDebuggingEvent', 'policyEvent', 'policyLoadEvent', 'policyRemediationEvent'],
-    ...['policyAnalyzeSummaryEvent', 'policyAnalyzeStackSummaryEvent', 'policyRemediateSummaryEvent'],
-  ],
-  within: {
-    resourcePreEvent: stepEvent,
-    resOutputsEvent: stepEvent,
-    summaryEvent: { known: ['resourceChanges', 'PolicyPacks'] },
-  },
-} satisfies Shape;
 
 /** `v1` lets a record have any further field, and its status is the writer's verdict, so records are not searched. */
 export const driftDocumentShape: Shape = { known: ['records', 'counts', 'error', 'notes', 'stack'] };

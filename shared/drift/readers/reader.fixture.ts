@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs';
+import { loadParts } from '../../iac/stack-tools.ts';
 import { inputBytes } from '../../json/input-bytes.ts';
 import type { Json } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import type { DriftRecord } from '../format/record.ts';
 import type { ReaderContext } from './parsing/reading.ts';
 import { type ReadOutput, readToolOutput, type ToolOutput } from './read-output.ts';
+
+export const toolReports = (await loadParts(({ drift }) => drift.reports)).flat();
 
 export const context: ReaderContext = {
   member: 'shop',
@@ -28,7 +31,7 @@ export const read = (
     ...(beside === undefined ? {} : { beside: inputBytes(beside) }),
     ...(engine === undefined ? {} : { engine }),
   };
-  return readToolOutput({ bytes: inputBytes(bytesOf(input)), ...rest }, { ...context, ...of });
+  return readToolOutput({ bytes: inputBytes(bytesOf(input)), ...rest }, { ...context, ...of }, toolReports);
 };
 
 export const bytesOf = (input: Uint8Array | string | object): Uint8Array =>

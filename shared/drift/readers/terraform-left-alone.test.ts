@@ -42,23 +42,23 @@ describe('an edit from 7 to 1 that the plan keeps', () => {
     [constant(null), 'ignores', undefined],
     [undefined, 'ignores', undefined],
     [refers('var.seven'), 'ignores', 'ignored'],
-    [refers('var.seven'), 'sets', 'doubtful'],
+    [refers('var.seven'), 'sets', 'ambiguous'],
     [refers('var.one'), 'sets', 'adopted'],
     [refers('var.none'), 'ignores', undefined],
     [refers('var.sizes.small', 'var.sizes'), 'ignores', 'ignored'],
     [refers('var.sizes["large"]', 'var.sizes'), 'ignores', undefined],
-    [refers('var.off', 'var.none'), 'ignores', 'doubtful'],
+    [refers('var.off', 'var.none'), 'ignores', 'ambiguous'],
     [refers('local.n'), 'ignores', 'ignored'],
-    [refers('local.n'), 'sets', 'doubtful'],
-    [refers('each.value'), 'unknown', 'doubtful'],
+    [refers('local.n'), 'sets', 'ambiguous'],
+    [refers('each.value'), 'unknown', 'ambiguous'],
     [{}, 'ignores', 'ignored'],
   ])('with the expression %j and the use `%s` is %s', (n, use, expected) => {
     expect(why(planWith({}, n ? { n } : {}), 'n', use)).toBe(expected);
   });
 
   it.each([
-    [refers('local.n'), 'doubtful'],
-    [refers('var.off'), 'doubtful'],
+    [refers('local.n'), 'ambiguous'],
+    [refers('var.off'), 'ambiguous'],
     [refers('var.zero'), 'ignored'],
   ])('from a zero value, which null also leaves, with %j is %s', (n, expected) => {
     expect(why(planWith({ recorded: { n: 0 } }, { n }))).toBe(expected);

@@ -13,16 +13,16 @@ import { blockOf, configuredBlocks } from './terraform-graph.ts';
 
 /**
  * Why the plan keeps the live value of an attribute that the configuration sets. `adopted`: the configuration has that value. `ignored`:
- * it has another, or names the attribute in `ignore_changes`. `doubtful`: the plan does not give the expression's value, which may be null.
+ * it has another, or names the attribute in `ignore_changes`. `ambiguous`: the plan does not give the expression's value, which may be null.
  */
-type LeftAlone = 'adopted' | 'ignored' | 'doubtful';
+type LeftAlone = 'adopted' | 'ignored' | 'ambiguous';
 
-/** Undefined if the plan changes the attribute, or if the configuration does not set it. A part, such as an inline policy, is at most `doubtful`. */
+/** Undefined if the plan changes the attribute, or if the configuration does not set it. A part, such as an inline policy, is at most `ambiguous`. */
 export type WhyLeftAlone = (address: string, path: AttributePath) => LeftAlone | undefined;
 
 /**
  * Needs no drift in the plan, so it also answers for an edit that the state has recorded.
- * @param uses only settles whether an expression that is not constant is `ignored` or `doubtful`.
+ * @param uses only settles whether an expression that is not constant is `ignored` or `ambiguous`.
  * @throws UnreadableError
  */
 export function whyLeftAlone(plan: Json, uses: AttributeUses): WhyLeftAlone {
@@ -35,7 +35,7 @@ export function whyLeftAlone(plan: Json, uses: AttributeUses): WhyLeftAlone {
     // Blocks of the attribute would make the plan remove any other part, unless they are `dynamic` and come to none.
     if (isCollectionOfParts(object.type, edited[0]))
       return uses(address, String(edited[0])) === 'sets' && keptPath(change, edited.slice(0, 1))
-        ? 'doubtful'
+        ? 'ambiguous'
         : undefined;
     const path = keptPath(change, edited);
     if (!path) return undefined;
@@ -59,7 +59,7 @@ export function whyLeftAlone(plan: Json, uses: AttributeUses): WhyLeftAlone {
 }
 
 /** Decides between the blocks of a set. */
-const weakestFirst = [undefined, 'doubtful', 'ignored', 'adopted'] as const;
+const weakestFirst = [undefined, 'ambiguous', 'ignored', 'adopted'] as const;
 
 const objectsByAddress = (plan: Json, list: string): Map<string, TerraformObject> =>
   new Map(objectsIn(childNode(rootNode(plan), list), 'deposed').map((object) => [object.address, object]));
@@ -81,8 +81,8 @@ function keeps(change: Json | undefined, path: AttributePath): boolean {
   const [before, after] = [valueAt(change, ['before']), valueAt(change, ['after'])];
   // A position says nothing in a set whose items the plan changes, so all of a longer list has to stay.
   const listAt = path.findIndex((_step, depth) =>
-    [before, after].some((side) => {
-      const value = valueAt(side, path.slice(0, depth));
+    [before, after].some((object) => {
+      const value = valueAt(object, path.slice(0, depth));
       return isList(value) && value.length > 1;
     }),
   );
@@ -104,15 +104,15 @@ interface Observed {
 function verdictOn(configured: ConfiguredValue, { below, live, recorded, isNamed }: Observed): LeftAlone | undefined {
   // A null argument leaves a zero value in the state, unless the provider computes one.
   const wasSet = Boolean(recorded) && !isEmpty(recorded);
-  if (configured.kind === 'computed') return isNamed && wasSet && !configured.usesNull ? 'ignored' : 'doubtful';
+  if (configured.kind === 'computed') return isNamed && wasSet && !configured.usesNull ? 'ignored' : 'ambiguous';
   const { kind, value } = configured;
   const [wanted, found] = [valueAt(value, below), valueAt(live, below)];
   if (value === null || wanted === null) return undefined;
   // The expression may add a key that its variable lacks.
   const isComparable = kind === 'constant' || wanted !== undefined || !isNamed;
   if (isList(value) ? isSameSet(value, live ?? null) : isComparable && isSameValue(wanted, found)) return 'adopted';
-  if (kind === 'constant') return wanted !== undefined || isNamed ? 'ignored' : 'doubtful';
-  return isNamed && (wasSet || isSameValue(value, recorded)) ? 'ignored' : 'doubtful';
+  if (kind === 'constant') return wanted !== undefined || isNamed ? 'ignored' : 'ambiguous';
+  return isNamed && (wasSet || isSameValue(value, recorded)) ? 'ignored' : 'ambiguous';
 }
 
 /** Terraform converts a number or a boolean to a string, and back, as the argument's type requires. */

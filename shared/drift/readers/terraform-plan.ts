@@ -38,6 +38,8 @@ import { declaredBlocks, isDeclared } from './terraform-graph.ts';
 import type { WhyLeftAlone } from './terraform-left-alone.ts';
 import { type RefreshResult, refreshResults } from './terraform-refresh.ts';
 
+export const terraformPlanKind = 'a Terraform or OpenTofu plan';
+
 interface PlanOptions {
   readonly engine?: Engine;
   readonly uses?: AttributeUses;

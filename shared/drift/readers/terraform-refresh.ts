@@ -34,10 +34,10 @@ export function refreshResults(
   const siblingsOf = siblingFinder(root, drifted);
   const tagsOf = siblingTagFinder(withValues([...planned, ...drifted], 'change', 'before'));
 
-  function compare(object: TerraformObject, liveSide: 'before' | 'after'): [string, RefreshResult] {
+  function compare(object: TerraformObject, livePhase: 'before' | 'after'): [string, RefreshResult] {
     const { address, current, type } = object;
     const change = changeOf(object);
-    const [recorded, live] = [mapIn(childNode(change, 'before')), mapIn(childNode(change, liveSide))];
+    const [recorded, live] = [mapIn(childNode(change, 'before')), mapIn(childNode(change, livePhase))];
     const { edits, setApart } = compareResource({
       type,
       recorded,

@@ -111,8 +111,8 @@ function markOutputs(outputs: JsonNode, masking: Pick<Masking, 'mark'>): void {
 /** Registers the sensitive `before` and `after` values of a change. */
 export function markChange(change: JsonNode, masking: Pick<Masking, 'mark'>): void {
   if (!hasValue(change)) return;
-  for (const side of ['before', 'after'])
-    markSensitive(masking, childNode(change, side).value, childNode(change, `${side}_sensitive`).value);
+  for (const phase of ['before', 'after'])
+    markSensitive(masking, childNode(change, phase).value, childNode(change, `${phase}_sensitive`).value);
 }
 
 /** Registers the values and defaults of sensitive variables. */

@@ -8,7 +8,7 @@ import { commandPart, commandSettingsOf } from '../../model/kinds/command.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
 import type { FieldChange, ShownChange } from '../../model/op/resource.ts';
-import { hashOfValue, type Side } from '../../model/op/value.ts';
+import { hashOfValue, type ShownValue } from '../../model/op/value.ts';
 import type { CommandJobRecord } from '../../model/run/lines/command-job.ts';
 import type { LineResult, ResultFields } from '../../model/run/lines/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
@@ -134,7 +134,12 @@ function changedFiles({ files }: CommandInputs, last: CommandInputs | undefined)
 
 /** Only the new side is approved, so a run's own earlier attempt does not make its approval stale. */
 function digestField(path: string, before: string | undefined, after: string | undefined): FieldChange {
-  const sideOf = (digest?: string): Side =>
+  const toShownValue = (digest?: string): ShownValue =>
     digest === undefined ? { state: 'absent' } : { state: 'literal', value: digest.slice(0, 7) };
-  return { path, before: sideOf(before), after: sideOf(after), ...(after && { hashAfter: hashOfValue(after) }) };
+  return {
+    path,
+    before: toShownValue(before),
+    after: toShownValue(after),
+    ...(after && { hashAfter: hashOfValue(after) }),
+  };
 }

@@ -9,7 +9,7 @@ import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
 import { stepScope } from '../../model/run/advice/run-steps.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
@@ -257,7 +257,7 @@ export function registerOutputs({ ports, op, line }: OpContext, outputs: Readonl
 /** Marks diff values as sensitive if they contain a known secret or the op hides their parameter. */
 export function hideSecrets({ ports, op, line }: OpContext, change: ResourceChange): ResourceChange {
   const hidden = op.hiddenParams?.(line.spec.params) ?? [];
-  const hide = (path: string, side: Side): Side =>
+  const hide = (path: string, side: ShownValue): ShownValue =>
     side.state === 'literal' && (hidden.includes(path) || ports.redactor.contains(String(side.value)))
       ? { state: 'sensitive' }
       : side;

@@ -9,7 +9,7 @@ import {
   pendingIn,
   type Resolved,
   type ResolvedParams,
-  sideOf,
+  shownValueOf,
   type Value,
 } from '../../model/op/value.ts';
 import type { NamedResource } from '../../model/run/lines/line-result.ts';
@@ -81,7 +81,7 @@ function restorePendingField(field: FieldChange, names: readonly Pending[]): Fie
   const name = names.find((one) => field.hashAfter === hashOfValue(nameOf(one)));
   if (name === undefined) return field;
   const { hashAfter: _ofAMark, ...rest } = field;
-  return { ...rest, after: sideOf(name), ...fieldHashes(undefined, name) };
+  return { ...rest, after: shownValueOf(name), ...fieldHashes(undefined, name) };
 }
 
 /** The resources that a planned line names, used to detect conflicts between lines. */

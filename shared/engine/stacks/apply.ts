@@ -1,4 +1,4 @@
-import { stackTools } from '../../iac/stack-tools.ts';
+import { stackTool } from '../../iac/stack-tools.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import { isStackEntry, stackEntryOf } from '../../model/kinds/stack.ts';
@@ -142,7 +142,7 @@ function isRecorded({ ledger, resolved, run }: StackApplyContext): boolean {
   const entry = stackEntryOf(ledger, resolved.identity);
   const found = resolved.given.observed;
   // The plan of an excluded stack reads no state. Its job runs again, so that the release reports the exclusion too.
-  if (!found && stackTools[resolved.stack.tool].canExclude) return false;
+  if (!found && stackTool(resolved.stack.tool).canExclude) return false;
   if (found && !(isSettled(ledger, entry) && isRecordedState(entry, found))) return false;
   return entry !== undefined && !entry.orphan && (!isWatched(resolved) || ledger.external?.run === run.id);
 }

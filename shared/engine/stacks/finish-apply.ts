@@ -1,5 +1,5 @@
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
-import { stackTools } from '../../iac/stack-tools.ts';
+import { stackTool } from '../../iac/stack-tools.ts';
 import { createdAddresses, hasImports, hasWrites, unownedDeletions } from '../../iac/values/compare-changes.ts';
 import { stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
@@ -254,12 +254,12 @@ async function recordFailure(
   };
 }
 
-/** Whether an interrupted apply started with no state. Pulumi plans do not reveal this. */
+/** Whether an interrupted apply started with no state. Only a plan that names its state reveals this. */
 function wasEmpty(
   { resolved, line: { spec } }: StackApplyContext,
   { cause, planned, done = [] }: ToolFailure,
 ): boolean {
-  if (!stackTools[resolved.stack.tool].plansNameState || (cause !== 'apply-failed' && done.length === 0)) return false;
+  if (!stackTool(resolved.stack.tool).plansNameState || (cause !== 'apply-failed' && done.length === 0)) return false;
   if (planned) return planned.state === undefined;
   const saved = spec.approved && savedPlanOf(spec.approved);
   return saved !== undefined && saved.lineage === undefined;

@@ -364,7 +364,7 @@ export function destroyProblem(
 ): Problem {
   const problem = failureProblem(failure, runner, line);
   const forget = forgetStep(line.spec.id, run, entry);
-  // Pulumi fails like this once its stack is removed.
+  // A tool that never creates its stacks fails like this once the stack is removed.
   if (!failure.observed && (failure.cause === 'init-failed' || failure.cause === 'plan-failed'))
     return withAdvice(problem, ...ownAdviceOf(problem), {
       ...forget,

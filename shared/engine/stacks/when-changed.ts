@@ -1,7 +1,7 @@
 /** `when_changed`: a successful apply records a baseline, and later runs skip the tool while their inputs match it. */
 
 import { together } from '../../async/together.ts';
-import { stackTools } from '../../iac/stack-tools.ts';
+import { stackTool } from '../../iac/stack-tools.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
@@ -9,7 +9,7 @@ import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { asStackSpec, stackEntryOf, stackOutputsContext, stackPart } from '../../model/kinds/stack.ts';
 import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
-import { isValue, type Resolved, sideOf } from '../../model/op/value.ts';
+import { isValue, type Resolved, shownValueOf } from '../../model/op/value.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isScan } from '../../model/run/purpose/run-kind.ts';
@@ -137,7 +137,7 @@ async function fingerprintInputs(
 }
 
 function withSecretsByAddress(node: Resolved): unknown {
-  if (isValue(node)) return sideOf(node).state === 'secret' ? sideOf(node) : node;
+  if (isValue(node)) return shownValueOf(node).state === 'secret' ? shownValueOf(node) : node;
   if (Array.isArray(node)) return node.map(withSecretsByAddress);
   return Object.fromEntries(Object.entries(node).map(([name, child]) => [name, withSecretsByAddress(child)]));
 }
@@ -158,9 +158,9 @@ async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]
 
 /** The versions of the tools that the line does not pin. Version files are among the watched files. */
 function toolVersions({ ports }: Context, { tool, version }: StackLine): Promise<string[]> {
-  const { engines = [] } = stackTools[tool];
+  const { engines = [] } = stackTool(tool);
   const unpinned = version === undefined ? [tool, ...engines] : engines;
   return together(
-    unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? stackTools[one].defaultVersion),
+    unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? stackTool(one).defaultVersion),
   );
 }

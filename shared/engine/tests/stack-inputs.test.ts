@@ -6,8 +6,8 @@ import {
   stackLine,
   stacksPolicy,
 } from '../../../test/support/harness/stacks.ts';
-import { root } from '../../adapters/terraform/root.ts';
-import { variableValues } from '../../iac/terraform/variables.ts';
+import { variableValues } from '../../iac/terraform/commands/variables.ts';
+import { root } from '../../iac/terraform/op.ts';
 import { outputValue } from '../../iac/values/output-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import type { Params } from '../../model/config/plan.ts';

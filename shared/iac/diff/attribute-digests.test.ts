@@ -4,9 +4,9 @@ import type { StackChange } from '../../model/iac/tool-work.ts';
 import { attributeDigests, maxAttributeDigests } from './attribute-digests.ts';
 
 const key = { id: 'k', key: Buffer.alloc(32, 1) };
-type Sides = [before: Json | undefined, after: Json, unknown?: Json];
+type Versions = [before: Json | undefined, after: Json, unknown?: Json];
 
-function digestsOf([before, after, unknown]: Sides, more: Partial<StackChange> = {}) {
+function digestsOf([before, after, unknown]: Versions, more: Partial<StackChange> = {}) {
   const change: StackChange = {
     address: 'thing.a',
     type: 'thing',
@@ -17,7 +17,7 @@ function digestsOf([before, after, unknown]: Sides, more: Partial<StackChange> =
   return attributeDigests([change], new Map([[change.address, { before, after, unknown, sensitive: [] }]]), key);
 }
 
-function repeats(rejected: Sides, later: Sides, more?: Partial<StackChange>): boolean {
+function repeats(rejected: Versions, later: Versions, more?: Partial<StackChange>): boolean {
   const { changed, uncertain } = digestsOf(rejected);
   return Object.values(digestsOf(later, more))
     .flat()
@@ -33,7 +33,7 @@ const rules = (ssh: string[], web: string[], note = 'a') => ({
 });
 const pod = (image: string) => ({ containers: [{ image, ports: [{ port: 80 }] }] });
 
-test.each<[string, Sides, Sides]>([
+test.each<[string, Versions, Versions]>([
   [
     'an emptied attribute',
     [
@@ -73,7 +73,7 @@ test.each<[string, Sides, Sides]>([
   ],
 ])('recognizes %s', (_, rejected, later) => expect(repeats(rejected, later)).toBe(true));
 
-test.each<[string, Sides, Sides]>([
+test.each<[string, Versions, Versions]>([
   ['another value', [{ size: 1 }, { size: 9 }], [{ size: 1 }, { size: 2 }]],
   [
     'the value at another attribute',
@@ -119,7 +119,7 @@ test('is not certain of a value inside an item', () => {
 });
 
 test('follows a resource that moves, and no other', () => {
-  const sides: Sides = [{ n: 1 }, { n: 9 }];
+  const sides: Versions = [{ n: 1 }, { n: 9 }];
   const moved = repeats(sides, sides, { address: 'thing.b', previousAddress: 'thing.a' });
   expect([moved, repeats(sides, sides, { address: 'thing.b' })]).toEqual([true, false]);
 });

@@ -42,8 +42,8 @@ export function attributeDigests(
 
 function factsOf(change: StackChange, { before, after, unknown }: ResourceValues): Facts {
   const known = withoutUnknown(before, after ?? {}, unknown);
-  const [was, is] = [differing(before, known), differing(known, before)].map((side) =>
-    partsOf(withEmbeddedJson(toPlainJson(side ?? {}))).filter(({ value }) => value !== null),
+  const [was, is] = [differing(before, known), differing(known, before)].map((own) =>
+    partsOf(withEmbeddedJson(toPlainJson(own ?? {}))).filter(({ value }) => value !== null),
   ) as [Part[], Part[]];
   const gained = (isWanted: (part: Part) => boolean): Fact[] =>
     surplus(valueFacts(is.filter(isWanted)), valueFacts(was.filter(isWanted)), (fact) => fact).map((fact) => [
@@ -83,11 +83,11 @@ function withoutUnknown(before: Json | undefined, after: Json | undefined, marks
   return Object.fromEntries(Object.keys({ ...after, ...marks }).map((name) => [name, below(name)]));
 }
 
-/** Leaves out the members that both sides share, which can be most of a large resource. */
-function differing(side: Json | undefined, other: Json | undefined): Json | undefined {
-  if (!isMap(side) || !isMap(other)) return side;
+/** Leaves out the members that both values share, which can be most of a large resource. */
+function differing(own: Json | undefined, other: Json | undefined): Json | undefined {
+  if (!isMap(own) || !isMap(other)) return own;
   return Object.fromEntries(
-    Object.entries(side).flatMap(([name, value]) => {
+    Object.entries(own).flatMap(([name, value]) => {
       const theirs = memberOf(other, name);
       return jsonEquals(value, theirs) ? [] : [[name, differing(value, theirs) ?? null]];
     }),

@@ -8,7 +8,7 @@ export interface ResourceValues {
   readonly after: Json | undefined;
   readonly unknown: Json | undefined;
   readonly sensitive: readonly (Json | undefined)[];
-  /** Paths at which a secret counts as changed although both sides read the same: Pulumi prints a placeholder for each. */
+  /** Paths at which a secret counts as changed although it reads the same before and after, because the tool prints a placeholder. */
   readonly changedSecrets?: readonly string[];
 }
 
@@ -20,7 +20,7 @@ export interface AttributeDiff {
   readonly changed: boolean;
   /** The new value is known only after the apply. */
   readonly unknown: boolean;
-  /** The tool marks either side as sensitive. */
+  /** The tool marks the old or the new value as sensitive. */
   readonly sensitive: boolean;
 }
 
@@ -29,17 +29,19 @@ export type Mask = (text: string) => string;
 
 /** Flattens a resource to its leaves. A sensitive map or list stays one leaf, because its keys and its length are sensitive too. */
 export function attributeDiffs(values: ResourceValues, segments: AttributePath = []): AttributeDiff[] {
-  const [before, after] = [values.before, values.after].map((side) => valueAt(side, segments) ?? undefined);
+  const [before, after] = [values.before, values.after].map((value) => valueAt(value, segments) ?? undefined);
   const pending = markAt(values.unknown, segments);
   const unknown = pending === true;
-  const sides = [before, after].filter((side) => side !== undefined);
+  const present = [before, after].filter((value) => value !== undefined);
   const isOpaque =
     segments.length > 0 && (unknown || values.sensitive.some((marks) => markAt(marks, segments) === true));
   const steps =
-    !isOpaque && (sides.every(isMap) || sides.every(isList)) ? [...new Set([...sides, pending].flatMap(stepsOf))] : [];
+    !isOpaque && (present.every(isMap) || present.every(isList))
+      ? [...new Set([...present, pending].flatMap(stepsOf))]
+      : [];
   if (steps.length > 0 || segments.length === 0)
     return steps.sort((a, b) => (a < b ? -1 : 1)).flatMap((step) => attributeDiffs(values, [...segments, step]));
-  if (sides.length === 0 && !unknown) return [];
+  if (present.length === 0 && !unknown) return [];
   const sensitive = values.sensitive.some((marks) => isMarked(marks, segments));
   const rotated =
     sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, formatAttributePath(segments)));

@@ -8,16 +8,18 @@ import { rootNode } from '../../json/json-node.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { forcesText } from '../../render/text/labels.ts';
-import { sideText } from '../../render/text/shown-value.ts';
+import { shownValueText } from '../../render/text/shown-value.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
-import { valuesOfSteps } from '../pulumi/change.ts';
-import { display, event, preview, stream, summary, urn } from '../pulumi/pulumi.fixture.ts';
-import { changesOfPlan, valuesOfPlan } from '../terraform/changes.ts';
+import { valuesOfSteps } from '../pulumi/commands/change.ts';
+import { display, event, preview, stream, summary, urn } from '../pulumi/commands/pulumi.fixture.ts';
+import { changesOfPlan, valuesOfPlan } from '../terraform/plan/changes.ts';
 import { fullDiff } from './full-diff.ts';
 
 const rowsOf = (changes: readonly StackChange[]): string[] =>
   stackChanges('net', { changes }).flatMap(({ fields }) =>
-    fields.map((field) => `${field.path}: ${sideText(field.before)} → ${sideText(field.after)}${forcesText(field)}`),
+    fields.map(
+      (field) => `${field.path}: ${shownValueText(field.before)} → ${shownValueText(field.after)}${forcesText(field)}`,
+    ),
   );
 
 function read(bytes: Uint8Array, show: readonly string[]) {

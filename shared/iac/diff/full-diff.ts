@@ -68,8 +68,8 @@ export function attributeRows(
   // A setting that only the state records is not among the resource's values.
   const listed = (path: string): string => {
     const one = shown.find((value) => value.path === path);
-    const sides = one && [one.before, one.after].map((side) => literal(maskValue((side ?? null) as Json, mask)));
-    return sides?.join(' -> ') ?? '(the tool reports a change, but no value)';
+    const texts = one && [one.before, one.after].map((value) => literal(maskValue((value ?? null) as Json, mask)));
+    return texts?.join(' -> ') ?? '(the tool reports a change, but no value)';
   };
   const unexplained = paths
     .filter((path) => !changed.some((one) => overlaps(one, path)))

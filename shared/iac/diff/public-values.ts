@@ -65,8 +65,8 @@ const longestPath = 4096;
 function looksSecret({ segments, before, after }: AttributeDiff, values: ResourceValues, mask: Mask): boolean {
   const names =
     segments.at(-1) === 'value'
-      ? [values.before, values.after].flatMap((side) =>
-          ['name', 'key'].map((key) => valueAt(side, [...segments.slice(0, -1), key])),
+      ? [values.before, values.after].flatMap((object) =>
+          ['name', 'key'].map((key) => valueAt(object, [...segments.slice(0, -1), key])),
         )
       : [];
   const holdsSecret = (value: Json | undefined): boolean =>

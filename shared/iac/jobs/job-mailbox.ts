@@ -15,7 +15,7 @@ import {
 } from './mailbox.ts';
 import { outcomeCodec } from './outcome-codec.ts';
 
-/** The job's side of the mailbox. */
+/** The job's end of the mailbox. */
 export interface JobMailbox {
   /** Returns the work, undefined if it has not arrived yet, or `closed` if it never will. */
   input(): Promise<JobWork | 'closed' | undefined>;

@@ -64,7 +64,7 @@ export const publicKeyOf = (key: KeyObject): PublicKey =>
 export const workerKey = (sealing: EncryptionKey, token: string): KeyObject =>
   privateKeyOf(createHmac('sha256', sealing.key).update(`lockkeeper key of a mailbox\n${token}`).digest());
 
-/** Derives a message's encryption key with X25519 and HKDF. Both sides get the same key. */
+/** Derives a message's encryption key with X25519 and HKDF. The worker and the job get the same key. */
 export function deriveMessageKey(
   mailbox: Mailbox,
   slot: 'input' | 'result' | 'progress',

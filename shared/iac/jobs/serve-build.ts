@@ -1,4 +1,4 @@
-/** The build's side of its list of jobs (P9): which job begins when, and when the build ends. */
+/** How a build serves its list of jobs (P9): which job begins when, and when the build ends. */
 import { fillEntry, type ListObjects, nameListBuild, readEntry, writeExit } from './build-list.ts';
 import type { Mailbox } from './mailbox.ts';
 

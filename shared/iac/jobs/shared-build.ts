@@ -1,4 +1,4 @@
-/** The worker's side of a build that runs several jobs (P9). Each job keeps its own record and mailbox. */
+/** How a worker uses a build that runs several jobs (P9). Each job keeps its own record and mailbox. */
 import { repeatUntil } from '../../async/retry.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { Clock } from '../../ports/clock.ts';

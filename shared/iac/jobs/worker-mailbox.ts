@@ -18,7 +18,7 @@ import {
 } from './mailbox.ts';
 import { parseJobOutcome } from './outcome-codec.ts';
 
-/** Dependencies for the worker's side of a mailbox. Workers need only the installation's key. */
+/** Dependencies for the worker's end of a mailbox. Workers need only the installation's key. */
 export interface MailboxPorts {
   readonly objects: Pick<Objects, 'get' | 'put'>;
   readonly keys: { readonly sealing: EncryptionKey };

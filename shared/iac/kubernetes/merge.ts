@@ -4,7 +4,7 @@ import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf } from '..
 import { isEquivalent, isZero } from './equivalent.ts';
 import { isAtomic, itemIdentity, type Managed, managedItem, managedMember, unmanaged } from './managed-fields.ts';
 
-export interface Sides<T = Json | undefined> {
+export interface Versions<T = Json | undefined> {
   readonly live: T;
   readonly previous: T;
   readonly desired: T;
@@ -24,7 +24,7 @@ export interface Merged {
   readonly accepted: readonly Difference[];
 }
 
-interface Place {
+interface MergeContext {
   readonly path: AttributePath;
   readonly managed: Managed;
   readonly parent?: Json;
@@ -33,38 +33,38 @@ interface Place {
   readonly found: { readonly edits: Edit[]; readonly accepted: Difference[] };
 }
 
-export function mergeObject(sides: Sides<JsonMap>, managed: Managed, isTracked: boolean): Merged {
-  const found: Place['found'] = { edits: [], accepted: [] };
-  return { result: mergeMap(sides, { path: [], managed, isTracked, found }), ...found };
+export function mergeObject(versions: Versions<JsonMap>, managed: Managed, isTracked: boolean): Merged {
+  const found: MergeContext['found'] = { edits: [], accepted: [] };
+  return { result: mergeMap(versions, { path: [], managed, isTracked, found }), ...found };
 }
 
-function merge({ live, previous, desired }: Sides, place: Place): Json | undefined {
-  if (desired === undefined || desired === null) return withoutPrevious(live, previous, place);
-  const additions = jsonEquals(previous, desired) ? additionsToAtomic(live, desired, place) : [];
+function merge({ live, previous, desired }: Versions, context: MergeContext): Json | undefined {
+  if (desired === undefined || desired === null) return withoutPrevious(live, previous, context);
+  const additions = jsonEquals(previous, desired) ? additionsToAtomic(live, desired, context) : [];
   if (additions.length > 0) {
-    place.found.edits.push(...additions);
+    context.found.edits.push(...additions);
     return desired;
   }
   if (isMap(live) && isMap(desired))
-    return mergeMap({ live, desired, previous: isMap(previous) ? previous : {} }, place);
+    return mergeMap({ live, desired, previous: isMap(previous) ? previous : {} }, context);
   if (isList(live) && isList(desired)) {
     const lists = { live, desired, previous: isList(previous) ? previous : [] };
-    const identity = itemIdentity(place.managed);
-    if (identity) return mergeByKey(lists, identity, place);
-    if (live.length === desired.length) return mergeByIndex(lists, place);
+    const identity = itemIdentity(context.managed);
+    if (identity) return mergeByKey(lists, identity, context);
+    if (live.length === desired.length) return mergeByIndex(lists, context);
   }
-  return mergeValue({ live, previous, desired }, place);
+  return mergeValue({ live, previous, desired }, context);
 }
 
 /** An atomic map or list, such as a Service's selector, is one field. Adding to it edits it. */
-function additionsToAtomic(live: Json | undefined, declared: Json, { path, managed, isTracked }: Place): Edit[] {
+function additionsToAtomic(live: Json | undefined, declared: Json, { path, managed, isTracked }: MergeContext): Edit[] {
   const isTaken = isTracked && managed.ours.length === 0 && managed.all.length > 0 && isAtomic(managed);
   if (!isTaken || isZero(declared) || !holds(live, declared, path)) return [];
   return differences(declared, live, path).filter(({ before }) => before === undefined);
 }
 
-function mergeValue({ live, previous, desired }: Sides, place: Place): Json | undefined {
-  const { path, managed, parent, found } = place;
+function mergeValue({ live, previous, desired }: Versions, context: MergeContext): Json | undefined {
+  const { path, managed, parent, found } = context;
   // A field that is still ours was not edited, whatever the server or a mutating webhook made of our value.
   const isOurs = managed.ours.length > 0;
   const isEdited = previous !== undefined && previous !== null && !isOurs && !holds(live, previous, path);
@@ -89,23 +89,23 @@ function holds(live: Json | undefined, declared: Json | undefined, path: Attribu
 }
 
 /** Removes what is no longer declared, and keeps what others have added or taken over. */
-function withoutPrevious(live: Json | undefined, previous: Json | undefined, place: Place): Json | undefined {
+function withoutPrevious(live: Json | undefined, previous: Json | undefined, context: MergeContext): Json | undefined {
   if (previous === undefined || previous === null || live === undefined) return live;
-  const { ours, all } = place.managed;
+  const { ours, all } = context.managed;
   if (ours.length === 0 && all.length > 0) return live;
-  const isMerged = isMap(live) || (isList(live) && itemIdentity(place.managed) !== undefined);
-  const rest = isMerged ? merge({ live, previous, desired: isMap(live) ? {} : [] }, place) : undefined;
+  const isMerged = isMap(live) || (isList(live) && itemIdentity(context.managed) !== undefined);
+  const rest = isMerged ? merge({ live, previous, desired: isMap(live) ? {} : [] }, context) : undefined;
   return isZero(rest) ? undefined : rest;
 }
 
-function mergeMap({ live, previous, desired }: Sides<JsonMap>, place: Place): JsonMap {
+function mergeMap({ live, previous, desired }: Versions<JsonMap>, context: MergeContext): JsonMap {
   // The record of a map that was emptied looks like that of an atomic one.
-  const managed = Object.keys(live).length === 0 ? unmanaged : place.managed;
+  const managed = Object.keys(live).length === 0 ? unmanaged : context.managed;
   const entries = [...new Set([...Object.keys(live), ...Object.keys(desired)])].flatMap((key) => {
-    const sides = { live: memberOf(live, key), previous: memberOf(previous, key), desired: memberOf(desired, key) };
-    const value = merge(sides, {
-      ...place,
-      path: [...place.path, key],
+    const versions = { live: memberOf(live, key), previous: memberOf(previous, key), desired: memberOf(desired, key) };
+    const value = merge(versions, {
+      ...context,
+      path: [...context.path, key],
       parent: desired,
       managed: managedMember(managed, key),
     });
@@ -114,22 +114,25 @@ function mergeMap({ live, previous, desired }: Sides<JsonMap>, place: Place): Js
   return Object.fromEntries(entries);
 }
 
-const mergeByIndex = ({ live, previous, desired }: Sides<readonly Json[]>, place: Place): Json[] =>
+const mergeByIndex = ({ live, previous, desired }: Versions<readonly Json[]>, context: MergeContext): Json[] =>
   desired.map((item, index) => {
-    const sides = { live: live[index], previous: previous[index], desired: item };
-    return merge(sides, { ...place, path: [...place.path, index], parent: desired }) ?? null;
+    const versions = { live: live[index], previous: previous[index], desired: item };
+    return merge(versions, { ...context, path: [...context.path, index], parent: desired }) ?? null;
   });
 
-function mergeByKey(lists: Sides<readonly Json[]>, identity: (item: Json) => string, place: Place): Json[] {
+function mergeByKey(lists: Versions<readonly Json[]>, identity: (item: Json) => string, context: MergeContext): Json[] {
   const index = (items: readonly Json[]): Map<string, Json> => new Map(items.map((item) => [identity(item), item]));
   const [live, previous, desired] = [index(lists.live), index(lists.previous), index(lists.desired)];
   const merged = new Map<string, Json>();
   for (const [at, key] of [...new Set([...live.keys(), ...desired.keys()])].entries()) {
     if (previous.has(key) && !desired.has(key)) continue;
     const item = live.get(key);
-    const managed = item === undefined ? unmanaged : managedItem(place.managed, item);
-    const sides = { live: item, previous: previous.get(key), desired: desired.get(key) };
-    merged.set(key, merge(sides, { ...place, path: [...place.path, at], parent: lists.desired, managed }) ?? null);
+    const managed = item === undefined ? unmanaged : managedItem(context.managed, item);
+    const versions = { live: item, previous: previous.get(key), desired: desired.get(key) };
+    merged.set(
+      key,
+      merge(versions, { ...context, path: [...context.path, at], parent: lists.desired, managed }) ?? null,
+    );
   }
   const isReordered = [...previous.keys()].join() !== [...desired.keys()].join();
   const order = new Set([...(isReordered ? desired.keys() : []), ...merged.keys()]);

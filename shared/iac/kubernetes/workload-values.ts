@@ -37,7 +37,7 @@ const imageReference = /^(?!.*\/\/)\w[\w.:/+-]*(?:@sha\d+:[\da-f]+)?$/;
 
 function isWorkloadValue({ segments, before, after }: AttributeDiff): boolean {
   const path = formatAttributePath(segments);
-  const sides = [before, after].filter((side) => side !== undefined);
-  if (isReplicasPath(path)) return sides.every((side) => typeof side === 'number');
-  return isImagePath(path) && sides.every((side) => typeof side === 'string' && imageReference.test(side));
+  const present = [before, after].filter((value) => value !== undefined);
+  if (isReplicasPath(path)) return present.every((value) => typeof value === 'number');
+  return isImagePath(path) && present.every((value) => typeof value === 'string' && imageReference.test(value));
 }

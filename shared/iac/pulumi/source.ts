@@ -16,6 +16,11 @@ export function useProgram(walk: Walk): void {
   for (const name of namesIn(walk.tree, walk.root, programFile)) walk.useFile(walk.root, name);
 }
 
+export const isYamlProgram = ({ files }: SourceTree, root: string): boolean =>
+  /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(
+    new TextDecoder().decode(files.get(posix.join(root, 'Pulumi.yaml'))?.body),
+  );
+
 /** Leaves out the settings of other stacks, and what a compiler wrote. */
 export function inputsAmong({ tree, root, texts, named, missing }: Found): string[] {
   const isOwn = (path: string): boolean => {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { missingLockSetting, splitInitArgs } from './backend.ts';
-import { declarationsIn } from './declarations.ts';
-import { engineOutput } from './terragrunt.ts';
-import { variableValues, withEarlyVariables } from './variables.ts';
+import { engineOutput } from './commands/terragrunt.ts';
+import { variableValues, withEarlyVariables } from './commands/variables.ts';
+import { missingLockSetting, splitInitArgs } from './configuration/backend.ts';
+import { declarationsIn } from './configuration/declarations.ts';
 
 test.each<[string, boolean, unknown]>([
   ['variable "v" { type = list(string) }', false, ['a']],

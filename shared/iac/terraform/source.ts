@@ -5,8 +5,8 @@ import type { Found } from '../definition/stack-tool.ts';
 import { globsOfPaths, type Walk } from '../file-search/file-search.ts';
 import { parseHcl, parseInterpolations } from '../hcl/parse.ts';
 import { blocksOf, callsTo, type Expression, nodesIn } from '../hcl/syntax.ts';
-import { isConfigurationFile } from './declarations.ts';
-import { stackFile } from './terragrunt.ts';
+import { stackFile } from './commands/terragrunt.ts';
+import { isConfigurationFile } from './configuration/declarations.ts';
 
 const rootFile = /(?:^terraform|\.auto)\.tfvars(?:\.json)?$|^\.terraform(?:\.lock\.hcl)?$|^terraform\.d$/;
 

@@ -6,7 +6,7 @@
 import { expand } from '../checkout/file-sets.ts';
 import { foldersUp, matchPaths, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import type { Missing } from '../definition/stack-tool.ts';
-import { stackTools } from '../stack-tools.ts';
+import { stackTool } from '../stack-tools.ts';
 import { loadedByCluster } from './cluster-files.ts';
 import { analyzeCertainUsage, type Stack } from './usage.ts';
 
@@ -22,7 +22,7 @@ export function filesReadByStack(tree: SourceTree, stack: Stack, missing: Missin
   // Code names its own folder, and those above it, to build other paths.
   const own = new Set([folder, ...modules].flatMap(foldersUp));
   const named = [...used].flatMap((path) => (own.has(path) ? [] : expand(tree, path)));
-  const read = stackTools[stack.tool].source.inputsAmong({
+  const read = stackTool(stack.tool).source.inputsAmong({
     tree,
     root: { ...root, path: folder },
     texts,

@@ -1,9 +1,10 @@
 import type { ToolWork } from '../../model/iac/tool-work.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import { resolvePath, type SourceTree } from '../checkout/tree.ts';
-import { searchFiles, type Usage, type Walk } from '../file-search/file-search.ts';
+import type { Usage, Walk } from '../file-search/file-search.ts';
+import { searchFiles } from '../file-search/file-search.ts';
 import type { Expression } from '../hcl/syntax.ts';
-import { stackTools } from '../stack-tools.ts';
+import { stackTool } from '../stack-tools.ts';
 import { type ClusterSource, clusterFiles } from './cluster-files.ts';
 import { setupFolder } from './setup-folder.ts';
 
@@ -19,7 +20,7 @@ export const analyzeUsage = (tree: SourceTree, stack: Stack, extra: readonly Exp
 /** Like {@link analyzeUsage}, and also lists every module, folder and data file that the stack may use. */
 export function analyzeAllUsage(tree: SourceTree, stack: Stack): Usage {
   const walk = walkStack(tree, stack, [], { exhaustive: true, speculative: true });
-  stackTools[stack.tool].source.useIndirect?.(walk);
+  stackTool(stack.tool).source.useIndirect?.(walk);
   return walk;
 }
 
@@ -39,7 +40,7 @@ function walkStack(
     return searchFiles(scope, (walk) => {
       for (const path of clusterFiles(tree, cluster, line.varFiles)) walk.usePath(path);
     });
-  return searchFiles(scope, (walk) => stackTools[tool].source.useRoot(walk, line), {
+  return searchFiles(scope, (walk) => stackTool(tool).source.useRoot(walk, line), {
     values: [variables, backendConfig, environment],
     expressions: extra,
     setup: setup && { command: shownCommand(setup.text), folder: setupFolder(tree, line.path) },

@@ -5,18 +5,13 @@ import type { WatchedFiles } from '../../model/run/lines/stack-job.ts';
 import { digestFiles, expand, findUp, packageFiles } from '../checkout/file-sets.ts';
 import { matchAcrossFolders } from '../checkout/globs.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
-import { stackTools } from '../stack-tools.ts';
+import { allTools, stackTool } from '../stack-tools.ts';
 import { stackFoldersAbove } from '../terraform/source.ts';
 import { setupFolder } from './setup-folder.ts';
 import { analyzeAllUsage, type Stack } from './usage.ts';
 
 /** Each tool's own version file, and those of asdf and mise. */
-const versionFiles = [
-  ...Object.values(stackTools).map((tool) => tool.versionFile),
-  '.tool-versions',
-  'mise.toml',
-  '.mise.toml',
-];
+const versionFiles = [...allTools().map((tool) => tool.versionFile), '.tool-versions', 'mise.toml', '.mise.toml'];
 
 /** @param patterns further files and folders, relative to the stack's folder. */
 export function watchFiles(committed: SourceTree, stack: Stack, patterns: readonly string[]): WatchedFiles {
@@ -53,7 +48,7 @@ export function findWatched(
   const paths = new Set(
     [...own, ...modules, ...used, ...texts.keys(), ...listed].flatMap((path) => expand(tree, path)),
   );
-  stackTools[stack.tool].source.addWatched?.(tree, root, paths);
+  stackTool(stack.tool).source.addWatched?.(tree, root, paths);
   const gap = [...gaps][0]?.path ?? [...paths].find((path) => tree.gaps.has(path));
   if (gap !== undefined) return { reason: `the content of ${gap.slice(0, 200)} is unavailable` };
   addLinks(tree, paths);

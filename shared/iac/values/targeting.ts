@@ -3,7 +3,7 @@ import { quoted } from '../../text/quoted.ts';
 
 export const namedAddresses = ({ target = [], replace = [] }: Targeting = {}): string[] => [...target, ...replace];
 
-/** With `=`, no address can be read as another flag. @param dashes `-` for Terraform, `--` for Pulumi. */
+/** With `=`, no address can be read as another flag. @param dashes what the tool's flags start with. */
 export const targetingArgs = ({ target = [], replace = [] }: Targeting = {}, dashes: '-' | '--'): string[] => [
   ...target.map((address) => `${dashes}target=${address}`),
   ...replace.map((address) => `${dashes}replace=${address}`),

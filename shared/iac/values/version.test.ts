@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { stackTools } from '../stack-tools.ts';
+import { stackTool, stackTools } from '../stack-tools.ts';
 import { versionFault } from './version.ts';
 
 describe('the version of a tool', () => {
@@ -15,7 +15,7 @@ describe('the version of a tool', () => {
     ['pulumi', 'unknown', 'unknown'],
     ['pulumi', undefined, 'unknown'],
   ] as const)('is validated: %s %s', (tool, version, fault) => {
-    expect(versionFault(stackTools[tool], version, undefined)).toBe(fault);
+    expect(versionFault(stackTool(tool), version, undefined)).toBe(fault);
   });
 
   it('must equal the pinned version', () => {

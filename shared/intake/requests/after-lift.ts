@@ -22,7 +22,7 @@ import { type HoldResult, placeName } from './hold-command.ts';
 /** Finds out how an open request stands, if that is possible before its run's next step. */
 export type Foresee = (run: RunWithRequest) => Promise<DecisionOutcome | undefined>;
 
-export async function withOutlook(
+export async function withPromotionStatus(
   ports: StatusPorts,
   { repository, policy, environment }: HeldPlace,
   result: HoldResult,
@@ -47,7 +47,7 @@ export async function withOutlook(
       coming.push(
         newer
           ? [`${subject} gives way to commit ${commitName(newer.commit, commits)}.`]
-          : await outlookOf(ports, subject, one, foresee),
+          : await promotionStatusOf(ports, subject, one, foresee),
       );
     }
   const removals = statuses.flatMap(({ next }) => next.filter(({ kind }) => isRemoval(kind)));
@@ -72,7 +72,7 @@ const refusedText = (policy: HeldPlace['policy'], environment: string): string =
 
 const waitsForChecks = ({ waits }: Pick<NextRun, 'waits'>): boolean => waits.some(({ reason }) => reason === 'checks');
 
-async function outlookOf(
+async function promotionStatusOf(
   ports: StatusPorts,
   subject: string,
   { run: id, digest, waits }: NextRun,

@@ -5,7 +5,7 @@ import { isProtected, policyOf } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { storedPlans } from './stored-plans.ts';
 
-type Place = Pick<RunTarget, 'repository' | 'environment' | 'scope'>;
+type RunScope = Pick<RunTarget, 'repository' | 'environment' | 'scope'>;
 
 /**
  * Whether a plan from this branch or pull request belongs in the default branch's scope, because the environment is
@@ -16,7 +16,7 @@ type Place = Pick<RunTarget, 'repository' | 'environment' | 'scope'>;
 export async function plansDefaultScope(
   store: Pick<Ports, 'table' | 'objects'>,
   policy: Policy,
-  { repository, environment, scope }: Place,
+  { repository, environment, scope }: RunScope,
   plan: string,
   host: 'installation' | 'local',
 ): Promise<boolean> {
@@ -30,7 +30,7 @@ export async function plansDefaultScope(
 }
 
 /** The place of such a plan. Its commit stays the branch's. */
-export const inDefaultScope = <T extends Place & { readonly pullRequest?: number | undefined }>({
+export const inDefaultScope = <T extends RunScope & { readonly pullRequest?: number | undefined }>({
   pullRequest: _own,
   ...place
 }: T): Omit<T, 'pullRequest'> & Pick<RunTarget, 'scope' | 'branch'> => ({

@@ -9,7 +9,7 @@ import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { listed, quoted } from '../../text/quoted.ts';
-import { withOutlook } from './after-lift.ts';
+import { withPromotionStatus } from './after-lift.ts';
 import type { HoldResult } from './hold-command.ts';
 import { type NewHold, recordHold } from './record-hold.ts';
 import { recordUnhold, type Vote } from './record-unhold.ts';
@@ -29,7 +29,7 @@ export async function voteAndAnnounce(ports: Ports, place: HeldPlace, vote: Type
   const plan = vote.plan === undefined ? undefined : await heldPlanName(ports, place, vote.plan);
   const result = await announced(ports, place, await recordUnhold(ports, place, { ...vote, plan }));
   // The run's own step meets the same error, and deals with it.
-  return withOutlook(ports, place, result, (run) =>
+  return withPromotionStatus(ports, place, result, (run) =>
     evaluateApprovalRequest(ports, run, place.policy).catch(() => undefined),
   );
 }

@@ -12,13 +12,13 @@ import type { NewRun } from '../../store/runs/create-run.ts';
 import { takesBack } from '../../store/runs/open-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 
-type Place = Pick<NewRun, 'repository' | 'plan' | 'environment' | 'scope'>;
+type PlanScope = Pick<NewRun, 'repository' | 'plan' | 'environment' | 'scope'>;
 
-const runsAt = (runs: readonly Run[], { plan, environment, scope }: Place): Run[] =>
+const runsAt = (runs: readonly Run[], { plan, environment, scope }: PlanScope): Run[] =>
   runs.filter((run) => run.scope === scope && run.plan.name === plan.name && run.environment === environment);
 
 /** The applies and destroys that count in a scope, newest first. A run that failed or was rejected counts: only a person repeats it. */
-export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
+export const effectiveRuns = (runs: readonly Run[], place: PlanScope): Run[] =>
   runsAt(runs, place).filter(
     (run) =>
       ['follow', 'apply', 'destroy'].includes(run.request.intent) &&
@@ -79,7 +79,7 @@ async function hasOlderRun(table: Table, wanted: NewRun): Promise<boolean> {
 }
 
 /** Whether a closed pull request's scope has its destroy. A run that has not started will find the pull request closed. */
-export function hasDestroy(runs: readonly Run[], place: Place): boolean {
+export function hasDestroy(runs: readonly Run[], place: PlanScope): boolean {
   const [newest] = effectiveRuns(runs, place);
   if (!newest) return false;
   if (newest.kind !== 'destroy') return followsBranch(newest) && newest.kind === undefined && !hasEnded(newest);

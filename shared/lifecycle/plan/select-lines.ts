@@ -4,7 +4,7 @@ import type { Selection } from '../../../events/selection.ts';
 import { promotedBy } from '../../engine/redeploy/with-redeploys.ts';
 import { secretInIdentity } from '../../engine/values/secret-in-identity.ts';
 import { type Problem, usageError } from '../../errors/error.ts';
-import { stackTools } from '../../iac/stack-tools.ts';
+import { defaultToolOf } from '../../iac/stack-tools.ts';
 import { namedAddresses } from '../../iac/values/targeting.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { reachable } from '../../model/config/reachable.ts';
@@ -67,7 +67,7 @@ function dependsOn(lines: ReadonlyMap<string, ActiveLine>, { needs }: ActiveLine
 function assertAddresses(ports: Registry, selection: Selection, line: ActiveLine): void {
   const addresses = namedAddresses(selection);
   if (addresses.length === 0) return;
-  const tool = Object.values(stackTools).find(({ adapter }) => adapter === line.adapter);
+  const tool = defaultToolOf(line.adapter);
   if (!tool || !stackOpOf(opOf(ports, line)))
     throw usageError(
       `Line ${line.id} is not a stack, so --target and --replace do not apply to it.`,

@@ -47,11 +47,11 @@ export async function prepareRemovalJobs(
     (commits.get(id) ?? []).flatMap((commit) => archives.get(commit) ?? []);
   const keptOf = ({ id }: LineSpec): Uint8Array[] =>
     selected.filter(({ line }) => line === id).flatMap((line) => needs.flatMap((need) => need.keptOf?.(line) ?? []));
+  let settings: RemovalJobs['settings'] = { sources, ...files };
+  for (const { settings: own } of needs)
+    settings = { ...settings, ...own, sources: { ...settings.sources, ...own?.sources } };
   return {
-    settings: needs.reduce<RemovalJobs['settings']>(
-      (all, { settings }) => ({ ...all, ...settings, sources: { ...all.sources, ...settings?.sources } }),
-      { sources, ...files },
-    ),
+    settings,
     secrets: needs.flatMap(({ secrets }) => secrets),
     async configure(lines) {
       let configured = lines;

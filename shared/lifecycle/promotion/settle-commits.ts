@@ -9,7 +9,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { allDownstreamOf } from '../../policy/promotion.ts';
 import { publishAgain } from '../../reporting/publish/publish-again.ts';
 import { isWholeRelease } from '../../reporting/status/current-release.ts';
-import { isLeftBehind } from '../../reporting/status/outlook.ts';
+import { isLeftBehind } from '../../reporting/status/promotion-status.ts';
 import { oldestFirst, readLink, readUpstream } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Head, readHead } from '../../store/ledger/head.ts';

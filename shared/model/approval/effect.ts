@@ -3,7 +3,7 @@ import { compareTexts } from '../../text/compare.ts';
 
 /**
  * What a plan does to a resource. `read`: the resource is unmanaged or marked `keep`. `adopt`: overwrites a resource that Lockkeeper did not
- * create. `todo`: a manual step. `run`: a one-time request. `import`, `forget`, `move`: Terraform or Pulumi state operations, possibly
+ * create. `todo`: a manual step. `run`: a one-time request. `import`, `forget`, `move`: operations on a stack's state, possibly
  * followed by a change.
  */
 export type Action =

@@ -137,7 +137,7 @@ export interface ActiveLine {
   readonly provider: Params;
   /** Ids of the lines this one needs: references and `depends_on`, sorted. */
   readonly needs: readonly string[];
-  /** For Terraform and Pulumi lines only: the explicit `depends_on`, if not empty. */
+  /** For stack lines only: the explicit `depends_on`, if not empty. */
   readonly dependsOn?: readonly string[];
   readonly onRollback?: 'run' | 'stay';
   /** Secret references the line uses, sorted. */

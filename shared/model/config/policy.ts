@@ -164,7 +164,7 @@ export interface CommandsPolicy extends ToolMachine {
   readonly timeLimitMs: number;
 }
 
-/** An environment's settings for Terraform, OpenTofu and Pulumi. */
+/** An environment's settings for stack tools. */
 export interface StacksPolicy extends ToolMachine {
   /** IAM role ARNs. Without a role the tool has no AWS access. */
   readonly planRole?: string;

@@ -51,7 +51,7 @@ export function changeFinder(changes: readonly Change[]): (edit: KnownEdit) => C
 export function isOverwritten({ path, kind }: KnownEdit, change: Change | undefined): boolean {
   const { actions = [], paths = [] } = change ?? {};
   if (actions.some((action) => ['create', 'delete', 'forget', 'import'].includes(action))) return true;
-  // Some Pulumi providers name no path.
+  // Some providers name no path.
   const isAny = kind === 'read-only' || paths.length === 0;
   return actions.includes('update') && (isAny || paths.some((one) => overlaps(one, path)));
 }

@@ -4,10 +4,10 @@ import { sha256 } from '../../json/sha256.ts';
 export interface StateFacts {
   /** Digest of the backend settings and the workspace. Absent if no known setting selects the state. */
   readonly location?: string;
-  /** Absent if there is no state. For Pulumi, when the stack's root resource was created. */
+  /** Absent if there is no state. A tool without a lineage gives the time when the stack was first applied. */
   readonly lineage?: string;
   readonly serial?: number;
-  /** The lowest {@link maxSampled} marks of the managed resources, sorted. The same rule on both sides makes two samples comparable. */
+  /** The lowest {@link maxSampled} marks of the managed resources, sorted. The same rule for every state makes two samples comparable. */
   readonly resources: readonly string[];
   /** Digests of the provider configurations that the resources need. */
   readonly providers: readonly string[];
@@ -23,7 +23,7 @@ export interface StateFacts {
   readonly values?: AppliedValues;
 }
 
-/** Keyed digests of the values that Lockkeeper has applied. `shared/iac/terraform/value-digests.ts` has the format. */
+/** Keyed digests of the values that Lockkeeper has applied. `shared/iac/terraform/state/value-digests.ts` has the format. */
 export interface AppliedValues {
   /** Identifies the key. */
   readonly key: string;

@@ -6,13 +6,14 @@ import type { ClusterWork, Hook, HookChange, KeptObject, TakenObject } from './c
 import type { KnownEdit } from './known-edit.ts';
 import type { AppliedValues, StateFacts } from './state-facts.ts';
 
-export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi' | 'helm' | 'kubectl';
+/** The name of a stack tool's program, and its key in `shared/iac/stack-tools.ts`. */
+export type Tool = string;
 
 /** A stack's location, which determines its identity and ledger entry. Contains no secrets. */
 export interface StackRoot {
   /** Folder of the root module or project, relative to the repository root (`.`). */
   readonly path: string;
-  /** The Terraform workspace or Pulumi stack. Defaults to Terraform's `default` workspace. */
+  /** Selects one of the folder's stacks, as a Terraform workspace does. Absent for the tool's default. */
   readonly stack?: string;
   /** For a stack in a cluster: `<namespace>/<name>`, which identifies it instead of `path`. */
   readonly name?: string;
@@ -73,7 +74,7 @@ export interface JobWork {
   readonly root: { readonly path: string };
   /** The commit's files, as a gzipped tar. */
   readonly source: EncryptedObjectRef;
-  /** Values of the tool's variables (Terraform), or of its configuration (Pulumi). */
+  /** Values of the tool's input variables or configuration keys. */
   readonly variables: Readonly<Record<string, Scalar>>;
   /** Names of the secret variables. */
   readonly secretVariables: readonly string[];
@@ -119,9 +120,9 @@ export interface ToolWork extends JobWork {
   readonly listsStateOnly?: true;
   /** Whether to lock the state. Drift scans do not. */
   readonly lock: boolean;
-  /** Whether to check for drift. Pulumi needs a separate refresh; a Terraform plan always includes it. */
+  /** Whether to check for drift. A tool whose plan reads live resources always does; others need a separate refresh. */
   readonly drift: boolean;
-  /** Revert drift: if the job finds any, Pulumi plans and updates with `--refresh`. Without it, Pulumi checks only before a write. Terraform always reverts drift. */
+  /** For a tool whose plan does not read live resources: plan to revert the drift that the job finds. Without it, the job checks only before a write. */
   readonly refresh?: true;
   /** The policy's `show` patterns (`<type>#<path>`) for attributes whose values may be published. */
   readonly show: readonly string[];

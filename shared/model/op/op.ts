@@ -193,7 +193,7 @@ export interface Op<L = unknown> {
   readonly manual?: ManualOp;
   /** Set if the op is a one-time action. */
   readonly action?: ActionOp;
-  /** Set if the op runs a Terraform, OpenTofu or Pulumi stack. */
+  /** Set if the op runs a stack tool. */
   readonly stack?: StackOp;
   /** Set if the op runs a command. */
   readonly command?: CommandOp;

@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import type { ProviderBlock, Scalar } from '../config/plan.ts';
-import type { FieldHashes, Side } from './value.ts';
+import type { FieldHashes, ShownValue } from './value.ts';
 
 /**
  * Data that an op needs to find and delete a resource without the plan file, such as paths, methods and field names. Stored unencrypted in the
@@ -66,8 +66,8 @@ export interface ResourceChange {
 /** One changed attribute: old and new values for display, and their hashes ({@link fieldHashes}) for approval. */
 export interface FieldChange extends FieldHashes {
   readonly path: string;
-  readonly before: Side;
-  readonly after: Side;
+  readonly before: ShownValue;
+  readonly after: ShownValue;
 }
 
 export interface UnreadInput extends FieldChange {

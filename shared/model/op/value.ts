@@ -54,7 +54,7 @@ export type Resolved = Value | readonly Resolved[] | { readonly [key: string]: R
 export type ResolvedParams = { readonly [name: string]: Resolved };
 
 /** The old or new value of a change, for display. */
-export type Side =
+export type ShownValue =
   | { readonly state: 'literal'; readonly value: Scalar }
   | { readonly state: 'sensitive'; readonly ref?: string }
   /** For an interpolated string, `ref` is the template and `on` lists the pending outputs. */
@@ -67,7 +67,7 @@ export type Side =
   | { readonly state: 'unshown'; readonly unknown?: true };
 
 /** Converts a value for display. Sensitive and pending values appear as their reference. */
-export function sideOf(value: Value): Side {
+export function shownValueOf(value: Value): ShownValue {
   switch (value.kind) {
     case 'known':
       if (!value.sensitive) return { state: 'literal', value: value.value };

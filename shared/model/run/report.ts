@@ -13,7 +13,7 @@ import type { ApprovalChannel } from '../config/policy.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
-import type { Side } from '../op/value.ts';
+import type { ShownValue } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
@@ -230,8 +230,8 @@ export interface ChangedLiteral {
   readonly line: string;
   readonly label: string;
   readonly path: string;
-  readonly before: Side;
-  readonly after: Side;
+  readonly before: ShownValue;
+  readonly after: ShownValue;
 }
 
 /** A preview's URL. `url` is the branch's stable URL if the provider offers one. */

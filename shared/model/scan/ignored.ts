@@ -81,7 +81,7 @@ export function withoutIgnored<T extends ComparedRecord>(
   return { record: changed as T, reasons };
 }
 
-/** The AWS providers of Terraform and Pulumi repeat each tag in these attributes, beside the provider's default tags. */
+/** Terraform's AWS provider, and those derived from it, repeat each tag in these attributes, beside the provider's default tags. */
 const tagMirrors = ['tags_all', 'tagsAll'];
 
 /** A rule for a tag covers both of its places. A rule for all of a mirror covers only the mirror, so that `tags` is still compared. */

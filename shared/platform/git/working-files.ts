@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { type Checkout, mergeCheckouts, mountedAt, onlyGap, submoduleGap } from '../../iac/checkout/checkout.ts';
 import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
 import type { TarFile } from '../../iac/checkout/tar-file.ts';
+import { allTools } from '../../iac/stack-tools.ts';
 import { type Clone, commitFiles, submoduleFiles } from './commit-files.ts';
 import { type Git, gitIn } from './git.ts';
 import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';
 import { type Budget, readFiles, statsOf } from './read-files.ts';
 
 /** Directories whose untracked files are always excluded: git data, Lockkeeper's state and keys, and tool caches. */
-const notSource = new Set(['.git', '.lockkeeper', '.terraform', '.terragrunt-cache', '.terragrunt-stack']);
+const notSource = new Set(['.git', '.lockkeeper', ...allTools().flatMap(({ source }) => source.generated ?? [])]);
 
 /** In a git hook these variables name the outer repository, which would then be listed in place of a submodule. */
 const gitOf = (folder: string): Git =>

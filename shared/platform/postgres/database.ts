@@ -1,7 +1,7 @@
 import type { Advice, Step } from '../../errors/advice.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Side } from '../../table/side.ts';
+import type { StoreSide } from '../../table/side.ts';
 import { systemClock } from '../clock.ts';
 import { addressText, parseAddress } from './address.ts';
 import { databaseClock } from './clock.ts';
@@ -20,7 +20,7 @@ export interface PostgresDatabase extends Statements {
   /** Why the server would refuse a write, and the remedy. */
   readonly writeFault?: readonly [reason: string, ...remedy: Advice] | undefined;
   /** The side of the role that is logged in. Undefined if the sides have roles and this is neither. */
-  readonly side: Side | undefined;
+  readonly side: StoreSide | undefined;
 }
 
 export interface OpenOptions {
@@ -67,8 +67,8 @@ export async function openPostgres(url: string, options: OpenOptions): Promise<P
   }
 }
 
-async function readSide({ query }: Statements): Promise<Side | undefined> {
-  const roles = await query<{ side: Side; ours: boolean }>(
+async function readSide({ query }: Statements): Promise<StoreSide | undefined> {
+  const roles = await query<{ side: StoreSide; ours: boolean }>(
     'SELECT side, role = current_user AS ours FROM lockkeeper.roles',
   );
   return roles.length === 0 ? 'single' : roles.find(({ ours }) => ours)?.side;

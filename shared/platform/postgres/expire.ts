@@ -3,7 +3,7 @@ import { teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { objectLifetimes } from '../../ports/object-lifetimes.ts';
 import { parseItem } from '../../table/item-json.ts';
 import { ledgerPrefix } from '../../table/keys.ts';
-import type { Side } from '../../table/side.ts';
+import type { StoreSide } from '../../table/side.ts';
 import type { Statements } from './statements.ts';
 
 interface ExpiredItem {
@@ -41,7 +41,7 @@ const unusedCheckouts = `
   WHERE side = $1 AND starts_with(sk, $4)`;
 
 /** @param now in epoch ms. */
-export async function findExpired({ query }: Statements, side: Side, now: number): Promise<ExpiredRows> {
+export async function findExpired({ query }: Statements, side: StoreSide, now: number): Promise<ExpiredRows> {
   const items: ExpiredItem[] = [];
   for (let after = { pk: '', sk: '' }; ; ) {
     const page = await query<ExpiredItem & { json: string }>(candidates, [side, after.pk, after.sk, now / 1000]);
@@ -65,7 +65,12 @@ export async function findExpired({ query }: Statements, side: Side, now: number
 }
 
 /** Keeps what was written after it was found. Every lifetime is longer than a day. */
-export async function deleteExpired({ query }: Statements, side: Side, found: ExpiredRows, now: number): Promise<void> {
+export async function deleteExpired(
+  { query }: Statements,
+  side: StoreSide,
+  found: ExpiredRows,
+  now: number,
+): Promise<void> {
   for (let from = 0; from < found.items.length; from += pageSize) {
     const page = found.items.slice(from, from + pageSize);
     await query(

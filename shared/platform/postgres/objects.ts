@@ -1,6 +1,6 @@
 import { hash, randomUUID } from 'node:crypto';
 import type { Objects } from '../../ports/objects.ts';
-import type { Side } from '../../table/side.ts';
+import type { StoreSide } from '../../table/side.ts';
 import { serverNow } from './clock.ts';
 import { fromKeyText, startsWith, toKeyText } from './key-text.ts';
 import type { Statements } from './statements.ts';
@@ -17,7 +17,7 @@ const insertVersion = `
   ON CONFLICT DO NOTHING RETURNING 1`;
 
 /** Implements the versioned bucket on the rows of one side. */
-export function postgresObjects({ query }: Statements, side: Side): Objects {
+export function postgresObjects({ query }: Statements, side: StoreSide): Objects {
   return {
     async get(key, version) {
       const [row] = await query<{ body: Buffer; etag: string; version: string }>(

@@ -4,7 +4,7 @@ import type { Change, Item, Key, Table, WriteResponse } from '../../ports/table.
 import { applyChange } from '../../table/apply-change.ts';
 import { evaluateCondition } from '../../table/evaluate-condition.ts';
 import { decodeItem, encodeItem, indexKey } from '../../table/item-json.ts';
-import type { Side } from '../../table/side.ts';
+import type { StoreSide } from '../../table/side.ts';
 import { fromKeyText, startsWith, toKeyText } from './key-text.ts';
 import type { Statements } from './statements.ts';
 
@@ -41,7 +41,7 @@ const remembered = 2_000;
  * still has the guessed content. That takes one round trip. After a wrong guess it starts again from the real row.
  * Reads, and writes whose condition fails, are always answered by the server.
  */
-export function postgresTable(statements: Statements, side: Side): Table {
+export function postgresTable(statements: Statements, side: StoreSide): Table {
   const lastSeen = new Map<string, string>();
   /** Writes to one item take turns, because they would only spoil each other's guesses. */
   const turns = new Map<string, Promise<unknown>>();

@@ -1,3 +1,4 @@
+import type { CommandOutcome } from '../../ports/command-outcome.ts';
 import type { Redactor } from '../../redact/redactor.ts';
 import type { Scheme, SecretReference } from '../../secrets/reference.ts';
 import type { Resolution, SecretSource } from '../../secrets/source.ts';
@@ -5,7 +6,7 @@ import { foreignText } from '../../text/foreign-text.ts';
 import type { Environment } from '../aws/aws-clients.ts';
 import { gcpPayload } from './api/gcp-payload.ts';
 import { parseJson } from './api/session.ts';
-import { type CommandOutcome, runCommand } from './run-command.ts';
+import { runCommand } from './run-command.ts';
 
 export interface CommandSourceOptions {
   readonly environment: Environment;

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { maxBytes } from '../../input/limits.ts';
+import type { CommandOutcome } from '../../ports/command-outcome.ts';
 import type { Environment } from '../aws/aws-clients.ts';
 
 export interface Command {
@@ -15,12 +16,6 @@ export interface Command {
   /** Aborting sends SIGINT, then SIGKILL after a grace period. If a signal is given, reaching a limit also stops the command this way. */
   readonly signal?: AbortSignal;
 }
-
-/** `stderr` is truncated but not redacted. Mask it before displaying it. */
-export type CommandOutcome =
-  | { readonly end: 'output'; readonly bytes: Buffer }
-  | { readonly end: 'failed'; readonly exit: string; readonly bytes: Buffer; readonly stderr: string }
-  | { readonly end: 'missing' | 'not-executable' | 'timed-out' | 'too-large' };
 
 const defaultMaxBytes = maxBytes.secretCommandOutput;
 const maxStderr = 4096;

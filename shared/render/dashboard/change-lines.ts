@@ -1,9 +1,9 @@
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
 import { type DriftedResource, isDestructiveChange, type PendingChange, type Row } from '../../store/dashboard/row.ts';
 import { overwritesTitle } from '../text/approval/overwrite-text.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
-import { pairText, sideMarkup } from '../text/shown-value.ts';
+import { pairText, shownValueMarkup } from '../text/shown-value.ts';
 import { driftedText, runName } from './row-text.ts';
 
 /** Renders a deletion or replacement. A row shows either all of these or none. */
@@ -38,8 +38,8 @@ const fields = ({ change }: PendingChange): string[] =>
   );
 
 /** Shows literal values, and a placeholder for all others. */
-function side(one: Side, other: Side): string {
-  return sideMarkup(one, other, { code, mark: (text) => `*${prose(text, 80)}*`, longest: 40 });
+function side(one: ShownValue, other: ShownValue): string {
+  return shownValueMarkup(one, other, { code, mark: (text) => `*${prose(text, 80)}*`, longest: 40 });
 }
 
 export function driftLine(resource: DriftedResource): string {

@@ -1,12 +1,12 @@
 import { leadingItems } from '../../json/leading-items.ts';
 import type { ShownField } from '../../model/op/resource.ts';
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { changeLabel, count, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
 import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
-import { isHiddenPair, sideMarkup } from '../text/shown-value.ts';
+import { isHiddenPair, shownValueMarkup } from '../text/shown-value.ts';
 import { isWide } from '../text/values-hint.ts';
 
 export const changeText = (change: LineReport['changes'][number]): string =>
@@ -47,10 +47,10 @@ function notes(line: LineReport): string[] {
 
 const valueCells = ({ before, after }: ShownField): string =>
   isHiddenPair(before, after)
-    ? ` | changed ${sideCell(after, before)}`
-    : `${sideCell(before, after)} | ${sideCell(after, before)}`;
+    ? ` | changed ${valueCell(after, before)}`
+    : `${valueCell(before, after)} | ${valueCell(after, before)}`;
 
 /** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
-function sideCell(one: Side, other: Side): string {
-  return sideMarkup(one, other, { code, mark: (text) => `*${prose(text)}*`, longest: 200 });
+function valueCell(one: ShownValue, other: ShownValue): string {
+  return shownValueMarkup(one, other, { code, mark: (text) => `*${prose(text)}*`, longest: 200 });
 }

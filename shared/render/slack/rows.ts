@@ -1,7 +1,7 @@
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
 import { byRelevance, fieldName, forcesText, isWorkloadField, replaceSymbol } from '../text/labels.ts';
 import { type ChangeType, countByChangeType, isDestructive, type PlannedChange } from '../text/planned-changes.ts';
-import { pairText, sideMarkup } from '../text/shown-value.ts';
+import { pairText, shownValueMarkup } from '../text/shown-value.ts';
 import { code, mrkdwn } from './mrkdwn.ts';
 
 const glyphs: Readonly<Record<ChangeType, string>> = {
@@ -68,6 +68,6 @@ function row(planned: PlannedChange, start: string, withLine: boolean): string {
 }
 
 /** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
-function side(one: Side, other: Side, longest: number): string {
-  return sideMarkup(one, other, { code, mark: (text) => `_${mrkdwn(text, 60)}_`, longest });
+function side(one: ShownValue, other: ShownValue, longest: number): string {
+  return shownValueMarkup(one, other, { code, mark: (text) => `_${mrkdwn(text, 60)}_`, longest });
 }

@@ -17,7 +17,7 @@ import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../
 import { rollbackAdvice } from '../text/run/rollback-text.ts';
 import { selectionTexts } from '../text/run/selection.ts';
 import { isUnmanaged, unmanagedText } from '../text/run/unmanaged.ts';
-import { sideText } from '../text/shown-value.ts';
+import { shownValueText } from '../text/shown-value.ts';
 import { isToolLine } from '../text/values-hint.ts';
 import { type EffectRow, rowLabel, stackRows } from './effect-rows.ts';
 import type { Painter } from './paint.ts';
@@ -165,7 +165,7 @@ function effectTexts(row: EffectRow, paint: Painter, ofStack: boolean): string[]
     ...(ofStack && change
       ? change.fields.map(
           (field) =>
-            `      ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
+            `      ${plain(field.path)}: ${shownValueText(field.before, field.after)} → ${shownValueText(field.after, field.before)}${forcesText(field)}`,
         )
       : effect.paths.map((path) => `      ${plain(path.path)}: ${pathText(path, fieldOf(change, path.path))}`)),
   ];
@@ -178,7 +178,7 @@ const fieldOf = (change: ShownChange | undefined, path: string): ShownField | un
 export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: ShownField | undefined): string {
   const isShown = field?.before.state === 'literal' || field?.after.state === 'literal';
   if (field && (isShown || field.before.state === 'absent' || field.before.state === 'kept'))
-    return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
+    return `${shownValueText(field.before, field.after)} → ${shownValueText(field.after, field.before)}`;
   return waitsFor === undefined ? 'changed' : `changed to the value of ${plain(waitsFor)}`;
 }
 

@@ -40,7 +40,7 @@ export interface TerminalOptions {
 /** A terminal's reader sees the end, so the lines come early and the request last. Other sections keep their order in between. */
 const places: { readonly [Name in SectionName]?: number } = {
   release: -3,
-  outlook: -3,
+  promotion: -3,
   previews: -3,
   lines: -2,
   values: -1,

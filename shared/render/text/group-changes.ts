@@ -47,7 +47,7 @@ export function groupEqual<T extends object>(items: readonly T[], by: Grouping<T
 const groupsOf = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] =>
   [...Map.groupBy(items, (item) => JSON.stringify(keyOf(item))).values()].sort((a, b) => a.length - b.length);
 
-/** A Pulumi URN or a Terraform address without the resource's name and any instance keys. */
+/** A URN or a dotted address without the resource's name and any instance keys. */
 function resourceType(label: string): string {
   if (label.startsWith('urn:')) return label.split('::', 3).join('::');
   const address = label.replaceAll(/\[(?:"(?:[^"\\]|\\.)*"|\d+)\]| \(.*/g, '');

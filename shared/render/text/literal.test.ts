@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
 import { code as slackCode } from '../slack/mrkdwn.ts';
 import { code, plain } from './escape.ts';
-import { pairText, sideMarkup, sideText } from './shown-value.ts';
+import { pairText, shownValueMarkup, shownValueText } from './shown-value.ts';
 
-const literal = (value: string | number): Side => ({ state: 'literal', value });
+const literal = (value: string | number): ShownValue => ({ state: 'literal', value });
 const inMarkup =
   (write: typeof code) =>
   (value: string): string =>
-    sideMarkup(literal(value), { state: 'absent' }, { code: write, mark: String, longest: 50 });
+    shownValueMarkup(literal(value), { state: 'absent' }, { code: write, mark: String, longest: 50 });
 
 describe.each([
-  ['a terminal', (value: string): string => sideText(literal(value))],
+  ['a terminal', (value: string): string => shownValueText(literal(value))],
   ['GitHub', inMarkup(code)],
   ['Slack', inMarkup(slackCode)],
 ])('a value in %s', (_, show) => {
@@ -96,9 +96,9 @@ describe.each([
 
 it('names the types where only they differ', () => {
   expect([
-    sideText(literal('5'), literal(5)),
-    sideText(literal(5), literal('5')),
-    sideText(literal(5), literal(6)),
+    shownValueText(literal('5'), literal(5)),
+    shownValueText(literal(5), literal('5')),
+    shownValueText(literal(5), literal(6)),
   ]).toEqual(['"5" (string)', '"5" (number)', '"5"']);
 });
 

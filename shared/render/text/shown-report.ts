@@ -3,7 +3,7 @@ import { withStoredAdvice } from '../../advice/report.ts';
 import { topicOfReport } from '../../advice/topic.ts';
 import { type Mode, modeTraits } from '../../model/run/mode.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Outlook } from '../../model/run/status/promotion-status.ts';
+import type { PromotionStatus } from '../../model/run/status/promotion-status.ts';
 import { stacksOf } from './values-hint.ts';
 
 /** A report for display. */
@@ -17,7 +17,7 @@ export interface ShownReport extends RunReport {
   /** The repository has other plans, on which a comment without `--plan` would act too. */
   readonly amongPlans?: true;
   /** Where the commit is in its chain now. */
-  readonly outlook?: Outlook;
+  readonly promotionStatus?: PromotionStatus;
   /** The report of an approval request whose plan is now being applied. */
   readonly started?: true;
   /** Lists every change and finding of a wide stack, instead of a summary. */

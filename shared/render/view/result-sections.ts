@@ -16,7 +16,7 @@ import { driftLabels, standaloneDriftMessage, statusStyles } from '../text/label
 import { instructionLines } from '../text/run/manual-steps.ts';
 import { acceptsConfirmation, failedLines, isProblemOf } from '../text/run/outcome.ts';
 import { previewText } from '../text/run/preview-state.ts';
-import { originTexts, outlookTexts } from '../text/run/promotion.ts';
+import { originTexts, promotionStatusTexts } from '../text/run/promotion.ts';
 import { recoveryItems } from '../text/run/recovery-text.ts';
 import { rollbackAdvice } from '../text/run/rollback-text.ts';
 import { selectionTexts } from '../text/run/selection.ts';
@@ -40,7 +40,10 @@ export function contextSections(report: ReadReport, { name, message, prose }: Ma
       ...(promotion?.verifies === undefined ? selectionTexts(selection, name) : []),
       ...originTexts(report, name),
     ]),
-    listSection({ name: 'outlook', importance, noun: 'note on the promotion' }, outlookTexts(report, name, message)),
+    listSection(
+      { name: 'promotion', importance, noun: 'note on the promotion' },
+      promotionStatusTexts(report, name, message),
+    ),
     { name: 'previews', kind: 'previews', importance: 'normal', noun: 'preview link', items: previews },
     // A preview's state is important only if it explains why the pull request has no preview.
     listSection(

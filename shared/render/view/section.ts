@@ -84,7 +84,7 @@ export type SectionOf<Kind extends Section['kind']> = Extract<Section, { readonl
 
 export type SectionName =
   | 'release'
-  | 'outlook'
+  | 'promotion'
   | 'previews'
   | 'preview-state'
   | 'review'

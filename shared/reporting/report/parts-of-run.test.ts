@@ -5,7 +5,7 @@ import { readTerraformPlan } from '../../drift/readers/terraform-plan.ts';
 import { scannedStack } from '../../engine/stacks/changes/scan-result.ts';
 import { stackDrift } from '../../engine/stacks/job/result.ts';
 import { withPartsOfLedger } from '../../engine/stacks/state/parts.ts';
-import { stateFactsOf } from '../../iac/terraform/state-facts.ts';
+import { stateFactsOf } from '../../iac/terraform/state/state-facts.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { rulesWithResources, unmatchedResourceNames } from '../../model/scan/ignored.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Side } from '../../model/op/value.ts';
+import type { ShownValue } from '../../model/op/value.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { changedLiterals } from './previous-request.ts';
 
-const literal = (value: string): Side => ({ state: 'literal', value });
-const line = (id: string, after: Side, path = 'value', key = 'thing:x'): LineReport => ({
+const literal = (value: string): ShownValue => ({ state: 'literal', value });
+const line = (id: string, after: ShownValue, path = 'value', key = 'thing:x'): LineReport => ({
   id,
   adapter: 'x',
   op: 'things',
@@ -20,7 +20,7 @@ describe('literal values of consecutive plans', () => {
   });
 
   it('are shown with a placeholder when only one is literal', () => {
-    const secret: Side = { state: 'secret', ref: 'env://KEY' };
+    const secret: ShownValue = { state: 'secret', ref: 'env://KEY' };
     expect(changedLiterals([line('a', literal('one'))], [line('a', secret)])).toMatchObject([
       { before: literal('one'), after: secret },
     ]);

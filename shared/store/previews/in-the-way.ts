@@ -15,7 +15,7 @@ import type { NewRun } from '../runs/create-run.ts';
 import { readPlaces } from './places.ts';
 import { readPreviewContents } from './preview-contents.ts';
 
-type Place = Pick<RunTarget, 'repository' | 'environment' | 'scope'>;
+type PreviewScope = Pick<RunTarget, 'repository' | 'environment' | 'scope'>;
 
 export interface ClosedPreview {
   readonly scope: string;
@@ -35,14 +35,14 @@ export function pullRequestOfScope(scope: string): number | undefined {
 /** The other pull requests from this branch. They share whatever is named after it, such as a preview's variables. */
 export async function scopesOfBranch(
   table: Table,
-  own: Omit<Place, 'environment'> & Pick<RunTarget, 'branch'>,
+  own: Omit<PreviewScope, 'environment'> & Pick<RunTarget, 'branch'>,
 ): Promise<string[]> {
   const heads = (await listHeads(table, own.repository.id)).filter((head) => head['branch'] === own.branch);
   return heads.map((head) => (head['address'] as ScopeAddress).scope).filter((scope) => scope !== own.scope);
 }
 
 /** The other pull request's preview, in the same environment, that owns what a line was refused. */
-export function owningPreview(own: Place, problem: Problem | undefined): ScopeAddress | undefined {
+export function owningPreview(own: PreviewScope, problem: Problem | undefined): ScopeAddress | undefined {
   const key = detailsOf(problem, 'OWNED_BY_OTHER_SCOPE').owner?.['scope'];
   const owner = key === undefined ? undefined : scopeAddress(key);
   if (owner?.repository !== own.repository.id || owner.environment !== own.environment) return undefined;
@@ -50,7 +50,7 @@ export function owningPreview(own: Place, problem: Problem | undefined): ScopeAd
 }
 
 /** The pull requests that hold a resource, a place or part of a provider's quota for lack of which this run made no preview. */
-export async function scopesThatBlocked(table: Table, own: Place, report: RunReport): Promise<string[]> {
+export async function scopesThatBlocked(table: Table, own: PreviewScope, report: RunReport): Promise<string[]> {
   if (report.status === 'skipped' && report.previewState?.state === 'queued')
     return (await readPlaces(table, own.repository.id, own.environment)).taken.map(({ scope }) => scope);
   if (report.status !== 'failed' || report.kind !== 'apply') return [];
@@ -68,7 +68,7 @@ export async function scopesThatBlocked(table: Table, own: Place, report: RunRep
  */
 export async function closedPreviews(
   ports: Pick<Ports, 'table' | 'codeHost'>,
-  { repository, environment }: Place,
+  { repository, environment }: PreviewScope,
   scopes: readonly string[],
   onUnknown: (problem: Problem) => void,
 ): Promise<ClosedPreview[]> {

@@ -2,8 +2,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { parseStateFile } from '../../../shared/iac/terraform/state-file.ts';
-import { instancesIn } from '../../../shared/iac/terraform/state-parts.ts';
+import { parseStateFile } from '../../../shared/iac/terraform/state/state-file.ts';
+import { instancesIn } from '../../../shared/iac/terraform/state/state-parts.ts';
 import { missingForRoots } from '../../support/installed-tools.ts';
 import { commitFiles } from '../../support/tools/git/repository.ts';
 import { canary, editByHand, jsonApi } from './edits.ts';

@@ -1,17 +1,16 @@
-/** Compares how Lockkeeper reads values and manifests with the real helm and kubectl. Needs no cluster. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { checkKustomization } from '../../../functions/tool-job/kubernetes/access/kustomization.ts';
-import { explain } from '../../../functions/tool-job/kubernetes/helm/call.ts';
-import { readValues } from '../../../functions/tool-job/kubernetes/helm/inputs.ts';
+import { explain } from '../../../functions/tool-job/kubernetes/helm/client/call.ts';
+import { readValues } from '../../../functions/tool-job/kubernetes/helm/client/inputs.ts';
 import { readManifests } from '../../../functions/tool-job/kubernetes/manifests/render.ts';
 import type { Rollout } from '../../../functions/tool-job/kubernetes/rollout/rollout.ts';
-import { chartLine, readChartPlan } from '../../../shared/adapters/helm/values.fixture.ts';
 import { type SourceTree, sourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { serializeObjects } from '../../../shared/iac/kubernetes/object.ts';
+import { chartLine, readChartPlan } from '../../../shared/iac/kubernetes/tools/helm-values.fixture.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { hasCluster } from '../../support/kubernetes/cluster.ts';

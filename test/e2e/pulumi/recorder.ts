@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { eventLogEnvironment, previewArgs, pulumiEnvironment } from '../../../shared/iac/pulumi/commands.ts';
+import { eventLogEnvironment, previewArgs, pulumiEnvironment } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import { type Files, writeFiles } from '../../support/tools/git/repository.ts';
 import { openBackend, passphrase } from './program.ts';
 

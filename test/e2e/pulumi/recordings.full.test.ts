@@ -8,7 +8,7 @@ import {
   refreshArgs,
   streamingEnvironment,
   upArgs,
-} from '../../../shared/iac/pulumi/commands.ts';
+} from '../../../shared/iac/pulumi/commands/arguments.ts';
 import { hasPulumi } from '../../support/installed-tools.ts';
 import { type Files, scratchFolder, writeFiles } from '../../support/tools/git/repository.ts';
 import { programFiles } from './program.ts';

@@ -5,7 +5,7 @@ import { handledEvents } from '../../../functions/github-webhook/parse-event.ts'
 import { awsTiming } from '../../../infra/constructs/timing.ts';
 import { stackRoles } from '../../../infra/constructs/tool-projects.ts';
 import { synthesizeTemplate } from '../../../infra/template.ts';
-import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { stackTool } from '../../../shared/iac/stack-tools.ts';
 import {
   type Access,
   appEvents,
@@ -86,7 +86,7 @@ function routes(): string[] {
 describe('the deployment guide and its reference', () => {
   it('names the default tool versions and the role to trust', () => {
     const [terraform, tofu, terragrunt, pulumi] = (['terraform', 'tofu', 'terragrunt', 'pulumi'] as const).map(
-      (tool) => stackTools[tool].defaultVersion,
+      (tool) => stackTool(tool).defaultVersion,
     );
     for (const version of [terraform, tofu, terragrunt, pulumi]) expect(page).toContain(version);
     expect(Object.keys(template.Outputs ?? {})).toContain('LineWorkerRoleArn');

@@ -65,7 +65,7 @@ const rules = [
       // These classify the text of a library, tool or service that offers no code.
       'functions/cli/backends/remote/aws-problem.ts',
       'functions/cli/parser-error.ts',
-      'shared/iac/pulumi/diagnostics.ts',
+      'shared/iac/pulumi/commands/diagnostics.ts',
       'shared/platform/aws/aws-errors.ts',
       'shared/platform/aws/codebuild-runner.ts',
       'shared/platform/github/client/failed-call.ts',
@@ -103,7 +103,7 @@ const rules = [
     ],
     except: [
       // These read the text of a commit, a library or a tool.
-      'functions/tool-job/terraform/events.ts',
+      'functions/tool-job/terraform/output/events.ts',
       'shared/platform/github/commits.ts',
       'shared/render/text/commit-text.ts',
       'shared/reporting/publish/notifications/post-notification.ts',

@@ -75,7 +75,7 @@ import { withdrawDecisionByDigest } from '../../../shared/approvals/decisions/wi
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
-import { withOutlook } from '../../../shared/intake/requests/after-lift.ts';
+import { withPromotionStatus } from '../../../shared/intake/requests/after-lift.ts';
 import { confirmStep, findStep } from '../../../shared/intake/requests/confirm-line.ts';
 import { answerOf } from '../../../shared/intake/requests/hold-command.ts';
 import { recordHold } from '../../../shared/intake/requests/record-hold.ts';
@@ -664,7 +664,7 @@ async function runHold(
   await drainQueues(fixture, step);
   return holdResult(
     environment,
-    answerOf(await withOutlook(ports, place, result), readerOf(hintFlagsOf(fixture))),
+    answerOf(await withPromotionStatus(ports, place, result), readerOf(hintFlagsOf(fixture))),
     hintFlagsOf(fixture),
   );
 }

@@ -1,5 +1,5 @@
 /** The harness with in-memory clusters. */
-import { release } from '../../../shared/adapters/helm/release.ts';
+import { release } from '../../../shared/iac/kubernetes/tools/helm-op.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import { type FakeClusters, fakeClusters, fakeKubeconfig } from '../ports/fake-clusters.ts';
 import { putPolicy } from './approvals.ts';

@@ -5,16 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { executeWork } from '../../../functions/tool-job/job.ts';
 import { createProcessRunner } from '../../../functions/tool-job/process/run-tool.ts';
-import { stack } from '../../../shared/adapters/pulumi/stack.ts';
-import type { ToolOutcome } from '../../../shared/model/iac/tool-work.ts';
+import { stack } from '../../../shared/iac/pulumi/op.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import { exampleRegistry } from '../ports/example-op.ts';
 import { inThisProcess } from '../tools/pulumi/in-this-process.ts';
 import { type Backend, openBackend, type Properties, type PulumiFaults } from '../tools/pulumi/stack.ts';
 import { putPolicy } from './approvals.ts';
 import { commitOf, createHarness, type Harness, type HarnessOptions } from './harness.ts';
+import { runRealJobs } from './real-jobs.ts';
 import { stacksPolicy } from './stacks.ts';
 
 export interface PulumiHarness {
@@ -60,28 +59,15 @@ export function createPulumiHarness(
   const harness = createHarness(mode, { registry: withPulumi, ...parts });
   putPolicy(harness, stacksPolicy({ env: environment }));
   const calls: string[] = [];
-  harness.runner.tool = (work) => {
-    const path = mkdtempSync(join(folder, 'job-'));
-    return executeWork(work, {
-      folder: {
-        path,
-        jobId: path,
-        guard: { watch: () => undefined, unwatch: () => undefined },
-        remove: async () => rmSync(path, { recursive: true }),
-      },
-      object: async (name) => harness.bucket.bodies(name).at(-1),
-      path: '/usr/bin:/bin',
-      began: new Date(harness.clock.now()).toISOString(),
-      ending: new AbortController().signal,
-      graceMs: 0,
-      sleep: async () => undefined,
-      // A line's `setup` runs in a real shell.
-      runs: (options) => (call) =>
-        call.program === 'pulumi'
-          ? inThisProcess({ folder: options.cwd, environment: options.environment, calls })(call)
-          : createProcessRunner(options)(call),
-    }) as Promise<ToolOutcome>;
-  };
+  // A line's `setup` runs in a real shell.
+  runRealJobs(
+    harness,
+    folder,
+    (options) => (call) =>
+      call.program === 'pulumi'
+        ? inThisProcess({ folder: options.cwd, environment: options.environment, calls })(call)
+        : createProcessRunner(options)(call),
+  );
   return {
     harness,
     backend,

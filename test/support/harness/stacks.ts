@@ -1,5 +1,5 @@
 /** The harness with the in-memory infrastructure tool. */
-import { root } from '../../../shared/adapters/terraform/root.ts';
+import { root } from '../../../shared/iac/terraform/op.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import { exampleRegistry } from '../ports/example-op.ts';
 import { type FakeStacks, fakeStacks } from '../ports/fake-stacks.ts';

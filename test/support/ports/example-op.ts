@@ -9,7 +9,7 @@ import {
   isValue,
   type Resolved,
   type ResolvedParams,
-  sideOf,
+  shownValueOf,
   type Value,
 } from '../../../shared/model/op/value.ts';
 import { scalar, value } from '../../../shared/plan/value-forms.ts';
@@ -84,7 +84,9 @@ function diff(given: ResolvedParams, { live }: Reading<Live>): ResourceChange[] 
       kind,
       label: `thing ${name}`,
       ...hash,
-      fields: same ? [] : [{ path: 'value', before, after: sideOf(wanted), ...fieldHashes(there?.value, wanted) }],
+      fields: same
+        ? []
+        : [{ path: 'value', before, after: shownValueOf(wanted), ...fieldHashes(there?.value, wanted) }],
     };
   });
 }

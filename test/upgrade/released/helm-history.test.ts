@@ -1,16 +1,16 @@
 /** The fixture is `kubectl get secrets -l owner=helm -o json` after 0.2.0 had installed a chart with two objects. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { isOurRevision } from '../../../functions/tool-job/kubernetes/helm/history.ts';
-import { movesOf } from '../../../functions/tool-job/kubernetes/helm/moves-note.ts';
+import { isOurRevision } from '../../../functions/tool-job/kubernetes/helm/release/history.ts';
+import { movesOf } from '../../../functions/tool-job/kubernetes/helm/release/moves-note.ts';
 import {
   declaredDocuments,
   joinManifest,
   objectsIn,
   splitManifest,
   withHidden,
-} from '../../../functions/tool-job/kubernetes/helm/rendering.ts';
-import { parseRevisions } from '../../../functions/tool-job/kubernetes/helm/revisions.ts';
+} from '../../../functions/tool-job/kubernetes/helm/release/rendering.ts';
+import { parseRevisions } from '../../../functions/tool-job/kubernetes/helm/release/revisions.ts';
 
 it('opens a Helm revision of 0.2.0, and loses nothing when it hides an object from Helm', () => {
   const revisions = parseRevisions(

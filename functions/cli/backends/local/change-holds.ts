@@ -1,7 +1,7 @@
 import type { HoldAnswer } from '../../../../events/hold-command.ts';
 import { isWokenBy } from '../../../../shared/approvals/gate/wake-held.ts';
 import type { Advice } from '../../../../shared/errors/advice.ts';
-import { withOutlook } from '../../../../shared/intake/requests/after-lift.ts';
+import { withPromotionStatus } from '../../../../shared/intake/requests/after-lift.ts';
 import { answerOf } from '../../../../shared/intake/requests/hold-command.ts';
 import { recordHold } from '../../../../shared/intake/requests/record-hold.ts';
 import { recordUnhold } from '../../../../shared/intake/requests/record-unhold.ts';
@@ -47,7 +47,7 @@ export async function changeLocalHolds(
   const resumed = runner ? [] : await Promise.all(woken.map((run) => followWoken(sessions, run, polling)));
   const isLeft = runner && woken.length > 0 && result.holds.some(({ missing }) => missing === 0);
   const texts: Advice[] = [
-    ...(await withOutlook(sessions.current().store, place, result)).texts,
+    ...(await withPromotionStatus(sessions.current().store, place, result)).texts,
     ...resumed.filter(({ phase }) => phase !== 'awaiting').map(resumedAdvice),
     ...(isLeft ? [['Nothing is applied until the job that releases it runs again.']] : []),
   ];

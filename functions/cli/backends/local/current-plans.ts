@@ -6,7 +6,7 @@ import { listPendingApprovals } from '../../../../shared/store/approvals/find-re
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
 import type { Store } from '../../../queries/view.ts';
 import type { Checkout } from '../../checkout/release.ts';
-import type { Place, RecoverableSession } from '../../model/session.ts';
+import type { EnvironmentScope, RecoverableSession } from '../../model/session.ts';
 import { isSamePlace } from '../../runs/poll-run.ts';
 import { findKnownPlans, storePlans } from './select-plan.ts';
 
@@ -34,7 +34,7 @@ export async function refreshBlockedRemovals(
   sessions: RecoverableSession,
   { repository, folder }: Pick<Checkout, 'repository' | 'folder'>,
   project: Project,
-  place?: Place,
+  place?: EnvironmentScope,
 ): Promise<void> {
   const { store, runner } = sessions.current();
   if (runner && !place) return;

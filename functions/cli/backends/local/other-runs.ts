@@ -10,7 +10,7 @@ import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { loadRunReport } from '../../../queries/run-report.ts';
 import type { Store } from '../../../queries/view.ts';
-import type { Place, RecoverableSession } from '../../model/session.ts';
+import type { EnvironmentScope, RecoverableSession } from '../../model/session.ts';
 import { failedCheckWarning, otherRunWarning } from '../../output/other-run.ts';
 import { isSamePlace } from '../../runs/poll-run.ts';
 
@@ -22,7 +22,7 @@ const written: ReadonlySet<LineStatus> = new Set(['applied', 'destroyed', 'rolle
 export type OtherRuns = (own: string) => Promise<Problem[]>;
 
 /** Call before any run is resumed. On PostgreSQL, covers only the scope and environment of `place`. */
-export async function watchOtherRuns(sessions: RecoverableSession, place: Place): Promise<OtherRuns> {
+export async function watchOtherRuns(sessions: RecoverableSession, place: EnvironmentScope): Promise<OtherRuns> {
   const ended = async (): Promise<Run[]> =>
     (await recentRuns(sessions.current().store.table, place.repository.id, maxRunsCompared)).filter(hasEnded);
   // New runs only push old ones out of the list.

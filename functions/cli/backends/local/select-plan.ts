@@ -47,11 +47,11 @@ export interface KnownPlans {
   readonly fromSubfolder?: boolean;
 }
 
-type Place = Pick<ResolvedScope, 'repository' | 'folder' | 'environment' | 'scope'>;
+type ScopeInFolder = Pick<ResolvedScope, 'repository' | 'folder' | 'environment' | 'scope'>;
 
 export async function findKnownPlans(
   store: Store,
-  place: Place,
+  place: ScopeInFolder,
   project: { readonly cwd: string; readonly stateDir: string },
 ): Promise<KnownPlans> {
   const [cwd, root] = [realpathSync(project.cwd), realpathSync(place.folder)];

@@ -4,7 +4,7 @@ import { isDamagedRun, parseRun } from '../../../../shared/model/run/run-codec.t
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import type { Store } from '../../../queries/view.ts';
-import type { Place, RecoverableSession } from '../../model/session.ts';
+import type { EnvironmentScope, RecoverableSession } from '../../model/session.ts';
 import { hasDecision, isReadyToResume } from '../../runs/decided-runs.ts';
 import { isSamePlace, type PollOptions, pollRun, pollStep } from '../../runs/poll-run.ts';
 
@@ -19,14 +19,16 @@ export async function wakeAwaitingRuns(
   polling: PollOptions,
   note: (text: string) => void,
   exceptDigest?: string,
-  only?: Place,
+  only?: EnvironmentScope,
 ): Promise<void> {
   const { store, holds, runner } = sessions.current();
   if (!holds) return;
   const listed = (await store.table.list({ index: 'due', partition: 'awaiting' })).filter(
     (item) => !isDamagedRun(item),
   );
-  for (const { id } of listed.filter((item) => !only || isSamePlace(item as unknown as Place, only)).map(parseRun)) {
+  for (const { id } of listed
+    .filter((item) => !only || isSamePlace(item as unknown as EnvironmentScope, only))
+    .map(parseRun)) {
     const run = await readIntactRun(store.table, id);
     if (run?.phase !== 'awaiting') continue;
     const { digest, q, expiresAt } = run.approval.request;

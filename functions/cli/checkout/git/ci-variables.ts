@@ -1,8 +1,8 @@
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { decodeText } from '../../../../shared/input/decode.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
+import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
 import { hostedAddress } from '../../../../shared/platform/git/remote-address.ts';
-import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
 import { type Facts, withoutEmpty } from './facts.ts';
 import { normalizeFacts, parsePullRequest } from './ref-forms.ts';
 

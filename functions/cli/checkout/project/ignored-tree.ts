@@ -5,16 +5,20 @@ import { join } from 'node:path';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { maxCheckoutBytes } from '../../../../shared/iac/checkout/checkout.ts';
 import type { TarFile } from '../../../../shared/iac/checkout/tar-file.ts';
-import { type SourceTree, sourceTree } from '../../../../shared/iac/checkout/tree.ts';
+import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
+import { sourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { Missing } from '../../../../shared/iac/definition/stack-tool.ts';
+import { allTools } from '../../../../shared/iac/stack-tools.ts';
 import { runGitSync } from '../../../../shared/platform/git/git-process.ts';
-import { type Budget, readFiles } from '../../../../shared/platform/git/read-files.ts';
+import type { Budget } from '../../../../shared/platform/git/read-files.ts';
+import { readFiles } from '../../../../shared/platform/git/read-files.ts';
 
 /** What tools, package managers and editors leave in a working tree. None of it is an input. */
 const product = [
-  /^\.(?:git|lockkeeper|terraform.*|terragrunt-.*|pulumi|DS_Store|idea|vscode|venv|tox|yarn|bundle|gradle|next|turbo|.*cache)$/,
-  /^(?:__pycache__|venv|coverage|tmpcharts.*|Thumbs\.db|Chart\.lock|package-lock\.json|go\.sum)$/,
-  /\.tfstate(?:$|\.)|\.(?:tfplan|lock|log|pyc|sw[op]|bak|orig|egg-info|tsbuildinfo|sqlite3?|db)$|~$/,
+  /^\.(?:git|lockkeeper|DS_Store|idea|vscode|venv|tox|yarn|bundle|gradle|next|turbo|.*cache)$/,
+  /^(?:__pycache__|venv|coverage|Thumbs\.db|package-lock\.json|go\.sum)$/,
+  /\.(?:lock|log|pyc|sw[op]|bak|orig|egg-info|tsbuildinfo|sqlite3?|db)$|~$/,
+  ...allTools().flatMap(({ source }) => source.leftovers ?? []),
 ];
 const isProduct = (name: string): boolean => product.some((pattern) => pattern.test(name));
 

@@ -4,11 +4,12 @@ import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
-import { type RecipeRead, readRecipe } from '../../../../shared/plan/catalog/read-recipe.ts';
+import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import type { RecipeRead } from '../../../../shared/plan/catalog/read-recipe.ts';
+import { readRecipe } from '../../../../shared/plan/catalog/read-recipe.ts';
 import type { RecipeFiles } from '../../../../shared/plan/catalog/recipe-catalog.ts';
 import { namePattern, recipeFolder, recipePath } from '../../../../shared/plan/recipes/schema.ts';
 import { runGitSync } from '../../../../shared/platform/git/git-process.ts';
-import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
 import { repositoryRoot } from './project-folder.ts';
 
 /** For `validate`: the recipes as they will be once the working tree is merged. */

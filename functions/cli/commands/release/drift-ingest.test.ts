@@ -132,7 +132,7 @@ describe('drift ingest', () => {
       engine: 'pulumi',
       read: 'refresh',
     });
-    expect(foldDriftLines(decodeDriftLines(streamed), '2026-12-01T00:00:00Z').doubts).toEqual([]);
+    expect(foldDriftLines(decodeDriftLines(streamed), '2026-12-01T00:00:00Z').defects).toEqual([]);
     expect((await ingest(at('refresh.ndjson'), '--member', 'web', '--text')).printed).toContain(
       'Member web: 2 in sync, 3 drifted, 1 missing',
     );

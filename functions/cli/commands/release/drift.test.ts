@@ -169,7 +169,7 @@ describe('a successful read', () => {
     expect(printed.trim().split('\n')).toHaveLength(4);
     expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({
       records: document.records,
-      doubts: [],
+      defects: [],
     });
   });
 
@@ -187,7 +187,7 @@ describe('a successful read', () => {
     const { printed } = print(['--stream'], false, both);
     expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({
       records: both.records,
-      doubts: [],
+      defects: [],
     });
     expect(printed.match(/"drift-start"/g)).toHaveLength(2);
   });

@@ -1,5 +1,7 @@
-import { failedRead, type ReadDocument } from '../../../../shared/drift/format/read-document.ts';
+import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
+import { failedRead } from '../../../../shared/drift/format/read-document.ts';
 import { problemOf, usageError } from '../../../../shared/errors/error.ts';
+import { ReadRefused } from '../../../../shared/iac/definition/refused-read.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
 import { readerOf } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';
@@ -11,12 +13,13 @@ import { isInstallationScan, onDefaultBranch } from '../../drift/installation-sc
 import { documentOfLedger } from '../../drift/ledger-document.ts';
 import { resolveMember } from '../../drift/member.ts';
 import { checkOutputFlags } from '../../drift/output-flags.ts';
-import { assertKnownLine, parseReadRequest, type ReadRequest, withEnvironment } from '../../drift/read-request.ts';
-import { ReadRefused } from '../../drift/refused-read.ts';
-import { type DriftOutcome, driftResult } from '../../drift/result.ts';
+import type { ReadRequest } from '../../drift/read-request.ts';
+import { assertKnownLine, parseReadRequest, withEnvironment } from '../../drift/read-request.ts';
+import type { DriftOutcome } from '../../drift/result.ts';
+import { driftResult } from '../../drift/result.ts';
 import { documentOfScan } from '../../drift/scan-document.ts';
 import { readStack } from '../../drift/tool/read-stack.ts';
-import { isStackLine, withClusterLineAsResource } from '../../drift/tool/stack-line.ts';
+import { isStackLine, withScannedLineAsResource } from '../../drift/tool/stack-line.ts';
 import { visibleAttributes } from '../../drift/visible-attributes.ts';
 import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
@@ -57,7 +60,7 @@ async function readDrift(input: DriftInput, context: CommandContext): Promise<Dr
   const by = { member, lockkeeper: context.version };
   try {
     if (isStackLine(input, context)) return await readStack(await inFoundScope(input, context), context);
-    const selected = withClusterLineAsResource(input, context);
+    const selected = withScannedLineAsResource(input, context);
     const request = parseReadRequest(selected);
     const found = await resolveMember(selected, context);
     const { declared } = declaredEnvironments(context.cwd, found.plan);

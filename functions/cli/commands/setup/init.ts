@@ -112,7 +112,7 @@ async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPl
     sayOffer();
     throw error;
   });
-  const result = adopt(input, cwd, file, seen, offer.warnings);
+  const result = await adopt(input, cwd, file, seen, offer.warnings);
   if (result === seen) sayOffer();
   return result;
 }
@@ -128,13 +128,13 @@ function checkFlags(input: InitInput): void {
     throw usageError('--add-migrations cannot be combined with --ci or --adopt.', 'Run them one after the other.');
 }
 
-function adopt(
+async function adopt(
   input: InitInput,
   cwd: string,
   file: PlanFile,
   seen: CommandResult,
   earlier: readonly Problem[],
-): CommandResult {
+): Promise<CommandResult> {
   const { environment, drift, lines } = seen.document as Partial<Pick<RunReport, 'environment' | 'drift' | 'lines'>>;
   // The plan failed before reading any resource, so return its error.
   if (environment === undefined || drift === undefined || lines === undefined) return seen;
@@ -146,7 +146,7 @@ function adopt(
     ...earlier,
     ...left.map(unadoptable),
     ...lines.flatMap(unreadLineWarnings),
-    ...stacksWithoutLines(cwd, paths),
+    ...(await stacksWithoutLines(cwd, paths)),
   ].map((one) => spellProblem(one, readerOf(input)));
   if (taken.length === 0) return adoptionResult(input, [], warnings, '');
   const newLines = taken.map(({ line }) => line);

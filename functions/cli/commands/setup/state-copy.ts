@@ -9,9 +9,9 @@ import { resolveCheckout } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { abortCopy } from '../../state-copy/abort-copy.ts';
+import type { CopyEnd } from '../../state-copy/copy-end.ts';
 import { copyState, sameStore } from '../../state-copy/copy-state.ts';
 import { parsePlace, withPlace } from '../../state-copy/open-place.ts';
-import type { Place } from '../../state-copy/place.ts';
 import { copyResult, textResult } from '../../state-copy/result.ts';
 
 type CopyInput = Input<never, 'to' | 'dryRun'> & { readonly from?: string; readonly abort?: boolean };
@@ -30,7 +30,7 @@ export async function stateCopyCommand(input: CopyInput, context: Context): Prom
   const destination = to === undefined ? undefined : parsePlace('--to', to, stateDir);
   const access = dryRun ? 'read' : 'write';
   const within = { ...context, stateDir };
-  async function withSource(source: Place): Promise<CommandResult> {
+  async function withSource(source: CopyEnd): Promise<CommandResult> {
     if (!destination) return abortResult(source, undefined);
     return withPlace(destination, { role: 'target', access }, within, async (target) => {
       if (source.name === target.name) throw sameStore();
@@ -42,7 +42,7 @@ export async function stateCopyCommand(input: CopyInput, context: Context): Prom
   );
 }
 
-async function copy(source: Place, target: Place, input: CopyInput, context: Context): Promise<CommandResult> {
+async function copy(source: CopyEnd, target: CopyEnd, input: CopyInput, context: Context): Promise<CommandResult> {
   const { cwd } = context;
   const { repository } = await resolveCheckout(cwd);
   const [invalid] = await knownPolicyProblems(cwd, repository);
@@ -62,7 +62,7 @@ async function copy(source: Place, target: Place, input: CopyInput, context: Con
   return copyResult(route, await copyState(route, { ...context, dryRun: input.dryRun === true, environments }), home);
 }
 
-async function abortResult(source: Place, target: Place | undefined): Promise<CommandResult> {
+async function abortResult(source: CopyEnd, target: CopyEnd | undefined): Promise<CommandResult> {
   const wasCopying = await abortCopy(source, target);
   const summary = wasCopying ? `Aborted the copy. The state stays in ${source.name}.` : 'There is no copy to abort.';
   return textResult([summary], { status: wasCopying ? 'aborted' : 'no-copy' });

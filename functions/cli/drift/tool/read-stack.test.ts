@@ -160,7 +160,7 @@ describe('drift of a stack line', () => {
 
   it('names the fallback in the start line of --stream', async () => {
     const whole = (await drift('--member', 'network', '--read', 'plan', '--stream')).printed;
-    expect(foldDriftLines(decodeDriftLines(whole), '2027-01-01T00:00:00Z').doubts).toEqual([]);
+    expect(foldDriftLines(decodeDriftLines(whole), '2027-01-01T00:00:00Z').defects).toEqual([]);
     terraform({ plan: 1 });
     const fallen = await drift('--member', 'network', '--read', 'plan', '--stream');
     expect(JSON.parse(fallen.printed.split('\n')[0] ?? '')).toMatchObject({

@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { readDocument } from '../../../../shared/drift/format/read-document.ts';
 import type { Read } from '../../../../shared/drift/format/record.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
-import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import {
+  graphOf,
+  type RunTool,
+  type ToolRead,
+  type ToolReadResult,
+} from '../../../../shared/iac/definition/drift-reader.ts';
+import { ReadRefused } from '../../../../shared/iac/definition/refused-read.ts';
+import { allTools, stackTool } from '../../../../shared/iac/stack-tools.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { maxInputBytes } from '../../../../shared/json/input-bytes.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
@@ -18,24 +25,9 @@ import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
 import { filterRecords } from '../filter-records.ts';
 import { fingerprintHint, hasPathOnlyDrift, memberKey } from '../fingerprints.ts';
-import { ReadRefused } from '../refused-read.ts';
 import type { DriftOutcome } from '../result.ts';
 import { visibleAttributes } from '../visible-attributes.ts';
-import { readPulumi } from './pulumi.ts';
 import { findStackLine } from './stack-line.ts';
-import { readTerraform } from './terraform.ts';
-import { readTerragrunt } from './terragrunt.ts';
-import { graphOf, type RunTool, type ToolRead, type ToolReadResult } from './tool-read.ts';
-
-/** Lines in a cluster are read by a scan. */
-type LocalTool = Exclude<StackLine['tool'], 'helm' | 'kubectl'>;
-
-const readers: Readonly<Record<LocalTool, (request: ToolRead) => Promise<ToolReadResult>>> = {
-  terraform: readTerraform,
-  tofu: readTerraform,
-  terragrunt: readTerragrunt,
-  pulumi: readPulumi,
-};
 
 /** Large stacks are slow to plan, and the user can press Ctrl-C. */
 const timeoutMs = 60 * 60_000;
@@ -49,6 +41,8 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
   if (components)
     throw new ReadRefused('read-unsupported', '--components is not supported for stacks. Remove the flag.');
   const { line, environment, root } = await findStackLine(input, context);
+  const reader = await stackTool(line.tool).drift.reader?.();
+  if (!reader) throw new ReadRefused('read-unsupported', `Only a scan of the plan reads the stacks of ${line.tool}.`);
   const read = selectRead(line, input.read);
   const folder = resolveFolder(root, line);
   const generator = generatorOf(line);
@@ -68,9 +62,10 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
       context: { member, observedAt, show, graph: graphOf(member), ...definedFields({ key }) },
       folder,
       scratch,
+      minimumVersionOf: (tool) => stackTool(tool).minimumVersion,
       ...createToolRunner(folder, line, context),
     };
-    const found = await readers[line.tool as LocalTool](request);
+    const found = await reader(request);
     throwIfInterrupted(context.signal);
     return toOutcome(found, request, { environment, version: context.version, note: context.reporter.note });
   } finally {
@@ -80,7 +75,7 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
 
 /** @throws ReadRefused */
 function selectRead({ tool }: StackLine, request: Read | undefined): Read {
-  const { reads } = stackTools[tool].drift;
+  const { reads } = stackTool(tool).drift;
   const read = request ?? reads[0];
   if (read !== undefined && reads.includes(read)) return read;
   const message = `--read ${request} is not supported for ${tool}. Use ${listed(reads, 'or')}.`;
@@ -124,7 +119,7 @@ function createToolRunner(
   const own = Object.entries(environment).filter(
     (one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'),
   );
-  const selectors = Object.values(stackTools).map(({ stackVariable }) => stackVariable);
+  const selectors = allTools().map(({ stackVariable }) => stackVariable);
   const inherited = Object.fromEntries(own.filter(([name]) => !selectors.includes(name)));
   const call: RunTool = (args, variables = {}, program = tool) =>
     runCommand({

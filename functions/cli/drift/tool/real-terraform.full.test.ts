@@ -4,13 +4,13 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { fakeToolRead } from '../../../../shared/iac/definition/drift-reader.fixture.ts';
+import { stackTool, stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { readTerraform } from '../../../../shared/iac/terraform/cli/read-root.ts';
 import { versionFault } from '../../../../shared/iac/values/version.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import { isInstalled } from '../../../../test/support/installed-tools.ts';
-import { readTerraform } from './terraform.ts';
-import { fakeToolRead } from './tool-read.fixture.ts';
 
 const environment = {
   PATH: process.env['PATH'] ?? '',
@@ -25,7 +25,7 @@ const installedTools = (['terraform', 'tofu'] as const).filter(isInstalled).flat
       stdio: ['ignore', 'pipe', 'ignore'],
     }).toString();
     const { terraform_version: version } = JSON.parse(output) as { terraform_version: string };
-    return versionFault(stackTools[tool], version, undefined) === undefined ? [{ tool, version }] : [];
+    return versionFault(stackTool(tool), version, undefined) === undefined ? [{ tool, version }] : [];
   } catch {
     return [];
   }

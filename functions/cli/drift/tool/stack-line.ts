@@ -1,6 +1,8 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
+import { ReadRefused } from '../../../../shared/iac/definition/refused-read.ts';
+import { defaultToolOf } from '../../../../shared/iac/stack-tools.ts';
 import { type ActiveLine, defaultPlanName, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
-import type { StackLine, StackOp } from '../../../../shared/model/op/kinds.ts';
+import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { stackOpOf } from '../../../../shared/model/op/line-kind.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
@@ -11,7 +13,6 @@ import { releaseContext, resolveRelease } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
 import { withEnvironment } from '../read-request.ts';
-import { ReadRefused } from '../refused-read.ts';
 
 export interface FoundStack {
   readonly line: StackLine;
@@ -24,25 +25,26 @@ type Selection = Pick<DriftInput, 'member' | 'installation' | 'plan'>;
 
 /** Whether `--member` names a stack that the user's own tool reads. @throws LockkeeperError if the plan file is invalid. */
 export function isStackLine(input: Selection, context: Pick<Context, 'cwd'>): boolean {
-  const op = selectedStackOp(input, context);
-  return op !== undefined && !op.inCluster;
+  return readerOf(input, context) === 'tool';
 }
 
-/** A line in a cluster needs its kubeconfig and the outputs of other lines, so a scan of its plan reads it. */
-export function withClusterLineAsResource(input: DriftInput, context: Pick<Context, 'cwd'>): DriftInput {
+/** The line of a tool without a drift reader is read by a scan of its plan. */
+export function withScannedLineAsResource(input: DriftInput, context: Pick<Context, 'cwd'>): DriftInput {
   const { member, ...others } = input;
-  return member !== undefined && selectedStackOp(input, context)?.inCluster ? { ...others, resource: member } : input;
+  return member !== undefined && readerOf(input, context) === 'scan' ? { ...others, resource: member } : input;
 }
 
-function selectedStackOp(
+/** Undefined unless `--member` names a stack. */
+function readerOf(
   { member, installation, plan }: Selection,
   { cwd }: Pick<Context, 'cwd'>,
-): StackOp | undefined {
+): 'tool' | 'scan' | undefined {
   if (member === undefined || member === defaultPlanName || installation !== undefined) return undefined;
   // Without a default plan file, the member can only be another plan.
   if (plan === defaultPlanPath && !isFile(cwd, plan)) return undefined;
   const line = readPlanFile(cwd, plan).plan.lines.find(({ id }) => id === member);
-  return line && stackOpOf(registry.find(line.adapter, line.op));
+  if (!line || !stackOpOf(registry.find(line.adapter, line.op))) return undefined;
+  return defaultToolOf(line.adapter)?.drift.reader === null ? 'scan' : 'tool';
 }
 
 /** @throws ReadRefused if the line is not active in the environment. */

@@ -13,7 +13,7 @@ import {
   runner,
 } from './github-steps.ts';
 import type { Entry } from './job-text.ts';
-import { environmentsOf, type Pipeline, type Stage, variablesOf } from './pipeline.ts';
+import { environmentsOf, type Pipeline, type Target, variablesOf } from './pipeline.ts';
 
 export function commandInputs(pipeline: Pipeline): object {
   const options = environmentsOf(pipeline).map(({ environment }) => environment);
@@ -26,10 +26,10 @@ export function commandInputs(pipeline: Pipeline): object {
 }
 
 /** They have no concurrency group: joining one would cancel its queued job, and `cancel` must not wait for its run. */
-export function commandJobs(stage: Stage, action: string): Entry[] {
-  const { environment, isProtected } = stage;
-  const id = jobId('run', stage);
-  const step = (inputs: object): object => lockkeeper(action, variablesOf(stage), inputs);
+export function commandJobs(target: Target, action: string): Entry[] {
+  const { environment, isProtected } = target;
+  const id = jobId('run', target);
+  const step = (inputs: object): object => lockkeeper(action, variablesOf(target), inputs);
   const dispatch = { command: 'dispatch', environment, run: expression('inputs.command') };
   const run: Entry = {
     id,
@@ -37,26 +37,26 @@ export function commandJobs(stage: Stage, action: string): Entry[] {
     body: {
       if: `inputs.command && inputs.environment == ${literal(environment)}`,
       ...runner,
-      environment: planEnvironment(stage),
-      permissions: { contents: 'read', 'pull-requests': isProtected ? 'read' : 'write', ...readChecks(stage) },
+      environment: planEnvironment(target),
+      permissions: { contents: 'read', 'pull-requests': isProtected ? 'read' : 'write', ...readChecks(target) },
       outputs: isProtected ? releaseOutputs : undefined,
-      steps: [...prepare(stage), { id: 'release', ...step({ ...dispatch, 'if-approval-required': 'continue' }) }],
+      steps: [...prepare(target), { id: 'release', ...step({ ...dispatch, 'if-approval-required': 'continue' }) }],
     },
   };
   if (!isProtected) return [run];
   const hasStatus = (status: string): string => `needs.${id}.outputs.status == '${status}'`;
   const digest = expression(`needs.${id}.outputs.digest`);
   const approval: Entry = {
-    id: jobId('approve-run', stage),
+    id: jobId('approve-run', target),
     comment: ["Waits for the reviewers, then applies that command's plan, or runs a command such as `run confirm`."],
     body: {
       needs: [id],
       if: `${hasStatus('needs-review')} || (${hasStatus('awaiting')} && vars.${byHand} != 'true')`,
       ...runner,
-      environment: ciEnvironment(stage),
-      permissions: { contents: 'read', actions: 'read', ...readChecks(stage) },
+      environment: ciEnvironment(target),
+      permissions: { contents: 'read', actions: 'read', ...readChecks(target) },
       steps: [
-        ...prepare(stage),
+        ...prepare(target),
         { if: hasStatus('awaiting'), ...step({ command: 'approve', environment, digest, wait: true }) },
         { if: hasStatus('needs-review'), ...step({ ...dispatch, reviewed: true }) },
       ],

@@ -8,10 +8,10 @@ import {
   prepare,
   releaseOutputs,
   runner,
-  target,
+  selection,
 } from './github-steps.ts';
 import type { Entry } from './job-text.ts';
-import type { Stage, StagePlan } from './pipeline.ts';
+import type { Target, TargetPlan } from './pipeline.ts';
 
 const flags = {
   to: { description: 'Rollback: the commit or run to return to, if not the previous release.' },
@@ -24,8 +24,8 @@ export const choosesRollback = "startsWith(inputs.rollback, 'rollback-')";
 
 export const hasRollbackOption = 'inputs.to || inputs.include || inputs.exclude || inputs.reconcile == true';
 
-export function rollbackInputs(releases: readonly Stage[]): object {
-  const jobs = releases.flatMap((stage) => stage.plans.map((plan) => jobId('rollback', stage, plan)));
+export function rollbackInputs(releases: readonly Target[]): object {
+  const jobs = releases.flatMap((target) => target.plans.map((plan) => jobId('rollback', target, plan)));
   const rollback = {
     description: 'What to roll back.',
     type: 'choice',
@@ -36,24 +36,24 @@ export function rollbackInputs(releases: readonly Stage[]): object {
 }
 
 /** Its concurrency group is its own, so that it need not wait for a release that waits for its checks. */
-export function rollbackJob(stage: Stage, plan: StagePlan, action: string): Entry {
-  const id = jobId('rollback', stage, plan);
+export function rollbackJob(target: Target, plan: TargetPlan, action: string): Entry {
+  const id = jobId('rollback', target, plan);
   const inputs = {
-    ...{ command: 'rollback', ...target(stage, plan), ...(stage.plans.length > 1 && { plan: plan.name }) },
+    ...{ command: 'rollback', ...selection(target, plan), ...(target.plans.length > 1 && { plan: plan.name }) },
     ...Object.fromEntries(Object.keys(flags).map((name) => [name, expression(`inputs.${name}`)])),
     ...{ wait: true, 'if-approval-required': 'continue' },
   };
   return {
     id,
-    comment: [`${stage.isProtected ? 'Plans the return of' : 'Returns'} ${stage.environment} to an earlier release.`],
+    comment: [`${target.isProtected ? 'Plans the return of' : 'Returns'} ${target.environment} to an earlier release.`],
     body: {
       if: `inputs.rollback == '${id}' && !inputs.digest && !inputs.command`,
       ...runner,
-      environment: planEnvironment(stage),
+      environment: planEnvironment(target),
       permissions: { contents: 'read' },
       concurrency: { group: `lockkeeper-${id}`, 'cancel-in-progress': false },
-      outputs: stage.isProtected ? releaseOutputs : undefined,
-      steps: [...prepare(stage), { id: 'release', ...lockkeeper(action, plan.variables, inputs) }],
+      outputs: target.isProtected ? releaseOutputs : undefined,
+      steps: [...prepare(target), { id: 'release', ...lockkeeper(action, plan.variables, inputs) }],
     },
   };
 }

@@ -5,7 +5,7 @@ import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { statePair } from '../../checkout/state-variables.ts';
 import { githubJobId } from '../../ci/workflow-names.ts';
 import { script } from './job-text.ts';
-import type { Stage, StagePlan } from './pipeline.ts';
+import type { Target, TargetPlan } from './pipeline.ts';
 import { installScript } from './programs.ts';
 
 export const runner: object = { 'runs-on': 'ubuntu-latest' };
@@ -20,14 +20,15 @@ export const nothingFailed = '!failure() && !cancelled()';
 export const secretName = (variable: string): string => variable.replace(/^(?=GITHUB_)/i, 'SECRET_');
 
 /** The prefix keeps them apart from the `Preview` and `Production` that hosting providers deploy to. */
-export const ciEnvironment = ({ environment }: Stage): string => `lockkeeper-${environment}`;
-export const planEnvironment = (stage: Stage): string => `${ciEnvironment(stage)}${stage.isProtected ? '-plan' : ''}`;
+export const ciEnvironment = ({ environment }: Target): string => `lockkeeper-${environment}`;
+export const planEnvironment = (target: Target): string =>
+  `${ciEnvironment(target)}${target.isProtected ? '-plan' : ''}`;
 
-export const jobId = (verb: string, { environment, plans }: Stage, plan?: StagePlan): string =>
+export const jobId = (verb: string, { environment, plans }: Target, plan?: TargetPlan): string =>
   [githubJobId(verb, environment), ...(plan && plans.length > 1 ? [plan.name] : [])].join('-');
 
 /** The history tells an outdated commit from a new one. */
-export function prepare({ programs }: Stage, ref?: string): object[] {
+export function prepare({ programs }: Target, ref?: string): object[] {
   const checkout = new Scalar('actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1');
   checkout.comment = ' v7.0.1';
   const install = {
@@ -48,12 +49,12 @@ export const lockkeeper = (action: string, variables: readonly string[], inputs:
   ),
 });
 
-export const target = ({ environment }: Stage, { path }: StagePlan): object => ({
+export const selection = ({ environment }: Target, { path }: TargetPlan): object => ({
   environment,
   plan: path === defaultPlanPath ? undefined : path,
 });
 
-export const readChecks = ({ checks }: Stage): object =>
+export const readChecks = ({ checks }: Target): object =>
   checks.length > 0 ? { checks: 'read', statuses: 'read' } : {};
 
 /** What the job that approves reads from the step `release`. */

@@ -20,22 +20,22 @@ import {
   releaseOutputs,
   runner,
   secretName,
-  target,
+  selection,
 } from './github-steps.ts';
 import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
 import {
   environmentsOf,
   type Pipeline,
-  type Stage,
-  type StagePlan,
   soakBefore,
+  type Target,
+  type TargetPlan,
   upstreamOf,
   variablesOf,
 } from './pipeline.ts';
 
 /** Without releases, the form has no inputs for a rollback. */
-function onSchedule(releases: readonly Stage[]): string {
+function onSchedule(releases: readonly Target[]): string {
   const isBlank =
     'rollback' in rollbackInputs(releases)
       ? `!(inputs.command || inputs.digest || ${hasRollbackOption}) && !${choosesRollback}`
@@ -71,31 +71,31 @@ const findPolicy = {
 };
 
 /** A branch may be older than the plan file. */
-const hasFile = ({ path }: StagePlan): string => `hashFiles(${literal(path.replace(/[[*?]/g, '[$&]'))})`;
+const hasFile = ({ path }: TargetPlan): string => `hashFiles(${literal(path.replace(/[[*?]/g, '[$&]'))})`;
 
-const hasWork = (plan: StagePlan): string => `steps.pull.outputs.command == 'destroy' || ${hasFile(plan)}`;
+const hasWork = (plan: TargetPlan): string => `steps.pull.outputs.command == 'destroy' || ${hasFile(plan)}`;
 
 /** A plan that is valid for previews can be invalid in staging or production. A missing one fails the release too. */
-const queueSteps = (releases: readonly Stage[], action: string): object[] =>
-  releases.flatMap((stage) =>
-    stage.plans.map((plan) => ({
+const queueSteps = (releases: readonly Target[], action: string): object[] =>
+  releases.flatMap((target) =>
+    target.plans.map((plan) => ({
       if: "github.event_name == 'merge_group'",
       uses: action,
-      with: { command: 'validate', ...target(stage, plan) },
+      with: { command: 'validate', ...selection(target, plan) },
     })),
   );
 
-function previewJob(stage: Stage, releases: readonly Stage[], action: string): Entry {
+function previewJob(target: Target, releases: readonly Target[], action: string): Entry {
   const sha = expression('steps.pull.outputs.sha');
   const command = expression('steps.policy.outputs.command || steps.pull.outputs.command');
-  const planSteps = stage.plans.map((plan, index) => ({
-    name: stage.plans.length > 1 ? `Lockkeeper (${plan.name})` : 'Lockkeeper',
+  const planSteps = target.plans.map((plan, index) => ({
+    name: target.plans.length > 1 ? `Lockkeeper (${plan.name})` : 'Lockkeeper',
     // One plan's failure must not keep another's resources.
     if: index === 0 ? hasWork(plan) : expression(`!cancelled() && (${hasWork(plan)})`),
-    ...lockkeeper(action, plan.variables, { command, ...target(stage, plan), sha, wait: true }),
+    ...lockkeeper(action, plan.variables, { command, ...selection(target, plan), sha, wait: true }),
   }));
   return {
-    id: jobId('preview', stage).replace(/^preview-preview$/, 'preview'),
+    id: jobId('preview', target).replace(/^preview-preview$/, 'preview'),
     comment: [
       'Applies an open pull request and destroys a closed one. It asks GitHub which it is, so that neither a re-run',
       'nor a job that took the place of a queued one can undo a close. In a merge queue, it only validates.',
@@ -103,19 +103,19 @@ function previewJob(stage: Stage, releases: readonly Stage[], action: string): E
     body: {
       if: "github.event_name == 'pull_request' || github.event_name == 'merge_group'",
       ...runner,
-      environment: ciEnvironment(stage),
-      permissions: { contents: 'read', 'pull-requests': 'write', ...readChecks(stage) },
+      environment: ciEnvironment(target),
+      permissions: { contents: 'read', 'pull-requests': 'write', ...readChecks(target) },
       concurrency: {
-        group: `${ciEnvironment(stage)}-pr-${expression('github.event.pull_request.number || github.sha')}`,
+        group: `${ciEnvironment(target)}-pr-${expression('github.event.pull_request.number || github.sha')}`,
         'cancel-in-progress': false,
       },
-      steps: [readPullRequest, ...prepare(stage, sha), findPolicy, ...planSteps, ...queueSteps(releases, action)],
+      steps: [readPullRequest, ...prepare(target, sha), findPolicy, ...planSteps, ...queueSteps(releases, action)],
     },
   };
 }
 
-const approvalJobs = (releases: readonly Stage[]): string[] =>
-  releases.flatMap((stage) => (stage.isProtected ? stage.plans.map((plan) => jobId('approve', stage, plan)) : []));
+const approvalJobs = (releases: readonly Target[]): string[] =>
+  releases.flatMap((target) => (target.isProtected ? target.plans.map((plan) => jobId('approve', target, plan)) : []));
 
 /** The actions tab's "Run workflow" form. Older GitHub servers allow ten inputs. */
 function dispatchRows(pipeline: Pipeline): string[] {
@@ -149,43 +149,43 @@ const formJob: Entry = {
   },
 };
 
-function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, action: string): Entry[] {
-  const idsOf = (one: Stage): string[] =>
+function releaseJobs(target: Target, plan: TargetPlan, { releases }: Pipeline, action: string): Entry[] {
+  const idsOf = (one: Target): string[] =>
     (one.isProtected ? ['plan', 'approve'] : ['apply']).map((verb) => jobId(verb, one, plan));
-  const upstream = upstreamOf(stage, plan, releases);
-  const [first = '', second] = idsOf(stage);
+  const upstream = upstreamOf(target, plan, releases);
+  const [first = '', second] = idsOf(target);
   const apply = {
     command: 'apply',
-    ...target(stage, plan),
+    ...selection(target, plan),
     wait: true,
     'if-approval-required': 'continue',
     'if-unplanned': expression("github.event_name != 'push'"),
   };
   const starts = `github.event_name == 'push' || ${onSchedule(releases)}`;
-  const soak = upstream ? soakJobs({ stage, plan, upstream, needs: idsOf(upstream), starts }, action) : [];
+  const soak = upstream ? soakJobs({ target, plan, upstream, needs: idsOf(upstream), starts }, action) : [];
   const release: Entry = {
     id: first,
     comment: [
-      ...(second ? [`Plans ${stage.environment}. The plan is in this job's summary.`] : []),
+      ...(second ? [`Plans ${target.environment}. The plan is in this job's summary.`] : []),
       'The daily run acts only on a merge that started no job. It has its own group, so it cancels no queued push.',
     ],
     body: {
       needs: upstream && [...idsOf(upstream), ...soak.map(({ id }) => id)],
       if: upstream ? expression(`${nothingFailed} && (${starts})`) : starts,
       ...runner,
-      environment: planEnvironment(stage),
-      permissions: { contents: 'read', ...readChecks(stage) },
+      environment: planEnvironment(target),
+      permissions: { contents: 'read', ...readChecks(target) },
       concurrency: { group: `lockkeeper-${first}-${expression('github.event_name')}`, 'cancel-in-progress': false },
       outputs: second && releaseOutputs,
-      steps: [...prepare(stage), { id: 'release', ...lockkeeper(action, plan.variables, apply) }],
+      steps: [...prepare(target), { id: 'release', ...lockkeeper(action, plan.variables, apply) }],
     },
   };
-  const rollback = rollbackJob(stage, plan, action);
+  const rollback = rollbackJob(target, plan, action);
   if (second === undefined) return [...soak, release, rollback];
   const digest = expression(`inputs.digest || needs.${first}.outputs.digest || needs.${rollback.id}.outputs.digest`);
   const isAwaiting = `(needs.${first}.outputs.status || needs.${rollback.id}.outputs.status) == 'awaiting' && vars.${byHand} != 'true'`;
   const isChosen = `inputs.digest && !inputs.command${approvalJobs(releases).length > 1 ? ` && inputs.job == '${second}'` : ''}`;
-  const approve = { command: 'approve', ...target(stage, plan), digest, wait: true };
+  const approve = { command: 'approve', ...selection(target, plan), digest, wait: true };
   const approval: Entry = {
     id: second,
     comment: [
@@ -196,45 +196,45 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       needs: [first, rollback.id],
       if: expression(`${nothingFailed} && (${isAwaiting} || ${isChosen})`),
       ...runner,
-      environment: ciEnvironment(stage),
-      permissions: { contents: 'read', actions: 'read', ...readChecks(stage) },
-      steps: [...prepare(stage), lockkeeper(action, plan.variables, approve)],
+      environment: ciEnvironment(target),
+      permissions: { contents: 'read', actions: 'read', ...readChecks(target) },
+      steps: [...prepare(target), lockkeeper(action, plan.variables, approve)],
     },
   };
   return [...soak, release, rollback, approval];
 }
 
 function scheduledJob(
-  releases: readonly Stage[],
-  stage: Stage,
+  releases: readonly Target[],
+  target: Target,
   commands: readonly string[],
   comment: string,
   action: string,
 ): Entry {
   const steps = commands.map((command, index) => ({
     if: index > 0 ? expression('!cancelled()') : undefined,
-    ...lockkeeper(action, variablesOf(stage), { command, environment: stage.environment }),
+    ...lockkeeper(action, variablesOf(target), { command, environment: target.environment }),
   }));
-  const id = jobId(String(commands[0]), stage);
+  const id = jobId(String(commands[0]), target);
   return {
     id,
     comment: [comment],
     body: {
       if: onSchedule(releases),
       ...runner,
-      environment: planEnvironment(stage),
+      environment: planEnvironment(target),
       permissions: {
         contents: 'read',
         'pull-requests': commands[0] === 'clean-up' ? 'write' : 'read',
-        ...readChecks(stage),
+        ...readChecks(target),
       },
       concurrency: { group: `lockkeeper-${id}`, 'cancel-in-progress': false },
-      steps: [...prepare(stage), ...steps],
+      steps: [...prepare(target), ...steps],
     },
   };
 }
 
-export const eventTypes = (previews: readonly Stage[]): string[] => [
+export const eventTypes = (previews: readonly Target[]): string[] => [
   ...['opened', 'synchronize', 'reopened', 'closed'],
   ...(previews.some(({ limits }) => limits?.label) ? ['labeled', 'unlabeled'] : []),
   ...(previews.some(({ limits }) => limits?.drafts === false) ? ['ready_for_review', 'converted_to_draft'] : []),
@@ -256,13 +256,13 @@ function text(pipeline: Pipeline, action: string): string {
   const { previews, releases, defaultBranch } = pipeline;
   const expiry = 'Removes idle previews, and those whose close started no job, as with a merge conflict.';
   const jobs = [
-    ...previews.map((stage) => previewJob(stage, releases, action)),
-    ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline, action))),
-    ...previews.map((stage) => scheduledJob(releases, stage, ['clean-up'], expiry, action)),
-    ...releases.map((stage) =>
-      scheduledJob(releases, stage, ['drift', 'clean-up'], 'Fails if it finds drift.', action),
+    ...previews.map((target) => previewJob(target, releases, action)),
+    ...releases.flatMap((target) => target.plans.flatMap((plan) => releaseJobs(target, plan, pipeline, action))),
+    ...previews.map((target) => scheduledJob(releases, target, ['clean-up'], expiry, action)),
+    ...releases.map((target) =>
+      scheduledJob(releases, target, ['drift', 'clean-up'], 'Fails if it finds drift.', action),
     ),
-    ...environmentsOf(pipeline).flatMap((stage) => commandJobs(stage, action)),
+    ...environmentsOf(pipeline).flatMap((target) => commandJobs(target, action)),
     ...('rollback' in rollbackInputs(releases) ? [formJob] : []),
   ];
   refuseOwnJobs(pipeline, jobs);
@@ -287,14 +287,14 @@ function text(pipeline: Pipeline, action: string): string {
 
 /** Every job names an environment: a repository's secret would stand in for one that production lacks. */
 function secretGroups({ previews, releases, defaultBranch }: Pipeline): SecretGroup[] {
-  const stages = Map.groupBy([...previews, ...releases], ciEnvironment);
-  return [...stages].flatMap(([environment, group]): SecretGroup[] => {
-    const [stage] = group as [Stage];
+  const targets = Map.groupBy([...previews, ...releases], ciEnvironment);
+  return [...targets].flatMap(([environment, group]): SecretGroup[] => {
+    const [target] = group as [Target];
     const secrets = variablesOf(...group).map(secretName);
-    const protection = previews.includes(stage) ? '' : `only for ${defaultBranch}`;
-    if (!stage.isProtected) return [{ environment, role: 'preview', protection, secrets }];
+    const protection = previews.includes(target) ? '' : `only for ${defaultBranch}`;
+    if (!target.isProtected) return [{ environment, role: 'preview', protection, secrets }];
     return [
-      { environment: planEnvironment(stage), role: 'production', protection, secrets },
+      { environment: planEnvironment(target), role: 'production', protection, secrets },
       { environment, role: 'production', protection: `${protection}, with required reviewers`, secrets },
     ];
   });
@@ -302,10 +302,10 @@ function secretGroups({ previews, releases, defaultBranch }: Pipeline): SecretGr
 
 function otherSteps({ releases }: Pipeline): string[] {
   const withoutReviewers = `A private repository needs a paid plan for environments, and Enterprise for reviewers. Without reviewers, the repository variable ${byHand}=true lets you approve under Run workflow.`;
-  const timers = releases.flatMap((stage) =>
-    soakBefore(stage, releases) > 0
+  const timers = releases.flatMap((target) =>
+    soakBefore(target, releases) > 0
       ? [
-          `Give ${timerEnvironment(stage, releases)} a wait timer of ${Math.ceil(soakBefore(stage, releases) / 60_000)} minutes, for the soak. A private repository needs Enterprise for that. Without one, the daily job or Run workflow plans ${stage.environment} afterwards.`,
+          `Give ${timerEnvironment(target, releases)} a wait timer of ${Math.ceil(soakBefore(target, releases) / 60_000)} minutes, for the soak. A private repository needs Enterprise for that. Without one, the daily job or Run workflow plans ${target.environment} afterwards.`,
         ]
       : [],
   );

@@ -11,9 +11,9 @@ import {
   environmentsOf,
   hasLastCheck,
   type Pipeline,
-  type Stage,
-  type StagePlan,
   soakBefore,
+  type Target,
+  type TargetPlan,
   upstreamOf,
   variablesOf,
 } from './pipeline.ts';
@@ -30,13 +30,13 @@ const onDefaultBranch = '$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH';
 const onPush = `${onDefaultBranch} && $CI_PIPELINE_SOURCE != "schedule"`;
 const onSchedule = `${onDefaultBranch} && $CI_PIPELINE_SOURCE == "schedule"`;
 
-/** All jobs of a stage deploy below one name, so that one scope gives them its variables. */
-const ciEnvironment = ({ environment }: Stage, name: string): string => `lockkeeper-${environment}/${name}`;
+/** All jobs of a target deploy below one name, so that one scope gives them its variables. */
+const ciEnvironment = ({ environment }: Target, name: string): string => `lockkeeper-${environment}/${name}`;
 
-const jobId = (verb: string, { environment, plans }: Stage, plan?: StagePlan): string =>
+const jobId = (verb: string, { environment, plans }: Target, plan?: TargetPlan): string =>
   [gitlabJobId(verb, environment), ...(plan && plans.length > 1 ? [plan.name] : [])].join(':');
 
-const target = ({ environment }: Stage, { path }: StagePlan): string =>
+const selection = ({ environment }: Target, { path }: TargetPlan): string =>
   `--env ${environment}${path === defaultPlanPath ? '' : ` --plan ${shellQuote(path)}`}`;
 
 /** The image has Python without `venv`, and no Ruby. */
@@ -46,7 +46,7 @@ const installRuntime: Readonly<Record<Runtime, string>> = {
   ruby: 'command -v bundle || { apt-get update && apt-get install -y ruby-full ruby-bundler; }',
 };
 
-const installTools = ({ programs, runtimes }: Stage): string[] => [
+const installTools = ({ programs, runtimes }: Target): string[] => [
   ...runtimes.map((name) => installRuntime[name]),
   ...(programs.length === 0 ? [] : [script([...installScript(programs), 'export PATH="$tools:$PATH"'])]),
 ];
@@ -103,28 +103,28 @@ const chooseCommand = script([
 ]);
 
 /** A plan that is valid for previews can be invalid in staging or production. */
-const validateReleases = (releases: readonly Stage[]): string[] =>
-  releases.flatMap((stage) =>
-    stage.plans.map((plan) => `if [ "$1" = validate ]; then lockkeeper validate ${target(stage, plan)}; fi`),
+const validateReleases = (releases: readonly Target[]): string[] =>
+  releases.flatMap((target) =>
+    target.plans.map((plan) => `if [ "$1" = validate ]; then lockkeeper validate ${selection(target, plan)}; fi`),
   );
 
-function previewJobs(stage: Stage, releases: readonly Stage[]): Entry[] {
-  const name = ciEnvironment(stage, '$CI_MERGE_REQUEST_IID');
+function previewJobs(target: Target, releases: readonly Target[]): Entry[] {
+  const name = ciEnvironment(target, '$CI_MERGE_REQUEST_IID');
   const shared = { needs: [], resource_group: name };
   const each = (command: string): string[] =>
-    runAll(stage.plans.map((plan) => `lockkeeper ${command} ${target(stage, plan)}`));
-  const stop = jobId('stop', stage);
+    runAll(target.plans.map((plan) => `lockkeeper ${command} ${selection(target, plan)}`));
+  const stop = jobId('stop', target);
   return [
     job(
-      jobId('review', stage),
+      jobId('review', target),
       ['Applies a merge request. If it runs after the close, it destroys the preview. In a merge train, it validates.'],
       {
         rules: [{ if: onMergeRequest }],
         ...shared,
         // Polling could occupy the runner that the checks need. `needs` cannot name them, since a status may be no job.
-        ...(stage.checks.length > 0 && { needs: undefined, dependencies: [] }),
+        ...(target.checks.length > 0 && { needs: undefined, dependencies: [] }),
         environment: { name, on_stop: stop },
-        script: [...installTools(stage), chooseCommand, ...validateReleases(releases), ...each('"$@"')],
+        script: [...installTools(target), chooseCommand, ...validateReleases(releases), ...each('"$@"')],
       },
     ),
     job(
@@ -134,17 +134,17 @@ function previewJobs(stage: Stage, releases: readonly Stage[]): Entry[] {
         rules: [{ if: onMergeRequest, when: 'manual', allow_failure: true }],
         ...shared,
         environment: { name, action: 'stop' },
-        script: [...installTools(stage), ...each('destroy --comment')],
+        script: [...installTools(target), ...each('destroy --comment')],
       },
     ),
   ];
 }
 
 /** Runs a command that asks for approval, and passes its digest on. */
-const planning = (stage: Stage, command: string): object => ({
-  environment: { name: ciEnvironment(stage, 'plan'), action: 'prepare' },
+const planning = (target: Target, command: string): object => ({
+  environment: { name: ciEnvironment(target, 'plan'), action: 'prepare' },
   script: [
-    ...installTools(stage),
+    ...installTools(target),
     'digest=$(mktemp)',
     `${command} --digest-file "$digest" || test -s "$digest"`,
     `cp "$digest" ${digestFile}`,
@@ -174,7 +174,7 @@ function afterSoak(soakMs = 0): object {
 const dailyFlag = 'if [ "$CI_PIPELINE_SOURCE" = schedule ]; then set -- --if-unplanned; else set --; fi';
 
 /** It may fail, because the next job's apply judges the check. */
-const checkJob = (id: string, upstream: Stage, start: object): Entry =>
+const checkJob = (id: string, upstream: Target, start: object): Entry =>
   job(id, [`Runs the last check of the soak, with the variables of ${upstream.environment}.`], {
     ...start,
     allow_failure: true,
@@ -182,10 +182,10 @@ const checkJob = (id: string, upstream: Stage, start: object): Entry =>
     script: [...installTools(upstream), `lockkeeper env clean-up --env ${upstream.environment}`],
   });
 
-function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline): Entry[] {
-  const lastJob = (one: Stage): string => jobId(one.isProtected ? 'approve' : 'apply', one, plan);
-  const upstream = upstreamOf(stage, plan, releases);
-  const soak = upstream && soakBefore(stage, releases);
+function releaseJobs(target: Target, plan: TargetPlan, { releases }: Pipeline): Entry[] {
+  const lastJob = (one: Target): string => jobId(one.isProtected ? 'approve' : 'apply', one, plan);
+  const upstream = upstreamOf(target, plan, releases);
+  const soak = upstream && soakBefore(target, releases);
   // On most days the upstream approval has nothing to do, and nobody starts it.
   const daily = {
     if: onSchedule,
@@ -196,29 +196,29 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline): Ent
     ...(upstream ? { needs: [{ job: lastJob(upstream), artifacts: false }] } : { dependencies: [] }),
   };
   const checks =
-    upstream && hasLastCheck(upstream) ? [checkJob(jobId('verify', stage, plan), upstream, afterUpstream)] : [];
+    upstream && hasLastCheck(upstream) ? [checkJob(jobId('verify', target, plan), upstream, afterUpstream)] : [];
   const start = checks[0]
     ? { rules: [{ if: onDefaultBranch }], needs: [{ job: checks[0].id, artifacts: false }] }
     : afterUpstream;
-  const shared = { resource_group: ciEnvironment(stage, plan.name) };
-  const environment = { name: ciEnvironment(stage, 'release') };
-  const apply = `${dailyFlag}\nlockkeeper apply ${target(stage, plan)} --wait "$@"`;
-  if (!stage.isProtected)
+  const shared = { resource_group: ciEnvironment(target, plan.name) };
+  const environment = { name: ciEnvironment(target, 'release') };
+  const apply = `${dailyFlag}\nlockkeeper apply ${selection(target, plan)} --wait "$@"`;
+  if (!target.isProtected)
     return [
       ...checks,
-      job(lastJob(stage), [], { ...start, ...shared, environment, script: [...installTools(stage), apply] }),
+      job(lastJob(target), [], { ...start, ...shared, environment, script: [...installTools(target), apply] }),
     ];
-  const first = jobId('plan', stage, plan);
+  const first = jobId('plan', target, plan);
   // An optional job would not hold back the environment that follows.
-  const isOptional = !releases.some(({ after }) => after?.environment === stage.environment);
+  const isOptional = !releases.some(({ after }) => after?.environment === target.environment);
   return [
     ...checks,
-    job(first, [`Plans ${stage.environment}. The plan is in this job's log.`], {
+    job(first, [`Plans ${target.environment}. The plan is in this job's log.`], {
       ...start,
       ...shared,
-      ...planning(stage, apply),
+      ...planning(target, apply),
     }),
-    job(lastJob(stage), ['Starting this job approves exactly that plan, and applies it.'], {
+    job(lastJob(target), ['Starting this job approves exactly that plan, and applies it.'], {
       rules: [
         { if: onPush, when: 'manual', allow_failure: isOptional },
         { if: onSchedule, when: 'manual', allow_failure: true },
@@ -226,67 +226,75 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline): Ent
       needs: [first],
       ...shared,
       environment,
-      script: [...installTools(stage), approve(target(stage, plan))],
+      script: [...installTools(target), approve(selection(target, plan))],
     }),
   ];
 }
 
 /** They have no resource group, so that they need not wait for a release that waits for its checks. */
-function rollbackJobs(stage: Stage, plan: StagePlan): Entry[] {
-  const id = jobId('rollback', stage, plan);
+function rollbackJobs(target: Target, plan: TargetPlan): Entry[] {
+  const id = jobId('rollback', target, plan);
   const rules = [{ if: onPush, when: 'manual', allow_failure: true }];
-  const environment = { name: ciEnvironment(stage, 'release') };
-  const planFlag = stage.plans.length > 1 || plan.path !== defaultPlanPath ? ` --plan ${plan.name}` : '';
-  const command = `lockkeeper tools dispatch "rollback${planFlag} \${${rollbackFlags}:-}" --env ${stage.environment}`;
+  const environment = { name: ciEnvironment(target, 'release') };
+  const planFlag = target.plans.length > 1 || plan.path !== defaultPlanPath ? ` --plan ${plan.name}` : '';
+  const command = `lockkeeper tools dispatch "rollback${planFlag} \${${rollbackFlags}:-}" --env ${target.environment}`;
   const comment = [
-    `Returns ${stage.environment} to its previous release. Set ${rollbackFlags} for flags such as --to.`,
+    `Returns ${target.environment} to its previous release. Set ${rollbackFlags} for flags such as --to.`,
   ];
   const start = { rules, needs: [] };
-  if (!stage.isProtected)
-    return [job(id, comment, { ...start, environment, script: [...installTools(stage), command] })];
+  if (!target.isProtected)
+    return [job(id, comment, { ...start, environment, script: [...installTools(target), command] })];
   return [
-    job(id, comment, { ...start, ...planning(stage, command) }),
-    job(jobId('approve-rollback', stage, plan), ['Starting this job approves exactly that rollback, and applies it.'], {
-      rules,
-      needs: [id],
-      environment,
-      script: [...installTools(stage), approve(target(stage, plan))],
-    }),
+    job(id, comment, { ...start, ...planning(target, command) }),
+    job(
+      jobId('approve-rollback', target, plan),
+      ['Starting this job approves exactly that rollback, and applies it.'],
+      {
+        rules,
+        needs: [id],
+        environment,
+        script: [...installTools(target), approve(selection(target, plan))],
+      },
+    ),
   ];
 }
 
 /** They have no resource group, because `cancel` must not wait for its run. */
-function commandJobs(stage: Stage, { previews, releases }: Pipeline): Entry[] {
-  const id = jobId('run', stage);
-  const isAmong = (stages: readonly Stage[]): boolean => stages.some((one) => one.environment === stage.environment);
+function commandJobs(target: Target, { previews, releases }: Pipeline): Entry[] {
+  const id = jobId('run', target);
+  const isAmong = (targets: readonly Target[]): boolean =>
+    targets.some((one) => one.environment === target.environment);
   const conditions = [...(isAmong(previews) ? [onMergeRequest] : []), ...(isAmong(releases) ? [onDefaultBranch] : [])];
   const rules = conditions.map((condition) => ({ if: condition, when: 'manual', allow_failure: true }));
   const comment = [`Runs the command in the job variable ${commandVariable}, such as "resource recreate migrate".`];
   // The leading space keeps the text from being read as a flag.
-  const command = `lockkeeper tools dispatch " \${${commandVariable}:-}" --env ${stage.environment}`;
-  const name = ciEnvironment(stage, isAmong(releases) ? 'release' : 'command');
+  const command = `lockkeeper tools dispatch " \${${commandVariable}:-}" --env ${target.environment}`;
+  const name = ciEnvironment(target, isAmong(releases) ? 'release' : 'command');
   const environment = { name, action: 'prepare' };
-  if (!stage.isProtected)
+  if (!target.isProtected)
     return [
-      job(id, comment, { rules, needs: [], environment, script: [...installTools(stage), `${command} --comment`] }),
+      job(id, comment, { rules, needs: [], environment, script: [...installTools(target), `${command} --comment`] }),
     ];
   return [
-    job(id, comment, { rules, needs: [], ...planning(stage, `${command} --reviewed`), environment }),
-    job(jobId('approve-run', stage), ["Starting this job approves exactly that command's plan, and applies it."], {
+    job(id, comment, { rules, needs: [], ...planning(target, `${command} --reviewed`), environment }),
+    job(jobId('approve-run', target), ["Starting this job approves exactly that command's plan, and applies it."], {
       rules,
       needs: [id],
       environment: { name },
-      script: [...installTools(stage), approve(`--env ${stage.environment}`)],
+      script: [...installTools(target), approve(`--env ${target.environment}`)],
     }),
   ];
 }
 
-function scheduledJob(verb: string, stage: Stage, comment: string, commands: readonly string[]): Entry {
-  return job(jobId(verb, stage), [comment], {
+function scheduledJob(verb: string, target: Target, comment: string, commands: readonly string[]): Entry {
+  return job(jobId(verb, target), [comment], {
     rules: [{ if: onSchedule }],
     needs: [],
-    environment: { name: ciEnvironment(stage, 'schedule'), action: 'prepare' },
-    script: [...installTools(stage), ...runAll(commands.map((one) => `lockkeeper ${one} --env ${stage.environment}`))],
+    environment: { name: ciEnvironment(target, 'schedule'), action: 'prepare' },
+    script: [
+      ...installTools(target),
+      ...runAll(commands.map((one) => `lockkeeper ${one} --env ${target.environment}`)),
+    ],
   });
 }
 
@@ -296,12 +304,12 @@ function text(pipeline: Pipeline, source: string, stageName: string): string {
   const drift = ['drift --all-plans --fail-on-drift --text', 'env clean-up'];
   const entries = [
     template(source, stageName),
-    ...previews.flatMap((stage) => previewJobs(stage, releases)),
-    ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline))),
-    ...releases.flatMap((stage) => stage.plans.flatMap((plan) => rollbackJobs(stage, plan))),
-    ...previews.map((stage) => scheduledJob('clean-up', stage, expiry, ['env clean-up --comment'])),
-    ...releases.map((stage) => scheduledJob('drift', stage, 'Fails if it finds drift.', drift)),
-    ...environmentsOf(pipeline).flatMap((stage) => commandJobs(stage, pipeline)),
+    ...previews.flatMap((target) => previewJobs(target, releases)),
+    ...releases.flatMap((target) => target.plans.flatMap((plan) => releaseJobs(target, plan, pipeline))),
+    ...releases.flatMap((target) => target.plans.flatMap((plan) => rollbackJobs(target, plan))),
+    ...previews.map((target) => scheduledJob('clean-up', target, expiry, ['env clean-up --comment'])),
+    ...releases.map((target) => scheduledJob('drift', target, 'Fails if it finds drift.', drift)),
+    ...environmentsOf(pipeline).flatMap((target) => commandJobs(target, pipeline)),
   ];
   // The jobs do not name their variables, so the list shows when the plan has come to need another.
   const needed = secretGroups(pipeline).map(({ environment, secrets }) => `#   ${environment}: ${secrets.join(', ')}`);
@@ -310,9 +318,9 @@ function text(pipeline: Pipeline, source: string, stageName: string): string {
 }
 
 function secretGroups({ previews, releases }: Pipeline): SecretGroup[] {
-  const stages = Map.groupBy([...previews, ...releases], (stage) => ciEnvironment(stage, '*'));
-  return [...stages].map(([environment, group]) => {
-    const isPreview = group.some((stage) => previews.includes(stage));
+  const targets = Map.groupBy([...previews, ...releases], (target) => ciEnvironment(target, '*'));
+  return [...targets].map(([environment, group]) => {
+    const isPreview = group.some((target) => previews.includes(target));
     return {
       environment,
       role: group.some(({ isProtected }) => isProtected) ? 'production' : 'preview',
@@ -326,7 +334,7 @@ function secretGroups({ previews, releases }: Pipeline): SecretGroup[] {
 }
 
 function otherSteps({ previews, releases, defaultBranch }: Pipeline): string[] {
-  const approved = releases.filter(({ isProtected }) => isProtected).map((stage) => ciEnvironment(stage, 'release'));
+  const approved = releases.filter(({ isProtected }) => isProtected).map((target) => ciEnvironment(target, 'release'));
   const protect =
     `Protect the branch ${defaultBranch}. Whoever may merge to it can approve, unless you also protect ` +
     `the environment ${approved.join(' and ')}.`;
@@ -340,7 +348,7 @@ function otherSteps({ previews, releases, defaultBranch }: Pipeline): string[] {
       ? [`For \`wait_for\`, releases need ${token} with the read_api scope. Put the awaited jobs in an earlier stage.`]
       : []),
     ...releases
-      .filter((stage) => soakBefore(stage, releases) > maxDelayMs)
+      .filter((target) => soakBefore(target, releases) > maxDelayMs)
       .map(
         ({ environment }) =>
           `GitLab cannot delay a job for the soak of ${environment}. Afterwards, start its job by hand or wait for the daily schedule.`,

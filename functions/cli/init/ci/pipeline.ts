@@ -23,7 +23,7 @@ import { type PinnedProgram, programsOf } from './programs.ts';
 export type ReadPlan = PolicyPlan & { readonly plan: Plan };
 
 /** One plan in one environment. */
-export interface StagePlan {
+export interface TargetPlan {
   readonly name: string;
   /** From the repository root. */
   readonly path: string;
@@ -32,10 +32,10 @@ export interface StagePlan {
 }
 
 /** An environment that an event applies to. */
-export interface Stage {
+export interface Target {
   readonly environment: string;
   readonly isProtected: boolean;
-  readonly plans: readonly StagePlan[];
+  readonly plans: readonly TargetPlan[];
   readonly programs: readonly PinnedProgram[];
   /** The interpreters that its lines start. */
   readonly runtimes: readonly Runtime[];
@@ -51,8 +51,8 @@ export interface Stage {
 
 export interface Pipeline {
   readonly defaultBranch: string;
-  readonly previews: readonly Stage[];
-  readonly releases: readonly Stage[];
+  readonly previews: readonly Target[];
+  readonly releases: readonly Target[];
   readonly notes: readonly string[];
 }
 
@@ -64,56 +64,56 @@ export interface Project {
   readonly notes: readonly string[];
 }
 
-export const variablesOf = (...stages: readonly Stage[]): string[] => [
-  ...new Set(stages.flatMap(({ plans }) => plans.flatMap(({ variables }) => variables))),
+export const variablesOf = (...targets: readonly Target[]): string[] => [
+  ...new Set(targets.flatMap(({ plans }) => plans.flatMap(({ variables }) => variables))),
 ];
 
-/** One stage for each environment, even if both pull requests and pushes apply to it. */
-export const environmentsOf = ({ previews, releases }: Pipeline): Stage[] =>
+/** One target for each environment, even if both pull requests and pushes apply to it. */
+export const environmentsOf = ({ previews, releases }: Pipeline): Target[] =>
   [...Map.groupBy([...previews, ...releases], ({ environment }) => environment).values()].map((group) => ({
-    ...(group[0] as Stage),
+    ...(group[0] as Target),
     plans: group.flatMap(({ plans }) => plans),
     programs: [...new Map(group.flatMap(({ programs }) => programs).map((one) => [one.program.name, one])).values()],
     runtimes: [...new Set(group.flatMap(({ runtimes }) => runtimes))],
     checks: group.flatMap(({ checks }) => checks),
   }));
 
-/** The stage that a plan must pass before this one. */
-export const upstreamOf = ({ after }: Stage, plan: StagePlan, releases: readonly Stage[]): Stage | undefined =>
+/** The target that a plan must pass before this one. */
+export const upstreamOf = ({ after }: Target, plan: TargetPlan, releases: readonly Target[]): Target | undefined =>
   releases.find(
     ({ environment, plans }) => environment === after?.environment && plans.some(({ name }) => name === plan.name),
   );
 
-/** Whether a soak in this stage ends with a check, which gets a job with the stage's secrets. */
-export const hasLastCheck = (stage: Stage | undefined): boolean =>
-  stage?.soak !== undefined && stage.soak.soakMs > 0 && stage.soak.verify.length > 0;
+/** Whether a soak in this target ends with a check, which gets a job with the target's secrets. */
+export const hasLastCheck = (target: Target | undefined): boolean =>
+  target?.soak !== undefined && target.soak.soakMs > 0 && target.soak.verify.length > 0;
 
-/** How long a commit waits before it enters the stage, in ms: the longest soak that is asked of its upstream. */
-export const soakBefore = ({ after }: Stage, releases: readonly Stage[]): number =>
+/** How long a commit waits before it enters the target, in ms: the longest soak that is asked of its upstream. */
+export const soakBefore = ({ after }: Target, releases: readonly Target[]): number =>
   releases.find(({ environment }) => environment === after?.environment)?.soak?.soakMs ?? after?.soakMs ?? 0;
 
 export function pipelineOf(project: Project): Pipeline {
-  const onPullRequest = stagesOf(project, 'pullRequest');
+  const onPullRequest = targetsOf(project, 'pullRequest');
   // mutation-point: init.ci-protected-preview
-  const previews = onPullRequest.filter((stage) => !stage.isProtected);
-  const releases = stagesOf(project, 'push');
+  const previews = onPullRequest.filter((target) => !target.isProtected);
+  const releases = targetsOf(project, 'push');
   const notes = [
     ...project.notes,
-    ...onPullRequest.filter((stage) => !previews.includes(stage)).map(protectedPreviewNote),
-    ...[...previews, ...releases].flatMap((stage) => stage.notes),
-    ...previews.flatMap((stage) => exposedReceivers(project.policy, stage)),
-    ...releases.flatMap((stage) => untrustedUpstream(project.policy, stage)),
+    ...onPullRequest.filter((target) => !previews.includes(target)).map(protectedPreviewNote),
+    ...[...previews, ...releases].flatMap((target) => target.notes),
+    ...previews.flatMap((target) => exposedReceivers(project.policy, target)),
+    ...releases.flatMap((target) => untrustedUpstream(project.policy, target)),
   ];
   const { defaultBranch } = project;
   return { defaultBranch, previews, releases, notes: [...new Set(notes)] };
 }
 
-function stagesOf(project: Project, event: keyof PlanEvents): Stage[] {
+function targetsOf(project: Project, event: keyof PlanEvents): Target[] {
   const runs = project.plans.flatMap((read) =>
     read.events[event].filter((name) => read.plan.environments.includes(name)).map((name) => ({ name, read })),
   );
   return [...Map.groupBy(runs, ({ name }) => name)].map(([environment, group]) =>
-    stageOf(
+    targetOf(
       project,
       environment,
       group.map(({ read }) => read),
@@ -121,7 +121,7 @@ function stagesOf(project: Project, event: keyof PlanEvents): Stage[] {
   );
 }
 
-function stageOf({ root, policy }: Project, environment: string, plans: readonly ReadPlan[]): Stage {
+function targetOf({ root, policy }: Project, environment: string, plans: readonly ReadPlan[]): Target {
   const settings = environmentPolicy(policy, environment);
   const active = plans.map(({ name, path, plan }) => {
     const lines: readonly ActiveLine[] = activateLines(plan, placeholderRelease(environment, {}), registry);
@@ -159,15 +159,15 @@ function checksOf(policy: Policy, environment: string, lines: readonly ActiveLin
   return [...new Set(requiredChecks(policy, [environment, ...written])?.checks.map(({ name }) => name))];
 }
 
-const protectedPreviewNote = ({ environment }: Stage): string =>
+const protectedPreviewNote = ({ environment }: Target): string =>
   `Pull requests get no job for ${environment}: it is protected, and their code must not hold its secrets.`;
 
-const untrustedUpstream = (policy: Policy, { environment, after, ...stage }: Stage): string[] =>
-  stage.isProtected && after && !isProtected(policy, after.environment)
+const untrustedUpstream = (policy: Policy, { environment, after, ...target }: Target): string[] =>
+  target.isProtected && after && !isProtected(policy, after.environment)
     ? [`Set \`protected: true\` for ${after.environment}: ${environment} trusts nothing that the preview role wrote.`]
     : [];
 
-function exposedReceivers(policy: Policy, { environment }: Stage): string[] {
+function exposedReceivers(policy: Policy, { environment }: Target): string[] {
   const secrets = notifySecrets(policy, environment);
   if (secrets.length === 0) return [];
   return [

@@ -4,11 +4,11 @@ import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
 import { type Program, releaseSites } from '../../../../shared/iac/definition/program.ts';
 import type { StackTool } from '../../../../shared/iac/definition/stack-tool.ts';
-import { defaultToolOf, stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { defaultToolOf, findTool, stackTool } from '../../../../shared/iac/stack-tools.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
+import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
 import type { EnvironmentPolicy } from '../../../../shared/model/config/policy.ts';
-import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
 import { conftestProgram } from '../../../tool-job/conftest/job.ts';
 
 export interface PinnedProgram {
@@ -28,7 +28,7 @@ export function programsOf(
   { stacks, conftest }: EnvironmentPolicy,
 ): { programs: PinnedProgram[]; notes: string[] } {
   const wanted = [
-    ...plans.flatMap(({ lines }) => lines.flatMap((line) => toolsOfLine(root, line, stacks?.env['TG_TF_PATH']))),
+    ...plans.flatMap(({ lines }) => lines.flatMap((line) => toolsOfLine(root, line, stacks?.env))),
     ...(conftest ? [pinned(conftestProgram, conftest.version)] : []),
   ];
   const groups = [...Map.groupBy(wanted, ({ program }) => program.name)];
@@ -39,10 +39,14 @@ export function programsOf(
   return { programs: groups.flatMap(([, group]) => group.slice(0, 1)), notes };
 }
 
-function toolsOfLine(root: string, { adapter, params }: ActiveLine, chosenEngine?: string): PinnedProgram[] {
+function toolsOfLine(
+  root: string,
+  { adapter, params }: ActiveLine,
+  environment: Readonly<Record<string, string>> = {},
+): PinnedProgram[] {
   const usual = defaultToolOf(adapter);
   if (usual === undefined) return [];
-  const tool = Object.values(stackTools).find(({ name }) => name === params['tool']) ?? usual;
+  const tool = findTool(String(params['tool'])) ?? usual;
   const inFile = ({ versionFile }: StackTool): string | undefined =>
     foldersUp(posix.normalize(String(params['path'] ?? '.')))
       .map((folder) => orUndefined(() => readFileUpTo(join(root, folder, versionFile), maxBytes.projectFile)))
@@ -50,13 +54,9 @@ function toolsOfLine(root: string, { adapter, params }: ActiveLine, chosenEngine
       ?.toString('utf8');
   const asked = params[tool.versionParam ?? 'version'];
   const own = pinned(tool, typeof asked === 'string' ? asked : inFile(tool));
-  const [only, ...others] = (tool.engines ?? []).map((name) => stackTools[name]);
-  if (!only) return [own];
-  if (others.length === 0) return [pinned(only, inFile(only)), own];
-  const { terraform, tofu } = stackTools;
-  const implied = inFile(terraform) !== undefined && inFile(tofu) === undefined ? terraform : tofu;
-  const engine = [terraform, tofu].find(({ name }) => name === chosenEngine) ?? implied;
-  return [pinned(engine, inFile(engine)), own];
+  const chosen = tool.chooseEngine?.(environment, (name) => inFile(stackTool(name)) !== undefined);
+  const engines = (chosen === undefined ? (tool.engines ?? []) : [chosen]).map(stackTool);
+  return [...engines.map((engine) => pinned(engine, inFile(engine))), own];
 }
 
 /** The version becomes part of a script, so anything but an exact one gives way to the default. */

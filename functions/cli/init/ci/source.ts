@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
+import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
 import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
-import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
 import { localGit } from '../../checkout/git/local-git.ts';
 
 export interface Source {

@@ -1,11 +1,9 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProjectFile, Repository } from '../../../../shared/iac/definition/detection.ts';
 import { decodeText, encodingOf } from '../../../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/platform/read-limited.ts';
-
-/** A file's text, or why it cannot be read, as in "is larger than 1 MiB". Undefined if there is no such file. */
-export type ProjectFile = { readonly text: string } | { readonly fault: string; readonly ascii?: string } | undefined;
+import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
 
 export function readProjectFile(path: string, limit: number = maxBytes.projectFile): ProjectFile {
   let bytes: Buffer;
@@ -27,9 +25,7 @@ export function readProjectFile(path: string, limit: number = maxBytes.projectFi
 }
 
 /** Reads the files in which `init` looks for names. */
-export interface ProjectScan {
-  /** Undefined if there is no such file. One that cannot be read is empty, and gets a note. */
-  read(...path: string[]): string | undefined;
+export interface ProjectScan extends Pick<Repository, 'read'> {
   notes(): string[];
 }
 

@@ -2,29 +2,16 @@ import { type Dirent, existsSync, readdirSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import type { Repository } from '../../../../shared/iac/definition/detection.ts';
+import { allTools } from '../../../../shared/iac/stack-tools.ts';
 import { repositoryRoot } from '../../checkout/project/project-folder.ts';
-import { type ProjectFile, type ProjectScan, readProjectFile, scanProject } from './project-files.ts';
+import { type ProjectScan, readProjectFile, scanProject } from './project-files.ts';
 
-/** The files that `init` scans. Paths are relative to the repository root, like a line's `path`. */
-export interface RepositoryFiles extends ProjectScan {
-  /** The folder that the command runs in. */
-  readonly start: string;
-  /** The file names of that folder and each one below it. */
-  readonly folders: ReadonlyMap<string, readonly string[]>;
-  /** The file names of any folder of the repository, also outside `folders`. */
-  namesIn(folder: string): readonly string[];
-  exists(path: string): boolean;
-  /** Whether `.gitignore` names a file in one of `folders`. */
-  isIgnored(path: string): boolean;
-  /** Whether a path with `*` and `**` names a file or a folder in `folders`. */
-  matchesAny(pattern: string): boolean;
-  /** For a file whose values are copied, and which must therefore be read exactly. */
-  readExactly(path: string, limit: number): ProjectFile;
-}
+export type RepositoryFiles = Repository & ProjectScan;
 
 const generated = new Set([
   ...['.git', '.lockkeeper', '.venv', 'node_modules'],
-  ...['.terraform', '.terragrunt-cache', '.terragrunt-stack'],
+  ...allTools().flatMap(({ source }) => source.generated ?? []),
 ]);
 
 type Rules = readonly (readonly [folder: string, rule: Ignore])[];

@@ -2,15 +2,15 @@ import { posix } from 'node:path';
 import { parse, YAMLError } from 'yaml';
 import { z } from 'zod';
 import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
-import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import type { FoundStack } from '../../../../shared/iac/definition/detection.ts';
+import { stackTool } from '../../../../shared/iac/stack-tools.ts';
+import { toolOf } from '../../../../shared/iac/terraform/cli/init/find-roots.ts';
+import { bucketNotes, settingsOf, statesOf } from '../../../../shared/iac/terraform/cli/init/remote-states.ts';
+import { pinnedSourceNotes, unitAt } from '../../../../shared/iac/terraform/cli/init/terragrunt-units.ts';
 import { versionFault } from '../../../../shared/iac/values/version.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
 import type { RepositoryFiles } from '../repository/repository-files.ts';
 import { convertWorkflow, type Workflow } from './atlantis-workflow.ts';
-import { toolOf } from './find-roots.ts';
-import type { FoundStack } from './found-stack.ts';
-import { bucketNotes, settingsOf, statesOf } from './remote-states.ts';
-import { pinnedSourceNotes, unitAt } from './terragrunt-units.ts';
 
 /** https://www.runatlantis.io/docs/repo-level-atlantis-yaml */
 const projectSchema = z.looseObject({
@@ -209,8 +209,8 @@ function workflowOf({ workflows }: Config, { workflow, name, dir }: Project, wor
 function versionNote(tool: string, version: string): string | undefined {
   if (tool !== 'terraform' && tool !== 'tofu')
     return `\`terraform_version\` ${version} (put it in .terraform-version or .opentofu-version)`;
-  const usable = /^\d+\.\d+\.\d+$/.test(version) && versionFault(stackTools[tool], version, undefined) === undefined;
+  const usable = /^\d+\.\d+\.\d+$/.test(version) && versionFault(stackTool(tool), version, undefined) === undefined;
   return usable
     ? undefined
-    : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${stackTools[tool].minimumVersion} on)`;
+    : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${stackTool(tool).minimumVersion} on)`;
 }

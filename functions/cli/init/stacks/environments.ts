@@ -1,43 +1,18 @@
 /** Guesses each stack's environment from its names. */
-import type { FoundStack } from './found-stack.ts';
 
-/** The spellings of each environment. `preview` is missing on purpose: pull requests apply it. */
-const spellings = [
-  'production prod prd',
-  'staging stage stg',
-  'development dev develop',
-  'preprod preproduction',
-  'nonprod nonproduction',
-  'sandbox sbx',
-  'qa',
-  'uat',
-  'test testing',
-  'integration int',
-  'ci',
-  'demo',
-  'perf',
-].map((row) => row.split(' '));
-const environmentOf = new Map(spellings.flatMap((words) => words.map((word) => [word, words[0] ?? word])));
+import type { FoundStack } from '../../../../shared/iac/definition/detection.ts';
+import { environmentOf, wordsOf } from '../../../../shared/iac/definition/environment-names.ts';
+import { defaultToolOf } from '../../../../shared/iac/stack-tools.ts';
 
 /** Words that also name things in production, as in `ci/runners` or `datadog/integration`. */
 const ambiguous = new Set(['test', 'integration', 'ci', 'demo', 'perf']);
-
-const wordsOf = (name: string): string[] =>
-  name
-    .replace(/([a-z])([A-Z])/g, '$1-$2')
-    .toLowerCase()
-    .replace(/(?<![a-z])(non|pre)[-_](?=prod)/g, '$1')
-    .split(/[^\p{L}]+/u)
-    .filter((word) => word !== '');
-
-export const namesEnvironment = (name: string): boolean => wordsOf(name).some((word) => environmentOf.has(word));
 
 /** An environment word in one of a stack's names. */
 interface Mention {
   readonly word: string;
   /** What precedes it. Where stacks have different environments after the same text, the word is one. */
   readonly context: string;
-  /** 2: a workspace, a Pulumi stack, a file of settings or a whole folder name. 1: the end of a name. 0: elsewhere. */
+  /** 2: a selector such as a workspace, a file of settings or a whole folder name. 1: the end of a name. 0: elsewhere. */
   readonly weight: number;
   readonly isCertain: boolean;
 }
@@ -59,11 +34,14 @@ function mentionsIn(path: string, kind: 'selector' | 'folder' | 'name'): Mention
 }
 
 /** From the least to the most specific. */
-function mentionsOf({ name, params }: FoundStack): Mention[] {
+function mentionsOf({ name, adapter, params }: FoundStack): Mention[] {
   const files = [params['var_files'] ?? [], params['backend_config'] ?? []]
     .flat()
     .filter((one) => typeof one === 'string');
-  const selectors = [params['workspace'] ?? [], params['stack'] ?? []].flat();
+  const op = defaultToolOf(adapter)?.op;
+  // These tell the stacks of one folder apart. A namespace or a release name does not.
+  const keys = op && !op.stack?.inCluster ? op.keyParams.filter((key) => key !== 'path') : [];
+  const selectors = keys.flatMap((key) => params[key] ?? []);
   return [
     ...mentionsIn(name, 'name'),
     ...mentionsIn(params.path, 'folder'),

@@ -1,4 +1,4 @@
-import { namesEnvironment } from './environments.ts';
+import { namesEnvironment } from '../../../../shared/iac/definition/environment-names.ts';
 
 /** Above this length, ids lose the folders that most of them share. */
 const comfortable = 32;

@@ -13,7 +13,7 @@ import { maxBytes } from '../../../../shared/input/limits.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { checkSize, fileText } from './file-text.ts';
 
-interface Place {
+interface Traversal {
   readonly tree: SourceTree;
   /** The kustomization's folder, without links. */
   readonly folder: string;
@@ -35,7 +35,7 @@ const builtinFileFields = ['path', 'paths', 'targetFilePath', 'replacements.path
 
 const helmHint = 'which runs Helm. Release the chart with a `helm.release` line.';
 
-const refused = ({ file }: Place, problem: string): ToolFailed =>
+const refused = ({ file }: Traversal, problem: string): ToolFailed =>
   new ToolFailed({ cause: 'source-unusable', message: `${file} ${problem}` });
 
 /**
@@ -47,59 +47,60 @@ export function checkKustomization(tree: SourceTree, folder: string): void {
   checkFolder(start, localPath(start, folder));
 }
 
-function checkFolder(from: Place, folder: string): void {
+function checkFolder(from: Traversal, folder: string): void {
   if (from.visited.has(folder)) return;
   from.visited.add(folder);
   // Some file systems ignore case.
   const names = [...(from.tree.folders.get(folder) ?? [])];
   for (const name of names.filter((one) => kustomizationNames.some((known) => folded(known) === folded(one)))) {
-    const place = { ...from, folder, file: posix.join(folder, name) };
-    for (const content of readKustomization(place, localPath(place, name))) checkContent(place, content);
+    const traversal = { ...from, folder, file: posix.join(folder, name) };
+    for (const content of readKustomization(traversal, localPath(traversal, name))) checkContent(traversal, content);
   }
 }
 
 /** Unlike in a plugin's configuration, which Kustomize parses in two ways, a repeated key means its last value. */
-function readKustomization(place: Place, path: string): unknown[] {
-  const bytes = place.tree.files.get(path)?.body ?? new Uint8Array();
-  checkSize(place.file, bytes.length, maxBytes.kustomization, 'Move its patches to files.');
-  const { text, damagedLine } = fileText(bytes, place.file);
-  if (damagedLine !== undefined) throw refused(place, `is not UTF-8 at line ${damagedLine}. Save it as UTF-8.`);
-  return documentsOf(place, text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n'), { uniqueKeys: false });
+function readKustomization(traversal: Traversal, path: string): unknown[] {
+  const bytes = traversal.tree.files.get(path)?.body ?? new Uint8Array();
+  checkSize(traversal.file, bytes.length, maxBytes.kustomization, 'Move its patches to files.');
+  const { text, damagedLine } = fileText(bytes, traversal.file);
+  if (damagedLine !== undefined) throw refused(traversal, `is not UTF-8 at line ${damagedLine}. Save it as UTF-8.`);
+  return documentsOf(traversal, text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n'), { uniqueKeys: false });
 }
 
-function checkContent(place: Place, content: unknown): void {
+function checkContent(traversal: Traversal, content: unknown): void {
   for (const field of ['helmCharts', 'helmChartInflationGenerator'])
-    if (valuesAt(content, field).length > 0) throw refused(place, `has \`${field}\`, ${helmHint}`);
-  checkFiles(place, content, fileFields);
-  for (const entry of textsAt(place, content, ['resources', 'bases', 'components']))
-    checkFolder(place, existingPath(place, entry));
-  for (const entry of textsAt(place, content, ['generators', 'transformers', 'validators'])) checkPlugins(place, entry);
+    if (valuesAt(content, field).length > 0) throw refused(traversal, `has \`${field}\`, ${helmHint}`);
+  checkFiles(traversal, content, fileFields);
+  for (const entry of textsAt(traversal, content, ['resources', 'bases', 'components']))
+    checkFolder(traversal, existingPath(traversal, entry));
+  for (const entry of textsAt(traversal, content, ['generators', 'transformers', 'validators']))
+    checkPlugins(traversal, entry);
 }
 
 /** @param entry a file, or the configuration itself. */
-function checkPlugins(place: Place, entry: string): void {
-  const path = isInline(entry) ? undefined : existingPath(place, entry);
+function checkPlugins(traversal: Traversal, entry: string): void {
+  const path = isInline(entry) ? undefined : existingPath(traversal, entry);
   // A kustomization could patch the configurations after they were checked.
-  if (path !== undefined && place.tree.folders.has(path))
-    throw refused(place, `takes generators or transformers from the folder ${path}. List their files instead.`);
-  for (const config of documentsOf(place, path === undefined ? entry : textOf(place, path))) {
+  if (path !== undefined && traversal.tree.folders.has(path))
+    throw refused(traversal, `takes generators or transformers from the folder ${path}. List their files instead.`);
+  for (const config of documentsOf(traversal, path === undefined ? entry : textOf(traversal, path))) {
     const [versions, kinds] = [valuesAt(config, 'apiVersion'), valuesAt(config, 'kind')];
     if (versions.join() !== 'builtin' || valuesAt(config, 'items').length > 0)
       throw refused(
-        place,
+        traversal,
         'uses a Kustomize plugin. Only `apiVersion: builtin` is allowed: commit its output instead.',
       );
-    if (kinds.includes('HelmChartInflationGenerator')) throw refused(place, `has a chart generator, ${helmHint}`);
-    checkFiles(place, config, builtinFileFields);
+    if (kinds.includes('HelmChartInflationGenerator')) throw refused(traversal, `has a chart generator, ${helmHint}`);
+    checkFiles(traversal, config, builtinFileFields);
   }
 }
 
-function checkFiles(place: Place, content: unknown, fields: readonly string[]): void {
+function checkFiles(traversal: Traversal, content: unknown, fields: readonly string[]): void {
   for (const field of fields)
     for (const value of valuesAt(content, field)) {
       // A patch may be written in place of its path, and a generator's file may have a key: `key=path`.
       if (typeof value !== 'string' || (isInline(value) && !isUrl(value))) continue;
-      localPath(place, field.endsWith('files') ? value.replace(/^[^=]*=/, '') : value);
+      localPath(traversal, field.endsWith('files') ? value.replace(/^[^=]*=/, '') : value);
     }
 }
 
@@ -107,42 +108,47 @@ const isInline = (text: string): boolean => /\n|^\s*\{/.test(text);
 const isUrl = (text: string): boolean => /^(?:https?:|[a-z][\w+.-]*:\/\/)/i.test(text);
 
 /** The entry is not quoted, because a URL can hold a token. */
-const remote = (place: Place): ToolFailed =>
-  refused(place, 'loads a URL or another repository, which an approval cannot bind. Commit a copy of those files.');
+const remote = (traversal: Traversal): ToolFailed =>
+  refused(traversal, 'loads a URL or another repository, which an approval cannot bind. Commit a copy of those files.');
 
-function localPath(place: Place, path: string): string {
+function localPath(traversal: Traversal, path: string): string {
   // mutation-point: cluster.kustomize-url
-  if (isUrl(path)) throw remote(place);
+  if (isUrl(path)) throw remote(traversal);
   // Kustomize removes `..` before it follows links.
-  const found = path.startsWith('/') ? undefined : resolvePath(place.tree, '.', posix.join(place.folder, path));
-  if (found === undefined) throw refused(place, `names ${path}, which is outside the repository.`);
-  const gap = place.tree.gaps.get(found);
-  if (gap) throw refused(place, `needs ${gap.path}, ${gap.reason}`);
+  const found = path.startsWith('/') ? undefined : resolvePath(traversal.tree, '.', posix.join(traversal.folder, path));
+  if (found === undefined) throw refused(traversal, `names ${path}, which is outside the repository.`);
+  const gap = traversal.tree.gaps.get(found);
+  if (gap) throw refused(traversal, `needs ${gap.path}, ${gap.reason}`);
   return found;
 }
 
-function existingPath(place: Place, entry: string): string {
+function existingPath(traversal: Traversal, entry: string): string {
   // Kustomize clones these even if a folder has the same name.
-  if (/^(?:github\.com[/:]|git::|[a-z][a-z0-9-]*@)/i.test(entry)) throw remote(place);
-  const path = localPath(place, entry);
-  checkSize(path, place.tree.files.get(path)?.body.length ?? 0, maxBytes.manifests, 'Split it between several lines.');
-  if (place.tree.files.has(path) || place.tree.folders.has(path)) return path;
-  throw /[:@?]/.test(entry) ? remote(place) : refused(place, `names ${entry}, which is not in the commit.`);
+  if (/^(?:github\.com[/:]|git::|[a-z][a-z0-9-]*@)/i.test(entry)) throw remote(traversal);
+  const path = localPath(traversal, entry);
+  checkSize(
+    path,
+    traversal.tree.files.get(path)?.body.length ?? 0,
+    maxBytes.manifests,
+    'Split it between several lines.',
+  );
+  if (traversal.tree.files.has(path) || traversal.tree.folders.has(path)) return path;
+  throw /[:@?]/.test(entry) ? remote(traversal) : refused(traversal, `names ${entry}, which is not in the commit.`);
 }
 
-const textOf = ({ tree }: Place, path: string): string => new TextDecoder().decode(tree.files.get(path)?.body);
+const textOf = ({ tree }: Traversal, path: string): string => new TextDecoder().decode(tree.files.get(path)?.body);
 
 /** Tags such as `!!binary` would hide a path from this check. So would a `<<`, so it is read both as specified and as Go does. */
-function documentsOf(place: Place, text: string, options: ParseOptions = {}): unknown[] {
+function documentsOf(traversal: Traversal, text: string, options: ParseOptions = {}): unknown[] {
   const documents = parseAllDocuments(text, { ...options, merge: true, logLevel: 'error', resolveKnownTags: false });
   const isValid = documents.every(({ errors, warnings }) => errors.length + warnings.length === 0);
   const readings = (): unknown[] => [
     ...documents.map((one): unknown => one.toJS()),
-    ...(text.includes('<<') ? readDocuments(text, place.file).map(({ value }) => value) : []),
+    ...(text.includes('<<') ? readDocuments(text, traversal.file).map(({ value }) => value) : []),
   ];
   const contents = isValid ? orUndefined(readings) : undefined;
   if (!contents || /[\0\u0085\u2028\u2029]|\r(?!\n)/.test(text))
-    throw refused(place, 'is not plain YAML. Check it for syntax errors, repeated keys and tags.');
+    throw refused(traversal, 'is not plain YAML. Check it for syntax errors, repeated keys and tags.');
   return contents.filter((content) => content !== null);
 }
 
@@ -161,8 +167,8 @@ const valuesAt = (content: unknown, path: string): unknown[] =>
       [content],
     );
 
-function textsAt(place: Place, content: unknown, fields: readonly string[]): string[] {
+function textsAt(traversal: Traversal, content: unknown, fields: readonly string[]): string[] {
   const values = fields.flatMap((field) => valuesAt(content, field));
   if (values.every((value) => typeof value === 'string')) return values;
-  throw refused(place, `has an entry in ${fields.join(', ')} that is not a string. Put it in quotes.`);
+  throw refused(traversal, `has an entry in ${fields.join(', ')} that is not a string. Put it in quotes.`);
 }

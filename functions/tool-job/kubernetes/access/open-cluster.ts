@@ -11,6 +11,7 @@ import {
   reservationRefusal,
   systemNamespaces,
 } from '../../../../shared/iac/kubernetes/limits.ts';
+import { groupOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import type { ClusterLimits } from '../../../../shared/model/config/cluster-limits.ts';
 import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
@@ -123,3 +124,14 @@ async function labelNamespaces({ job, line, run, known, used }: Session): Promis
   const message = `Could not mark the release’s namespaces as protected, so other repositories’ previews are not kept out. Run \`kubectl ${args.join(' ')}\`.`;
   job.warn({ code: 'TOOL_WARNING', message: job.log.mask(message) });
 }
+
+/** @throws ToolFailed `policy-denied` */
+export const checkObjects = (cluster: Pick<Cluster, 'checkLimits'>, objects: readonly KubeObject[]): Promise<void> =>
+  cluster.checkLimits(
+    objects.map(({ apiVersion, kind, metadata: { name, namespace } }) => ({
+      group: groupOf({ apiVersion }),
+      kind,
+      name,
+      namespace,
+    })),
+  );

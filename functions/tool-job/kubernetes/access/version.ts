@@ -1,4 +1,4 @@
-import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { stackTool } from '../../../../shared/iac/stack-tools.ts';
 import type { Tool } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { validateVersion } from '../../stack/validate.ts';
@@ -22,11 +22,11 @@ export async function toolVersion(job: ClusterJob): Promise<string> {
 /** Without a distribution's suffix, as in `v1.32.4-eks-473151a`. */
 async function installed(job: ClusterJob, program: Tool): Promise<string | undefined> {
   const run = job.runIn(job.folder, toolEnvironment({}, job.folder));
-  const exit = await run({ program, args: stackTools[program].versionCall.args, describesProgram: true });
+  const exit = await run({ program, args: stackTool(program).versionCall.args, describesProgram: true });
   if (exit.end === 'exited') return /\bv(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)/.exec(String(exit.stdout))?.[1];
   if (exit.end === 'timed-out' || exit.end === 'stopped')
     throw new ToolFailed({ cause: exit.end, message: `The job ended before ${program} started. Nothing was changed.` });
-  const { minimumVersion } = stackTools[program];
+  const { minimumVersion } = stackTool(program);
   throw new ToolFailed({
     cause: 'tool-missing',
     message: `${program} is not on the PATH. Install version ${minimumVersion} or newer.`,

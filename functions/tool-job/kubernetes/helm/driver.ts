@@ -12,14 +12,14 @@ import { changedSincePlan } from '../objects/taken-content.ts';
 import type { NeighbourJob, OpenNeighbours } from '../rollout/neighbours.ts';
 import { isRollback } from '../rollout/rollback.ts';
 import { waitUntilReady } from '../rollout/wait.ts';
-import { type Compared, compare } from './compare.ts';
-import { fetchChart, isDownloaded } from './fetch-chart.ts';
-import { chartDigest, type Inputs, readValues } from './inputs.ts';
-import { idleRevision, recover } from './operation.ts';
-import { baseOf, observedIn, planRelease, type ReleasePlan, type SavedRelease, unpackSaved } from './plan.ts';
-import { openRelease, type Release, resultOf, stateOf } from './release.ts';
-import { uninstallRelease } from './uninstall.ts';
-import { restoreRelease, upgradeRelease } from './upgrade.ts';
+import { idleRevision, recover } from './apply/operation.ts';
+import { uninstallRelease } from './apply/uninstall.ts';
+import { restoreRelease, upgradeRelease } from './apply/upgrade.ts';
+import { fetchChart, isDownloaded } from './client/fetch-chart.ts';
+import { chartDigest, type Inputs, readValues } from './client/inputs.ts';
+import { type Compared, compare } from './plan/compare.ts';
+import { baseOf, observedIn, planRelease, type ReleasePlan, type SavedRelease, unpackSaved } from './plan/plan.ts';
+import { openRelease, type Release, resultOf, stateOf } from './release/release.ts';
 
 const seenIn = ({ objects }: Compared): LiveObjects => ({
   live: byAddress(objects.flatMap(({ live }) => live ?? [])),

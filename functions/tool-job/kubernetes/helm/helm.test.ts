@@ -3,15 +3,22 @@ import { describe, expect, it } from 'vitest';
 import { packedFiles } from '../../../../shared/iac/checkout/tar-file.ts';
 import { parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
-import { stillDeclared } from './baseline.ts';
-import { explain } from './call.ts';
-import { loginFor, loginsByHost } from './chart-credentials.ts';
-import { frozenChart } from './frozen-chart.ts';
-import { inEffect, installation, isAbandoned, isUnchecked, operationLabels, rejectOthersOperation } from './history.ts';
-import { chartDigest, chartFiles, hasCrdFolder } from './inputs.ts';
-import { joinManifest, splitManifest } from './rendering.ts';
-import { type Labels, parseRevisions, type Revision } from './revisions.ts';
-import { rejectUnplanned } from './upgrade.ts';
+import { frozenChart } from './apply/frozen-chart.ts';
+import { rejectUnplanned } from './apply/upgrade.ts';
+import { explain } from './client/call.ts';
+import { loginFor, loginsByHost } from './client/chart-credentials.ts';
+import { chartDigest, chartFiles, hasCrdFolder } from './client/inputs.ts';
+import { stillDeclared } from './plan/baseline.ts';
+import {
+  inEffect,
+  installation,
+  isAbandoned,
+  isUnchecked,
+  operationLabels,
+  rejectOthersOperation,
+} from './release/history.ts';
+import { joinManifest, splitManifest } from './release/rendering.ts';
+import { type Labels, parseRevisions, type Revision } from './release/revisions.ts';
 
 const archive = (files: Readonly<Record<string, string | Buffer>>): Buffer =>
   packedFiles(Object.entries(files).map(([path, body]) => ({ path, body: Buffer.from(body) })));

@@ -14,6 +14,7 @@ import { rejectionOf, splitErrors } from '../../../../shared/iac/kubernetes/serv
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ApplyResult } from '../../stack/driver.ts';
+import { checkObjects } from '../access/open-cluster.ts';
 import { printedName } from '../objects/batches.ts';
 import { makeClaims } from '../objects/claim-fields.ts';
 import { undoConflictingEdits } from '../objects/conflicting-edits.ts';
@@ -24,7 +25,7 @@ import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, protectKept, removeNamespaces } from '../rollout/removal.ts';
 import { rejectOverwritten } from '../rollout/still-applied.ts';
 import { waitUntilReady, waitUntilServed } from '../rollout/wait.ts';
-import { type Compared, checkLimits, managerOf } from './compare.ts';
+import { type Compared, managerOf } from './compare.ts';
 import { withRevision } from './plan.ts';
 import { isRecordOf, type Session, stateOf, writeInventory } from './records.ts';
 
@@ -69,7 +70,7 @@ async function release(session: Session, compared: Compared, done: Set<string>):
   if (crds.length > 0) await waitUntilServed(session, crds);
   const rest = objects.slice(first.length);
   // A kind that nobody knew at the plan was taken to be namespaced.
-  await checkLimits(session, await kubectl.locate(rest, cluster.namespace));
+  await checkObjects(session.access, await kubectl.locate(rest, cluster.namespace));
   if (cluster.reconciles)
     await undoConflictingEdits(job, kubectl, { desired: rest, previous, manager: managerOf(session) });
   await send(session, [...revisionSecret(session, inventory, [...declared, ...compared.carried]), ...rest], done);

@@ -17,7 +17,6 @@ import {
   byAddress,
   definedKindOf,
   groupKindOf,
-  groupOf,
   isCrd,
   type KubeObject,
 } from '../../../../shared/iac/kubernetes/object.ts';
@@ -26,6 +25,7 @@ import { claimsOf, isNamespace, isStatefulSet } from '../../../../shared/iac/kub
 import { withEncodedData } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import type { KeptObject } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
+import { checkObjects } from '../access/open-cluster.ts';
 import { type PlannedObjects, planObjects } from '../objects/plan-objects.ts';
 import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
 import {
@@ -42,7 +42,7 @@ import { namespaceMissing } from '../rollout/namespaces.ts';
 import { usedSources } from '../rollout/outputs.ts';
 import { keptObject, planRemoval, type Removal, warnOfUnserved } from '../rollout/removal.ts';
 import { describeNotRun, isRollback, withheldFrom } from '../rollout/rollback.ts';
-import { findUnlisted, isRecordLost, keptDoubtful, noneUnlisted, type Unlisted } from '../rollout/unlisted.ts';
+import { findUnlisted, isRecordLost, keptUncertain, noneUnlisted, type Unlisted } from '../rollout/unlisted.ts';
 import { isRecordOf, type Session, stateOf } from './records.ts';
 
 /** What an apply of the manifests would do to the cluster as it is now. */
@@ -75,16 +75,6 @@ export interface Compared {
 
 /** Each line has its own, so that two which list one namespace do not remove each other's labels. */
 export const managerOf = ({ cluster }: Session): string => `lockkeeper-${cluster.name}`;
-
-export const checkLimits = ({ access }: Session, objects: readonly KubeObject[]): Promise<void> =>
-  access.checkLimits(
-    objects.map((one) => ({
-      group: groupOf(one),
-      kind: one.kind,
-      name: one.metadata.name,
-      namespace: one.metadata.namespace,
-    })),
-  );
 
 /**
  * Writes nothing. @param manifests empty for a destroy. @throws ToolFailed `policy-denied`, `owned-by-other`, `plan-
@@ -178,7 +168,7 @@ async function locate(session: Session, manifests: readonly KubeObject[]): Promi
   const plain = manifests.map(withoutLiveFields).map(withEncodedData);
   kubectl.hideSecrets(plain);
   const located = inApplyOrder(await kubectl.locate(plain, cluster.namespace));
-  await checkLimits(session, located);
+  await checkObjects(session.access, located);
   const isListed = located.some((one) => isNamespace(one) && one.metadata.name === cluster.namespace);
   if (records.namespace === 'missing' && !cluster.createsNamespace && !isListed) throw namespaceMissing(session);
   usedSources(session, located);
@@ -213,8 +203,8 @@ async function removalOf(
   const [kinds, sets] = [new Set(declared.map(groupKindOf)), declared.filter(isStatefulSet)];
   const [leaving, staying, kept]: [KubeObject[], KubeObject[], KeptObject[]] = [[], [], []];
   const entries = byAddress([...unlisted.objects, ...entriesOf(records.inventory)]);
-  const doubtful = unlisted.doubtful.filter((one) => !wanted.has(addressOf(one)) && !entries.has(addressOf(one)));
-  kept.push(...doubtful.map((one) => keptDoubtful(session, one)), ...unlisted.unseen);
+  const uncertain = unlisted.uncertain.filter((one) => !wanted.has(addressOf(one)) && !entries.has(addressOf(one)));
+  kept.push(...uncertain.map((one) => keptUncertain(session, one)), ...unlisted.unseen);
   const served = await session.kubectl.kinds();
   const unserved = [...entries.values()].filter((one) => !wanted.has(addressOf(one)) && !served.has(groupKindOf(one)));
   warnOfUnserved(
@@ -246,8 +236,8 @@ async function removalOf(
   }
   const removable = leaving.filter((one) => !spared.includes(one));
   // Whoever can write to the namespace can edit the inventory.
-  await checkLimits(session, removable.filter(isNamespace));
+  await checkObjects(session.access, removable.filter(isNamespace));
   const removal = await planRemoval(session, removable, wanted, isRecordOf(session));
-  await checkLimits(session, removal.deleted);
+  await checkObjects(session.access, removal.deleted);
   return { ...removal, kept: [...kept, ...removal.kept], staying: [...staying, ...unserved, ...removal.staying] };
 }

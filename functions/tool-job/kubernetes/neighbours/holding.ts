@@ -6,10 +6,10 @@ import { inventoryRef, parseInventory } from '../../../../shared/iac/kubernetes/
 import { completedManifests, revisionRefs } from '../../../../shared/iac/kubernetes/manifests/revisions.ts';
 import { addressOf, isSecret, type KubeObject, textAt } from '../../../../shared/iac/kubernetes/object.ts';
 import type { ObjectOwner } from '../../../../shared/model/iac/scope-releases.ts';
-import { hasSucceeded, inEffect, installation } from '../helm/history.ts';
-import { objectsIn } from '../helm/rendering.ts';
-import { parseRevisions, type Revision } from '../helm/revisions.ts';
-import { wholeRendering } from '../helm/rollback-note.ts';
+import { hasSucceeded, inEffect, installation } from '../helm/release/history.ts';
+import { objectsIn } from '../helm/release/rendering.ts';
+import { parseRevisions, type Revision } from '../helm/release/revisions.ts';
+import { wholeRendering } from '../helm/release/rollback-note.ts';
 import { objectsOf } from '../objects/client.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import type { Holding } from '../rollout/neighbours.ts';

@@ -5,7 +5,7 @@ import { ManifestError } from '../../../../shared/iac/kubernetes/manifest-yaml.t
 import { ownerOfLine } from '../../../../shared/iac/kubernetes/manifests/object-owner.ts';
 import { withValues } from '../../../../shared/iac/kubernetes/manifests/release-values.ts';
 import { addressOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
-import { helm } from '../../../../shared/iac/kubernetes/tools.ts';
+import { helm } from '../../../../shared/iac/kubernetes/tools/tools.ts';
 import {
   type DeclaredRelease,
   isSameOwner,

@@ -8,7 +8,7 @@ import type { StackContext } from '../../stack/driver.ts';
 import { describeObjects } from './describe-objects.ts';
 import { rejectAmbiguousObjects } from './validate-objects.ts';
 
-type Sides = Pick<ObjectFacts, 'desired' | 'previous' | 'live'>;
+type Versions = Pick<ObjectFacts, 'desired' | 'previous' | 'live'>;
 
 const object = (kind: string, name: string, rest: JsonMap = {}, metadata: JsonMap = {}): KubeObject => ({
   apiVersion: 'v1',
@@ -18,7 +18,7 @@ const object = (kind: string, name: string, rest: JsonMap = {}, metadata: JsonMa
 });
 
 /** Under a policy that shows every value. */
-function described(all: readonly Sides[], mask: string[] = []): ReturnType<typeof describeObjects> {
+function described(all: readonly Versions[], mask: string[] = []): ReturnType<typeof describeObjects> {
   const stack = { tool: 'kubectl', root: { path: '.' }, fingerprintKey: { id: 'k', key: btoa('key') } };
   const work = { ...stack, variables: {}, secretVariables: [], diff: true, show: ['*'], mask };
   const job = { work, log: createToolLog(work), began: '2026-01-01T00:00:00Z' } as unknown as StackContext;
@@ -30,7 +30,7 @@ function described(all: readonly Sides[], mask: string[] = []): ReturnType<typeo
 }
 
 /** Created, changed, edited by hand and deleted. */
-const everyChange = (make: (name: string, value: string) => KubeObject, old: string, fresh: string): Sides[] => [
+const everyChange = (make: (name: string, value: string) => KubeObject, old: string, fresh: string): Versions[] => [
   { desired: make('created', fresh) },
   { desired: make('changed', fresh), previous: make('changed', old), live: make('changed', old) },
   { desired: make('edited', fresh), previous: make('edited', fresh), live: make('edited', old) },

@@ -41,9 +41,9 @@ export function withoutControllerFields(
           `\`controller_fields\` names ${path} of ${key}, which the line does not have. Write a key with dots as data["tls.crt"].`,
         );
     }
-  const leaving = (side: Objects): Objects =>
+  const leaving = (version: Objects): Objects =>
     new Map(
-      [...side].map(([address, desired]) => {
+      [...version].map(([address, desired]) => {
         const [live, previous = refOf(desired)] = [objects.get(address), declared.previous.get(address)];
         return [
           address,

@@ -12,9 +12,9 @@ import { createToolLog } from '../../diagnostics/tool-log.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { describeObjects } from './describe-objects.ts';
 
-type Sides = readonly [kind: string, before: JsonMap | undefined, after: JsonMap | undefined];
+type Versions = readonly [kind: string, before: JsonMap | undefined, after: JsonMap | undefined];
 
-function changesOf(all: readonly Sides[], mask: string[] = []): readonly StackChange[] {
+function changesOf(all: readonly Versions[], mask: string[] = []): readonly StackChange[] {
   const stack = { tool: 'helm', root: { path: '.' }, fingerprintKey: { id: 'k', key: btoa('key') } };
   const work = { ...stack, variables: {}, secretVariables: [], show: [], mask, cluster: { showsWorkloads: true } };
   const job = { work, log: createToolLog(work), began: '2026-01-01T00:00:00Z' } as unknown as StackContext;
@@ -26,7 +26,7 @@ function changesOf(all: readonly Sides[], mask: string[] = []): readonly StackCh
   return describeObjects(job, objects).changes;
 }
 
-const shownIn = (all: readonly Sides[], mask?: string[]): unknown[][] =>
+const shownIn = (all: readonly Versions[], mask?: string[]): unknown[][] =>
   changesOf(all, mask).flatMap(({ shown = [] }) => shown.map(({ before, after }) => [before, after]));
 
 const pod = (image: string): JsonMap => {
@@ -66,14 +66,14 @@ describe('the values that a plan shows by default', () => {
   });
 
   it.each(['CANARY-tag', 'v2'])('leave out the secret tag %s, the one before it, and a secret count', (tag) => {
-    const update: Sides = ['Deployment', workload('shop:old', 2), workload(`shop:${tag}`, 7)];
+    const update: Versions = ['Deployment', workload('shop:old', 2), workload(`shop:${tag}`, 7)];
     expect(shownIn([update], [tag, '7'])).toEqual([]);
     expect(shownIn([update, ['Secret', undefined, { stringData: { tag, count: '7' } }]])).toEqual([]);
   });
 
   it('reach the comment, the check and Slack, also behind a long registry name and many other changes', () => {
     const image = (tag: string): string => `123456789012.dkr.ecr.eu-central-1.amazonaws.com/acme/storefront:${tag}`;
-    const others = Array<Sides>(12).fill(['ConfigMap', { data: { a: 'one' } }, { data: { a: 'CANARY' } }]);
+    const others = Array<Versions>(12).fill(['ConfigMap', { data: { a: 'one' } }, { data: { a: 'CANARY' } }]);
     const changes = changesOf([...others, ['Deployment', workload(image('1.9'), 2), workload(image('1.10'), 41)]]).map(
       (change) => changeOf(change.address, { kind: 'update', fields: fieldsOf(change) }),
     );

@@ -44,29 +44,30 @@ export async function passedOn(
 ): Promise<Map<KubeObject, string>> {
   if (leaving.length === 0) return new Map();
   const { declared, unreadable } = await neighbours.list();
-  const [certain, doubtful] = [new Map<KubeObject, string>(), new Map<KubeObject, string>()];
+  const [certain, uncertain] = [new Map<KubeObject, string>(), new Map<KubeObject, string>()];
   const byHand = 'delete it by hand if it is unused';
-  const doubt = (objects: readonly KubeObject[], why: string): void => {
+  const markUncertain = (objects: readonly KubeObject[], why: string): void => {
     for (const object of objects)
-      doubtful.set(object, `${why}; ${job.work.destroys ? byHand : 'a later run deletes it if no line declares it'}`);
+      uncertain.set(object, `${why}; ${job.work.destroys ? byHand : 'a later run deletes it if no line declares it'}`);
   };
-  for (const path of unreadable) doubt(leaving, `${path} is invalid, and may declare it`);
+  for (const path of unreadable) markUncertain(leaving, `${path} is invalid, and may declare it`);
   for (const line of declared) {
     const rendered = await neighbours.render(line);
     for (const object of leaving) {
-      if (!rendered) doubt([object], `line ${line.line} cannot be rendered, and may declare it`);
+      if (!rendered) markUncertain([object], `line ${line.line} cannot be rendered, and may declare it`);
       else if (!rendered.addresses.includes(addressOf(object))) {
         if (mayDeclare(rendered.addresses, object) || rendered.mayHide(object))
-          doubtful.set(
+          uncertain.set(
             object,
             `line ${line.line} may declare it, depending on a secret, an output or the cluster; ${byHand}`,
           );
-      } else if (!neighbours.isHere(line)) doubt([object], `line ${line.line} declares it, and may use this cluster`);
+      } else if (!neighbours.isHere(line))
+        markUncertain([object], `line ${line.line} declares it, and may use this cluster`);
       else if (job.work.destroys && !isCrd(object) && !isNamespace(object)) throw notTakenYet(job, object, line);
       else certain.set(object, `it moves to ${ownerText(line)}`);
     }
   }
-  return new Map([...doubtful, ...certain]);
+  return new Map([...uncertain, ...certain]);
 }
 
 /** The addresses that other lines of the scope have taken. A removal does not list them as kept: they are still managed, or go with those lines. */

@@ -118,7 +118,7 @@ export const protectKept = (rollout: Rollout, { endangered }: Removal): Promise<
 export async function deleteObjects(rollout: Rollout, objects: readonly KubeObject[]): Promise<void> {
   const all = objects.filter((one) => !isNamespace(one));
   const isFirst = (one: KubeObject): boolean => one.metadata.finalizers !== undefined && !isVolume(one) && !isCrd(one);
-  for (const stage of [all.filter(isFirst), all.filter((one) => !isFirst(one))]) await deleteAndWait(rollout, stage);
+  for (const batch of [all.filter(isFirst), all.filter((one) => !isFirst(one))]) await deleteAndWait(rollout, batch);
 }
 
 async function deleteAndWait(rollout: Rollout, objects: readonly KubeObject[]): Promise<void> {

@@ -23,19 +23,19 @@ export interface Unlisted {
   /** Live objects that the line has written. */
   readonly objects: readonly KubeObject[];
   /** Objects that have only its mark, as a copy does. */
-  readonly doubtful: readonly KubeObject[];
+  readonly uncertain: readonly KubeObject[];
   /** The kinds that could not be searched. */
   readonly unseen: readonly KeptObject[];
 }
 
-export const noneUnlisted: Unlisted = { objects: [], doubtful: [], unseen: [] };
+export const noneUnlisted: Unlisted = { objects: [], uncertain: [], unseen: [] };
 
 /** Whether the record in the cluster is gone, or is older than the one that the ledger knows. */
 export const isRecordLost = ({ cluster: { recorded } }: Rollout, found: StateVersion | undefined): boolean =>
   recorded !== undefined &&
   (found === undefined || (found.lineage === recorded.lineage && found.serial < (recorded.serial ?? 0)));
 
-export const keptDoubtful = (rollout: Rollout, object: KubeObject): KeptObject =>
+export const keptUncertain = (rollout: Rollout, object: KubeObject): KeptObject =>
   keptObject(rollout, object, 'it has the line’s mark, but may be a copy; delete it by hand if it is unused');
 
 /** Searches the whole cluster, or the line's namespace as far as the credentials are confined to it. Writes nothing. */
@@ -61,7 +61,7 @@ export async function findUnlisted(rollout: Rollout, marks: Marks): Promise<Unli
   const denied = home.isWhole ? 'everything outside its namespace' : home.denied;
   return {
     objects: [...objects, ...namespaces.filter((one) => isOurNamespace(one) && isWritten(one))],
-    doubtful: marked.filter((one) => !isWritten(one) && !isChild(one)),
+    uncertain: marked.filter((one) => !isWritten(one) && !isChild(one)),
     unseen: isWhole ? [] : [unseenObjects(marks, everywhere.isWhole ? 'every kind' : denied)],
   };
 }

@@ -1,12 +1,12 @@
 import type { VNode } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { Badge, Place } from '../../model/views.ts';
+import type { Badge, ScopeView } from '../../model/views.ts';
 import { Session } from '../lib/session.ts';
 
 export const short = (id: string): string => id.slice(0, 12);
 export const count = (n: number, noun: string): string => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`;
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-export const placeText = ({ plan, environment, title }: Place): string =>
+export const placeText = ({ plan, environment, title }: ScopeView): string =>
   [...(plan === 'main' ? [] : [plan]), environment, title].join(' · ');
 
 export const Status = ({ badge }: { badge: Badge }): VNode => (

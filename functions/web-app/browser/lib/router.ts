@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { Place } from '../../model/views.ts';
+import type { ScopeView } from '../../model/views.ts';
 
 /** The address after `#`: `/<page>/<id>?<query>`. */
 export interface Route {
@@ -41,5 +41,5 @@ export function useParam(name: string): [string, (value: string) => void] {
   return [useRoute().query.get(name) ?? '', set];
 }
 
-export const receiptsLink = ({ plan, environment, scope }: Omit<Place, 'title'>): string =>
+export const receiptsLink = ({ plan, environment, scope }: Omit<ScopeView, 'title'>): string =>
   `#/receipts?${new URLSearchParams({ plan, environment, scope })}`;

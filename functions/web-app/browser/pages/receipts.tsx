@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { Place, ReceiptsView, ReceiptView, ResourceEvent } from '../../model/views.ts';
+import type { ReceiptsView, ReceiptView, ResourceEvent, ScopeView } from '../../model/views.ts';
 import { Fields } from '../components/diff.tsx';
 import { Empty, Loaded, Problem } from '../components/feedback.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
@@ -48,7 +48,7 @@ export function ReceiptsPage(): VNode {
   );
 }
 
-const Receipts = ({ plan, environment, scope }: Omit<Place, 'title'>): VNode => (
+const Receipts = ({ plan, environment, scope }: Omit<ScopeView, 'title'>): VNode => (
   <Loaded result={useQuery('receipts', { plan, environment, scope })}>
     {(view) => (
       <>

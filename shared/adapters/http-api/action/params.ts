@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { isKeep, type Params, type PlanValue } from '../../../model/config/plan.ts';
+import { invalid, invalidParam } from '../../../plan/params/param.ts';
+import { valueTree } from '../../../plan/params/value-tree.ts';
 import { secretsIn } from '../../../plan/references.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
-import { invalid, invalidParam } from '../../params/param.ts';
-import { valueTree } from '../../params/value-tree.ts';
 import { headerName } from '../block-values.ts';
 import {
   addIssues,

@@ -3,7 +3,7 @@ import { valueAt } from '../../../json/pointer.ts';
 import { FailedCheck } from '../../../model/op/failed-check.ts';
 import type { Outputs } from '../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../model/op/value.ts';
-import { asScalar, entriesAt, sameJson, textAt, toJsonValue } from '../../params/value-tree.ts';
+import { asScalar, entriesAt, sameJson, textAt, toJsonValue } from '../../../plan/params/value-tree.ts';
 import { isRoundedAt, outputProblem } from '../rounded.ts';
 
 /** Outputs are stored in the line's ledger item. */

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { valueAt } from '../../../json/pointer.ts';
 import type { Params, ProviderBlock } from '../../../model/config/plan.ts';
+import { invalid } from '../../../plan/params/param.ts';
 import { fromForm } from '../../../plan/value-forms.ts';
-import { invalid } from '../../params/param.ts';
 import { providerFor } from '../api-block.ts';
 import { isAddress } from '../block-values.ts';
 

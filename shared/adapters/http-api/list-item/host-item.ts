@@ -1,5 +1,5 @@
 import { domainToASCII } from 'node:url';
-import { invalid } from '../../params/param.ts';
+import { invalid } from '../../../plan/params/param.ts';
 
 /** A path is refused, because `https://feat/cart.example.com` would give the host `feat`. */
 const hostOrOrigin = /^(?:https?:\/\/)?([\p{L}\p{M}\d-]+(?:\.[\p{L}\p{M}\d-]+)*)(?::\d+)?\/?$/u;

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { isPlainMap } from '../../../json/json-value.ts';
 import { valueAt } from '../../../json/pointer.ts';
 import { isKeep } from '../../../model/config/plan.ts';
+import { valueTree } from '../../../plan/params/value-tree.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
 import { quoted } from '../../../text/quoted.ts';
-import { valueTree } from '../../params/value-tree.ts';
 import {
   addIssues,
   apiName,

@@ -11,8 +11,8 @@ import {
   withWholeLists,
 } from '../../../json/members.ts';
 import { isWithin, overlaps, parsePointer, valueAt, withoutFields } from '../../../json/pointer.ts';
+import { sameJson } from '../../../plan/params/value-tree.ts';
 import { listed } from '../../../text/quoted.ts';
-import { sameJson } from '../../params/value-tree.ts';
 import { serverProfiles } from '../../servers/profiles.ts';
 import type { Endpoint } from '../write.ts';
 import { echoedMasks } from './masks.ts';

@@ -3,7 +3,7 @@ import { hasCode } from '../../../errors/error.ts';
 import { ProviderError } from '../../../http/provider-error.ts';
 import { type Member, withMembers } from '../../../json/members.ts';
 import { isWithin, valueAt } from '../../../json/pointer.ts';
-import { sameJson } from '../../params/value-tree.ts';
+import { sameJson } from '../../../plan/params/value-tree.ts';
 import { askProfiles, explained, serverProfiles } from '../../servers/profiles.ts';
 import { statusOf } from '../status-errors.ts';
 import { completeBody, type Update } from './body.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { ResolvedParams } from '../../../model/op/value.ts';
-import { partAt, toJsonValue } from '../../params/value-tree.ts';
+import { partAt, toJsonValue } from '../../../plan/params/value-tree.ts';
 import { fieldName } from '../request-params.ts';
 
 /** The keys of `update` and `parent` that say which unmanaged fields a write sends back. */

@@ -25,7 +25,7 @@ import { requireToolPorts } from '../../stacks/job/job.ts';
 import type { CommandContext } from '../records/context.ts';
 import { scriptReader } from '../records/destroy-scripts.ts';
 import { readUsedResources } from '../records/used-resources.ts';
-import { findProvider, type Leaver, type ProviderSearch } from './find-provider.ts';
+import { findProvider, type ProviderSearch, type RemovedCommand } from './find-provider.ts';
 import { listScopes, readAwaited, readIntactLedger, readNeighbours } from './neighbours.ts';
 import { findResourceUser } from './remaining-user.ts';
 
@@ -60,9 +60,9 @@ export async function lateUser(job: Job, entry: CommandEntry): Promise<StartRefu
   if (user) return refusal(user.why);
   const neighbours = await unlessDenied(readNeighbours(ports, run, []));
   if (!neighbours) return cannotLook;
-  const leaver = { scope, holder: ledger, entry, awaited: (await readAwaited(ports, scope, entry))?.entry };
+  const removed = { scope, holder: ledger, entry, awaited: (await readAwaited(ports, scope, entry))?.entry };
   const others = neighbours.live.filter((one) => one.scope !== scope);
-  const { provider } = await findProvider(searchOf(job), leaver, others);
+  const { provider } = await findProvider(searchOf(job), removed, others);
   return provider && refusal(`Line ${provider.line} of ${holderLabel(provider, run)} now provides the same thing`);
 }
 
@@ -70,17 +70,17 @@ export async function lateUser(job: Job, entry: CommandEntry): Promise<StartRefu
 export async function removalAhead(job: CommandContext & Job, entry: CommandEntry): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
   const others = ((await unlessDenied(listScopes(ports.table, run))) ?? []).filter((one) => one.scope !== scope);
-  const leavers = (await inBatches(others, (one) => runningDestroys(job, one.scope))).flat();
-  if (leavers.length === 0) return undefined;
+  const removedCommands = (await inBatches(others, (one) => runningDestroys(job, one.scope))).flat();
+  if (removedCommands.length === 0) return undefined;
   const [search, used] = [searchOf(job), namesOf(await readUsedResources(job))];
-  for (const leaver of leavers) {
-    const sharesResource = namesOf(teardownsOf(leaver.entry.record).flatMap(resourcesUsedBy)).some((name) =>
+  for (const removed of removedCommands) {
+    const sharesResource = namesOf(teardownsOf(removed.entry.record).flatMap(resourcesUsedBy)).some((name) =>
       used.includes(name),
     );
     const self = { scope, line: ledger.line, holder: ledger, entry };
-    if (!sharesResource && !(await findProvider(search, leaver, [self])).provider) continue;
-    const { line } = leaver.holder;
-    const whose = `line ${line} of ${holderLabel({ scope: leaver.scope, line }, run)}`;
+    if (!sharesResource && !(await findProvider(search, removed, [self])).provider) continue;
+    const { line } = removed.holder;
+    const whose = `line ${line} of ${holderLabel({ scope: removed.scope, line }, run)}`;
     return { message: `the \`destroy\` command of ${whose} has not ended`, permanent: false };
   }
   return undefined;
@@ -90,14 +90,14 @@ const namesOf = (used: readonly UsedResources[]): string[] =>
   used.flatMap(({ adapter, account, keys }) => keys.map((key) => canonicalJson([adapter, account, key])));
 
 /** Polls renew the lease, so a job under an expired one has nobody who would ever close its record. */
-async function runningDestroys({ ports }: Job, scope: string): Promise<Leaver[]> {
+async function runningDestroys({ ports }: Job, scope: string): Promise<RemovedCommand[]> {
   const lease = await readIntactLease(ports, scope);
   if (!lease || !isLive(lease, ports.clock.now())) return [];
-  const leavers: Leaver[] = [];
+  const removedCommands: RemovedCommand[] = [];
   for (const holder of (await readIntactLedger(ports, scope)).lines) {
     const entry = commandEntryIn(holder);
     if (entry?.record.destroying === undefined || !isJobOpen(holder.external)) continue;
-    leavers.push({ scope, holder, entry, awaited: (await readAwaited(ports, scope, entry))?.entry });
+    removedCommands.push({ scope, holder, entry, awaited: (await readAwaited(ports, scope, entry))?.entry });
   }
-  return leavers;
+  return removedCommands;
 }

@@ -21,7 +21,7 @@ export interface ProviderSearch {
 }
 
 /** A command that is being removed. */
-export interface Leaver extends FoundCommand {
+export interface RemovedCommand extends FoundCommand {
   readonly scope: string;
   /** For inherited teardowns: the entry that they wait for, if it is still in the ledger. */
   readonly awaited: Entry | undefined;
@@ -33,7 +33,7 @@ export interface Leaver extends FoundCommand {
  */
 export async function findProvider(
   { ports, run, read }: ProviderSearch,
-  { entry, holder, scope, awaited }: Leaver,
+  { entry, holder, scope, awaited }: RemovedCommand,
   candidates: readonly LiveEntry[],
 ): Promise<{ readonly provider?: LiveEntry; readonly similar: readonly string[] }> {
   const isOwn = (one: LiveEntry): boolean => scopeAddress(one.scope).scope === scopeAddress(scope).scope;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createHarness } from '../../../../test/support/harness/harness.ts';
 import { diffVariable } from '../../../adapters/params/named-variable.ts';
 import type { Entry } from '../../../model/ledger/entry.ts';
-import type { Side, Value } from '../../../model/op/value.ts';
+import type { ShownValue, Value } from '../../../model/op/value.ts';
 import type { EvaluatedResource, InspectContext } from '../ownership/context.ts';
 import { hasFormerLiterals, withOwnLiterals, writtenLiterals } from './written-literals.ts';
 
@@ -27,7 +27,7 @@ function update(value: Value, text: string, entry?: Entry): EvaluatedResource {
 const entryAfter = (value: Value, live: string, entry?: Entry): Entry =>
   writtenLiterals(jobFor(value), update(value, live, entry)) as Entry;
 
-const shownBefore = (live: string, entry: Entry): Side | undefined =>
+const shownBefore = (live: string, entry: Entry): ShownValue | undefined =>
   withOwnLiterals(jobFor(literal('next')), update(literal('next'), live, entry)).fields[0]?.before;
 
 test('shows a live value only if Lockkeeper wrote it as a literal [SEC-255] [MUT-255]', () => {

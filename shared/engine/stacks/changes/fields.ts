@@ -1,7 +1,7 @@
 import { isWithin, overlaps } from '../../../iac/diff/attributes.ts';
 import type { StackChange } from '../../../model/iac/tool-work.ts';
 import type { ShownField } from '../../../model/op/resource.ts';
-import { hashOfValue, type Side } from '../../../model/op/value.ts';
+import { hashOfValue, type ShownValue } from '../../../model/op/value.ts';
 
 /** Bytes that a line's different shown values may take, and characters of one value. */
 const [valueBudget, longestValue] = [64 * 1024, 1000];
@@ -45,9 +45,9 @@ export function fieldsOf(change: StackChange): ShownField[] {
   const only = change.actions.join();
   return [...new Set([...detailed, ...others])].sort().map((path) => {
     const [value, reason] = [values.get(path), reasons.get(path)];
-    const side = (name: 'before' | 'after'): Side =>
-      value ? sideOf(value[name]) : { state: reason?.sensitive ? 'sensitive' : 'unshown' };
-    const after: Side = reason?.unknown ? { state: 'unshown', unknown: true } : side('after');
+    const side = (name: 'before' | 'after'): ShownValue =>
+      value ? toShownValue(value[name]) : { state: reason?.sensitive ? 'sensitive' : 'unshown' };
+    const after: ShownValue = reason?.unknown ? { state: 'unshown', unknown: true } : side('after');
     return {
       path,
       before: only === 'create' ? absent : side('before'),
@@ -57,9 +57,9 @@ export function fieldsOf(change: StackChange): ShownField[] {
   });
 }
 
-const absent: Side = { state: 'absent' };
+const absent: ShownValue = { state: 'absent' };
 
-function sideOf(value: unknown): Side {
+function toShownValue(value: unknown): ShownValue {
   if (value === undefined || value === null) return absent;
   if (typeof value === 'number' || typeof value === 'boolean') return { state: 'literal', value };
   const text = typeof value === 'string' ? value : JSON.stringify(value);

@@ -8,7 +8,7 @@ import { isOverwritten, type KnownEdit } from '../../../model/iac/known-edit.ts'
 import type { StackChange, StackPlan } from '../../../model/iac/tool-work.ts';
 import type { Identity } from '../../../model/ledger/identity.ts';
 import type { ShownChange } from '../../../model/op/resource.ts';
-import type { Side } from '../../../model/op/value.ts';
+import type { ShownValue } from '../../../model/op/value.ts';
 import { type IgnoreRule, withoutIgnored } from '../../../model/scan/ignored.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../../model/scan/scanned-line.ts';
 import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './effects.ts';
@@ -16,7 +16,7 @@ import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } 
 /**
  * Builds a stack's scan result: the drift and planned change of each resource. A tool applies its whole plan, so the result includes every
  * effect if anything is reported, and none if the plan only reverts ignored drift.
- * @param plan created with drift checking. For Pulumi it includes reverting the drift, as a repair would.
+ * @param plan created with drift checking. With any tool it includes reverting the drift, as a repair would.
  */
 export function scannedStack(identity: Identity, plan: StackPlan, rules: readonly IgnoreRule[]): ScannedLine {
   const effects = new Map(
@@ -212,10 +212,10 @@ function changeOf(
 function fieldOf({ path, before, after, sensitive }: Attribute): ShownChange['fields'][number] {
   return sensitive === true
     ? { path, before: { state: 'sensitive' }, after: { state: 'sensitive' } }
-    : { path, before: sideOf(after), after: sideOf(before) };
+    : { path, before: toShownValue(after), after: toShownValue(before) };
 }
 
-function sideOf(value: unknown): Side {
+function toShownValue(value: unknown): ShownValue {
   if (value === undefined) return { state: 'unshown' };
   if (value === null) return { state: 'absent' };
   return {

@@ -1,5 +1,5 @@
 import { together } from '../../../async/together.ts';
-import { stackTools } from '../../../iac/stack-tools.ts';
+import { stackTool } from '../../../iac/stack-tools.ts';
 import { runScope } from '../../../model/run/run-scope.ts';
 import { readClaim } from '../../../store/lease/claim.ts';
 import { scopeKey } from '../../../table/keys.ts';
@@ -17,7 +17,7 @@ export async function withPolicyBackend(
   const { given, identity } = resolved;
   if (
     given.backends === undefined ||
-    !stackTools[resolved.stack.tool].takesPolicyBackend ||
+    !stackTool(resolved.stack.tool).takesPolicyBackend ||
     resolved.stack.root.backend !== undefined
   )
     return resolved;

@@ -37,7 +37,7 @@ function compareEmpty(was: KnownState, found: StateFacts): StateChange {
   if (hasMoved(was, found)) return 'missing';
   // A cluster is searched for its objects, so an empty release creates nothing twice.
   if (was.unsure && found.fixed) return 'same';
-  // Pulumi, which has no serial, removes the root resource with the last other one.
+  // A tool without a serial may drop its lineage together with the last resource.
   if (!hasSameLineage(was, found) && was.serial !== undefined) return 'missing';
   return was.unsure === 'deleting' ? 'same' : 'emptied';
 }
@@ -50,7 +50,7 @@ export function changeSince(stack: StackRecord, found: StateFacts): StateChange 
   return change === 'missing' && mayBeDeleted ? 'same' : change;
 }
 
-/** Earlier versions recorded only the lineage and the serial, and nothing for Pulumi. */
+/** Earlier versions recorded only the lineage and the serial, and nothing for a tool without a serial. */
 function compareLineages(was: KnownState, found: StateFacts): StateChange {
   if (was.lineage === undefined) return 'same';
   if (!hasSameLineage(was, found)) return isEmptyState(found) ? 'missing' : 'different';

@@ -96,7 +96,7 @@ async function mayBeDestroyed(
   const recorded = knownState(stack);
   if (hasMoved(recorded, found)) return false;
   if (found.fixed || found.deleted) return true;
-  // A destroy keeps the lineage and raises the serial. Pulumi has no serial.
+  // A destroy keeps the lineage and raises the serial, if the tool has one.
   if (change === 'emptied') return recorded.serial === undefined || (found.serial ?? 0) > recorded.serial;
   return wasDeleted(ports, { ...recorded, ...definedFields({ location: found.location }) }, scope);
 }

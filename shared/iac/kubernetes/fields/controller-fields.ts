@@ -4,7 +4,7 @@ import { type AttributePath, parseFieldPattern, valueAt } from '../../../json/at
 import { isList, isMap, type Json, memberOf } from '../../../json/json-value.ts';
 import type { ClusterLine } from '../../../model/iac/cluster-work.ts';
 import { isAtomic, type Managed, managedFields, managedItem, managedMember } from '../managed-fields.ts';
-import type { Sides } from '../merge.ts';
+import type { Versions } from '../merge.ts';
 import { groupKindOf, isSecret, type KubeObject, listAt, mapAt, textAt } from '../object.ts';
 import type { Field } from './field-set.ts';
 
@@ -33,7 +33,7 @@ export const isLeftField = (field: Field, path: AttributePath): boolean =>
 
 /** The declaration as it is applied, so that it leaves the paths as they are live. */
 export function withLeftFields(
-  { desired, previous, live }: Sides<KubeObject>,
+  { desired, previous, live }: Versions<KubeObject>,
   paths: readonly AttributePath[],
   manager: string,
 ): KubeObject {
@@ -45,11 +45,11 @@ export function withLeftFields(
 }
 
 /** @param isPart the value is inside an atomic map or list, which an apply replaces whole. */
-function leave(sides: Sides, path: AttributePath, managed: Managed, isPart: boolean): Json | undefined {
-  const { desired, previous, live } = sides;
+function leave(versions: Versions, path: AttributePath, managed: Managed, isPart: boolean): Json | undefined {
+  const { desired, previous, live } = versions;
   // The field also stays if it, or the map around it, leaves the files.
   if (desired === undefined && isMap(live) && !isAtomic(managed)) {
-    const rest = mapAt(leave({ ...sides, desired: {} }, path, managed, false));
+    const rest = mapAt(leave({ ...versions, desired: {} }, path, managed, false));
     return Object.keys(rest).length > 0 ? rest : undefined;
   }
   if (path.length === 0) {

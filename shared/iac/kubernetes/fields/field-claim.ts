@@ -92,8 +92,8 @@ export function claimFields(live: KubeObject, request: ClaimRequest): FieldClaim
 
 function estimate(live: KubeObject, desired: KubeObject, manager: string, removable: readonly Field[]): KubeObject {
   const previous = removable.length === 0 ? {} : mapAt(partIn(contentOf(live), removable));
-  const sides = { live: contentOf(live), previous, desired: contentOf(desired) };
-  return mergeObject(sides, managedFields(live, manager), true).result as KubeObject;
+  const versions = { live: contentOf(live), previous, desired: contentOf(desired) };
+  return mergeObject(versions, managedFields(live, manager), true).result as KubeObject;
 }
 
 function takesFrom(entry: Json, ours: readonly Field[], request: ClaimRequest): (field: Field) => boolean {

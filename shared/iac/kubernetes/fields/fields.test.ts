@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { clusterParams } from '../../../adapters/params/cluster-params.ts';
 import type { KubeObject } from '../object.ts';
+import { clusterParams } from '../tools/cluster-params.ts';
 import { leftPaths, withLeftFields } from './controller-fields.ts';
 import { type ClaimRequest, claimFields } from './field-claim.ts';
 import { fieldsIn, fieldTree } from './field-set.ts';

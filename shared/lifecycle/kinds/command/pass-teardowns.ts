@@ -2,7 +2,7 @@
  * Before a removal starts, copies the teardowns that must wait to the ledger of the line that they wait for (P10). The
  * removal's own job then drops the originals.
  *
- *     leaver:  take both leases ─▶ find the heir again ─▶ copy ─▶ release the heir's ─▶ remove ─▶ release its own
+ *     removed:  take both leases ─▶ find the heir again ─▶ copy ─▶ release the heir's ─▶ remove ─▶ release its own
  *
  * Of two scopes that leave together, the second therefore finds that the first is gone, and runs the teardowns of both.
  */

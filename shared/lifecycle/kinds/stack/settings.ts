@@ -1,7 +1,7 @@
 import { together } from '../../../async/together.ts';
 import { savedPlanOf } from '../../../engine/stacks/changes/effects.ts';
 import { targetingOf } from '../../../engine/stacks/state/targeting.ts';
-import { backendId, splitInitArgs } from '../../../iac/terraform/backend.ts';
+import { backendId, splitInitArgs } from '../../../iac/terraform/configuration/backend.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { Policy } from '../../../model/config/policy.ts';
 import { asStackSpec, stackJobOf } from '../../../model/kinds/stack.ts';

@@ -13,7 +13,7 @@ import type { StackLinks, StackSettings } from './stack-job.ts';
 export type LineSpec = InlineSpec | StackLineSpec | CommandLineSpec;
 
 /** A resource, action, manual step or redeploy. The worker does its work itself, so it needs no settings for a job. */
-export interface InlineSpec extends CommonSpec {
+interface InlineSpec extends CommonSpec {
   readonly kind: 'inline';
 }
 

@@ -96,7 +96,7 @@ export interface LineRollback {
   readonly released?: { readonly run: string; readonly sealed?: string; readonly outputs?: Outputs };
   /** For a stack, if lines are named: the public outputs that it has now. */
   readonly current?: Outputs;
-  /** For a database, or a Terraform or Pulumi stack: the lines of its kind that were added since, and may have taken its place. */
+  /** For a database, or a stack outside a cluster: the lines of its kind that were added since, and may have taken its place. */
   readonly heirs?: readonly string[];
   /** The id of a promote or deploy line that is not rolled back. This line's variables are then built with the live code. */
   readonly codeKeptBy?: string;

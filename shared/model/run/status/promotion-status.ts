@@ -11,7 +11,7 @@ export interface Destination {
 }
 
 /** What the chain says of a run's commit when its report is shown. Never stored. */
-export interface Outlook {
+export interface PromotionStatus {
   /** In the run's own environment. */
   readonly here: Position;
   /** The holds on the run's own environment. */

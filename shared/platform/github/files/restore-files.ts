@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
-import { type Checkout, mergeCheckouts, nameGap, onlyGap } from '../../../iac/checkout/checkout.ts';
+import type { Checkout } from '../../../iac/checkout/checkout.ts';
+import { mergeCheckouts, nameGap, onlyGap } from '../../../iac/checkout/checkout.ts';
 import type { TarFile } from '../../../iac/checkout/tar-file.ts';
-import { type Attributes, attributesIn, checkedOut, isAttributesFile, isConverted } from '../../checkout/attributes.ts';
+import { allTools } from '../../../iac/stack-tools.ts';
+import type { Attributes } from '../../checkout/attributes.ts';
+import { attributesIn, checkedOut, isAttributesFile, isConverted } from '../../checkout/attributes.ts';
 import type { RepositoryApi } from '../client/api.ts';
 import { blobOf, type TreeEntry } from './tree.ts';
 
@@ -74,7 +77,7 @@ function byPriority(
   all: readonly TreeEntry[],
 ): { wanted: TreeEntry[]; skipped: TreeEntry[] } {
   const isConfiguration = ({ path }: TreeEntry): boolean =>
-    /\.(?:tf|tofu|tfvars|tfbackend|hcl)(?:\.json)?$|(?:^|\/)Pulumi\.[^/]+$/.test(path);
+    allTools().some(({ source }) => source.configuration?.test(path));
   const folders = [...new Set(all.filter(isConfiguration).map(({ path }) => path.replace(/[^/]+$/, '')))];
   const groups = Object.groupBy(missing, (entry) => {
     if (isConfiguration(entry) || entry.mode === '120000' || /^\.gitmodules$|-version$/.test(entry.path))

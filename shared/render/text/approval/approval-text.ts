@@ -17,7 +17,7 @@ import {
 } from '../../../model/run/status/possible-approvers.ts';
 import { capitalize } from '../../../text/quoted.ts';
 import { formatUtc } from '../labels.ts';
-import { sideText } from '../shown-value.ts';
+import { shownValueText } from '../shown-value.ts';
 import { hotfixTexts } from './hotfix-text.ts';
 import { placeText } from './review-text.ts';
 
@@ -157,7 +157,7 @@ export function expirySteps({ status, decisions, problem, dashboardRequest }: Ru
 export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[] =>
   (earlier?.literals ?? []).map(
     ({ line, label, path, before, after }) =>
-      `${line}, ${label}, ${path}: ${sideText(before, after)}, now ${sideText(after, before)}`,
+      `${line}, ${label}, ${path}: ${shownValueText(before, after)}, now ${shownValueText(after, before)}`,
   );
 
 const ciRoles: Readonly<Record<CiReport['role'], string>> = {

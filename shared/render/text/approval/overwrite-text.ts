@@ -10,7 +10,7 @@ const [maxPaths, maxNameLength] = [3, 100];
 const span = (name: string): string => `\`${name.replaceAll('`', '’')}\``;
 
 export function overwriteText({ line, label, kind, action, paths, scannedAt, rechecked }: Overwrite): string {
-  // A Pulumi URN has the resource's name at its end.
+  // An address has the resource's name at its end.
   const name = label.length > maxNameLength ? `…${label.slice(-maxNameLength).toWellFormed()}` : label;
   const subject = `${span(name)} (line ${span(line)})`;
   const source = scannedAt === undefined ? '' : ` Found by the scan of ${formatUtc(scannedAt)}.`;

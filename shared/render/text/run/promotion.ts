@@ -3,7 +3,7 @@ import { detailsOf } from '../../../errors/details.ts';
 import { holdText } from '../../../model/approval/hold.ts';
 import type { Position, Progress } from '../../../model/promotion/position.ts';
 import { type Evidence, shownTime } from '../../../model/promotion/promotion.ts';
-import type { Destination, Outlook } from '../../../model/run/status/promotion-status.ts';
+import type { Destination, PromotionStatus } from '../../../model/run/status/promotion-status.ts';
 import {
   obstacleText,
   successorText,
@@ -22,10 +22,13 @@ export const originTexts = ({ promotion }: ShownReport, quote: Quote): string[] 
   promotion?.from ? [originText(promotion.from, quote)] : [];
 
 /** What the chain says of the commit now: here, and in each later environment. */
-export function outlookTexts(report: ReadReport, quote: Quote, say: Quote): string[] {
-  const { outlook } = report;
-  return outlook
-    ? [...hereTexts(report, outlook).map((text) => say(text)), ...nextTexts(report, outlook, quote, say)]
+export function promotionStatusTexts(report: ReadReport, quote: Quote, say: Quote): string[] {
+  const { promotionStatus } = report;
+  return promotionStatus
+    ? [
+        ...hereTexts(report, promotionStatus).map((text) => say(text)),
+        ...nextTexts(report, promotionStatus, quote, say),
+      ]
     : [];
 }
 
@@ -42,10 +45,10 @@ function originText({ environment, run, since, soakedAt, soakMs, checks }: Evide
 /** What became of the commit of a run that was held back or replaced. Undefined while it may still arrive. */
 export function settledPosition({
   status,
-  outlook,
+  promotionStatus,
 }: ShownReport): Extract<Position, { is: 'contained' | 'withdrawn' }> | undefined {
   const isLeftBehind = status === 'skipped' || status === 'superseded' || status === 'stale';
-  const here = outlook?.here;
+  const here = promotionStatus?.here;
   return isLeftBehind && (here?.is === 'contained' || here?.is === 'withdrawn') ? here : undefined;
 }
 
@@ -54,13 +57,13 @@ export function withCurrentProblem(report: ShownReport): ShownReport {
   const { problem, ...rest } = report;
   if (settledPosition(report)) return rest;
   const { upstream, stopped } = detailsOf(problem, 'PROMOTION_PENDING');
-  const here = report.outlook?.here;
+  const here = report.promotionStatus?.here;
   if (!stopped || (here?.is !== 'soaking' && here?.is !== 'verifying')) return report;
   const hint = 'Its release starts once it has passed.';
   return { ...rest, problem: { code: 'PROMOTION_PENDING', message: waitText(here), hint, details: { upstream } } };
 }
 
-function hereTexts(report: ShownReport, { here, holds, successor }: Outlook): string[] {
+function hereTexts(report: ShownReport, { here, holds, successor }: PromotionStatus): string[] {
   const settled = settledPosition(report);
   if (settled?.is === 'withdrawn') return [withdrawnText];
   if (settled) return [`This commit reached ${report.environment} with the release of ${settled.release.slice(0, 7)}.`];
@@ -74,7 +77,7 @@ function hereTexts(report: ShownReport, { here, holds, successor }: Outlook): st
 const withdrawnText = 'A force push removed this commit from the branch, so it is not released.';
 
 /** Says what happens to the commit in each later environment. Those with the same answer are named together. */
-function nextTexts(report: ReadReport, { next }: Outlook, quote: Quote, say: Quote): string[] {
+function nextTexts(report: ReadReport, { next }: PromotionStatus, quote: Quote, say: Quote): string[] {
   if (report.status !== 'complete' && report.status !== 'failed') return [];
   const isUnpushed = ({ environment }: Destination): boolean =>
     report.promotion?.soak?.unpushed?.includes(environment) === true;

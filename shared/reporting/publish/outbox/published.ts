@@ -13,7 +13,7 @@ import type { Ports } from '../../../runtime/ports.ts';
 import { logEvent } from '../../../store/runs/run-log.ts';
 import { channelKey } from '../../../table/keys.ts';
 import { write } from '../../../table/write.ts';
-import { withOutlook } from '../../status/outlook.ts';
+import { withPromotionStatus } from '../../status/promotion-status.ts';
 import type { StatusPorts } from '../../status/waits.ts';
 
 /** The `SURFACE` item: what a scope's runs have published. */
@@ -93,7 +93,7 @@ export async function unlessSlackIsOff(
 
 /** Adds what the chain says of the run's commit now. Idempotent. */
 export const withChainState = async (ports: StatusPorts, run: Run, report: RunReport): Promise<ShownReport> =>
-  withCurrentProblem(await withOutlook(ports, run, report));
+  withCurrentProblem(await withPromotionStatus(ports, run, report));
 
 /** Adds what messages need besides the report: the installation's name and other plans for commands, and its console for links. */
 export function withInstallationName(

@@ -10,7 +10,7 @@ import { type ScopeAddress, scopeAddress, scopeKey } from '../../../../../shared
 import { type Writer, write } from '../../../../../shared/table/write.ts';
 import { repositoriesPartition } from './records.ts';
 
-type Place = Omit<ScopeAddress, 'plan'>;
+type PreviewAddress = Omit<ScopeAddress, 'plan'>;
 
 /** The previews at the takeover, and the runs that created their resources. */
 type Inherited = Readonly<Record<'scopes' | 'runs', string[]>>;
@@ -24,7 +24,7 @@ const isInherited = record({ scopes: listOf(text), runs: listOf(text) });
 export async function inheritedRefusal(
   writer: Writer,
   host: string | undefined,
-  place: Place,
+  place: PreviewAddress,
   access: 'read' | 'write',
 ): Promise<LockkeeperError | undefined> {
   if (host === undefined) return undefined;

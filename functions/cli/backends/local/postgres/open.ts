@@ -11,7 +11,7 @@ import type { Table } from '../../../../../shared/ports/table.ts';
 import { isAccountedFor, type Keys, keysOf, keyUses } from '../../../../../shared/secrets/key-ring.ts';
 import { keyRecordKey, readKeyRecord } from '../../../../../shared/store/keys/key-use.ts';
 import { yieldToProduction } from '../../../../../shared/store/sides/yield-to-production.ts';
-import type { Side } from '../../../../../shared/table/side.ts';
+import type { StoreSide } from '../../../../../shared/table/side.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
 import { stateAccessIn } from '../../../checkout/state-variables.ts';
 import type { Context } from '../../../model/context.ts';
@@ -21,7 +21,7 @@ import { createLocalStore, type LocalStore } from '../state/store.ts';
 
 export interface OpenState {
   readonly database: PostgresDatabase;
-  readonly side: Side;
+  readonly side: StoreSide;
   /** Its queues are in this process's memory. */
   readonly store: LocalStore;
   close(): Promise<void>;
@@ -69,7 +69,7 @@ export const separateRolesStep: Step = {
 };
 
 /** @throws LockkeeperError STATE_ROLE if the state has roles and the URL has neither. */
-async function sideOf(database: PostgresDatabase, access: 'read' | 'write', context: Context): Promise<Side> {
+async function sideOf(database: PostgresDatabase, access: 'read' | 'write', context: Context): Promise<StoreSide> {
   if (database.side === undefined)
     throw codedError(
       'STATE_ROLE',
@@ -82,7 +82,7 @@ async function sideOf(database: PostgresDatabase, access: 'read' | 'write', cont
 }
 
 /** A side's table, with what it sees of the other side (P16). */
-function tableOf(database: PostgresDatabase, side: Side): Table {
+function tableOf(database: PostgresDatabase, side: StoreSide): Table {
   const table = postgresTable(database, side);
   if (side === 'single') return table;
   const otherSide = otherSideOf(database, side);

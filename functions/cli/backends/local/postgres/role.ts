@@ -10,18 +10,18 @@ import { checkSide, type EnvironmentUse } from '../../../../../shared/store/side
 import type { Store } from '../../../../queries/view.ts';
 import type { Session } from '../../../model/session.ts';
 
-interface Place {
+interface RoleTarget {
   readonly repository: Repository;
   readonly folder: string;
   readonly environment: string;
 }
 
 /** A policy that cannot be read stops the run later. Until then, the state tells which environments are production's. */
-const policyAt = ({ repository, folder }: Place): Promise<Policy> =>
+const policyAt = ({ repository, folder }: RoleTarget): Promise<Policy> =>
   loadPolicy({ codeHost: gitCodeHost(folder) }, repository).catch(() => policyOf());
 
 /** Does nothing unless the state has roles. @throws LockkeeperError STATE_ROLE */
-export async function checkRole(store: Store, place: Place, access: EnvironmentUse['access']): Promise<void> {
+export async function checkRole(store: Store, place: RoleTarget, access: EnvironmentUse['access']): Promise<void> {
   if (!store.table.otherSide) return;
   const { repository, environment } = place;
   const use = { repository: repository.id, environment, access };
@@ -32,7 +32,7 @@ export const accessOf = (intent: string): EnvironmentUse['access'] =>
   intent === 'destroy' || intent === 'forget' || intent === 'prune' ? 'remove' : 'write';
 
 /** Warns a run of a protected environment that a pull request's job could write its state. */
-export async function sharedRoleWarnings({ runner, store }: Session, place: Place): Promise<Problem[]> {
+export async function sharedRoleWarnings({ runner, store }: Session, place: RoleTarget): Promise<Problem[]> {
   if (!runner || store.table.otherSide || !isProtected(await policyAt(place), place.environment)) return [];
   const message = `${place.environment} shares its database role and key with previews, so a pull request’s job can read and change its state.`;
   const step: Step = { verb: 'state-init', to: 'give it its own', how: 'with the URL of the database’s administrator' };

@@ -13,12 +13,12 @@ import { readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { throwIfInterrupted } from '../../../../queries/interrupted.ts';
 import type { Store } from '../../../../queries/view.ts';
 import type { Note } from '../../../model/note.ts';
-import type { Place, RecoverableSession } from '../../../model/session.ts';
+import type { EnvironmentScope, RecoverableSession } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, isSamePlace, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
 import { attendedUntil } from './run-claim.ts';
 
 /** What a command is about to do, and where. */
-export interface Takeover extends Place {
+export interface Takeover extends EnvironmentScope {
   /** The intent of the run that it will start. */
   readonly intent: string;
   /** The run that it names. */
@@ -47,7 +47,9 @@ export async function takeOverScope(
   const listed = open.filter((item) => !isDamagedRun(item));
   // Only these are parsed: a run elsewhere may have a newer format.
   // mutation-point: runner.same-place
-  const runs = listed.filter((item) => item['item'] === 'run' && isSamePlace(item as unknown as Place, next));
+  const runs = listed.filter(
+    (item) => item['item'] === 'run' && isSamePlace(item as unknown as EnvironmentScope, next),
+  );
   const abandoned: Run[] = [];
   // Each is cancelled before any goes on, since the end of one wakes those that wait for its lease.
   for (const { id } of runs.map(parseRun)) {

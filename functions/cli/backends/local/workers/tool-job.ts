@@ -7,7 +7,7 @@ import { openDatabase } from '../../../../../shared/platform/sqlite/database.ts'
 import { sqliteObjects } from '../../../../../shared/platform/sqlite/objects.ts';
 import type { Clock } from '../../../../../shared/ports/clock.ts';
 import type { Objects } from '../../../../../shared/ports/objects.ts';
-import type { Side } from '../../../../../shared/table/side.ts';
+import type { StoreSide } from '../../../../../shared/table/side.ts';
 import { startJob } from '../../../../tool-job/start-job.ts';
 
 /** Names the token of each mailbox that the job writes to, so that the CLI can wake its line at once. */
@@ -28,7 +28,7 @@ async function openShared(url: string, environment: NodeJS.ProcessEnv): Promise<
     import('../../../../../shared/platform/postgres/objects.ts'),
   ]);
   const database = await openPostgres(url, { access: 'write' });
-  return { ...announcing(postgresObjects(database, environment[sideVariable] as Side)), clock: database.clock };
+  return { ...announcing(postgresObjects(database, environment[sideVariable] as StoreSide)), clock: database.clock };
 }
 
 // A job must outlive the CLI long enough to stop its tool.

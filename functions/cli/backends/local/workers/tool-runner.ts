@@ -12,9 +12,8 @@ import {
   tokenVariable,
 } from '../../../../../shared/iac/jobs/job-environment.ts';
 import { parseToolToken } from '../../../../../shared/iac/jobs/tool-token.ts';
-import { stackTools } from '../../../../../shared/iac/stack-tools.ts';
+import { stackTool } from '../../../../../shared/iac/stack-tools.ts';
 import { definedFields } from '../../../../../shared/json/defined-fields.ts';
-import type { Tool } from '../../../../../shared/model/iac/tool-work.ts';
 import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../shared/ports/tool-runner.ts';
 import type { Context } from '../../../model/context.ts';
 import { databaseFile } from '../migration/migrate.ts';
@@ -113,7 +112,7 @@ export function localToolRunner(
 
 /** The first line that the tool prints about its version. Empty if it is not installed. */
 function printVersion(tool: string, path: string | undefined): Promise<string> {
-  const { args, env } = stackTools[tool as Tool].versionCall;
+  const { args, env } = stackTool(tool).versionCall;
   const options = { cwd: tmpdir(), env: { ...env, PATH: path }, timeout: 10_000 };
   return new Promise((resolve) => execFile(tool, args, options, (_error, text) => resolve(text.split('\n')[0] ?? '')));
 }

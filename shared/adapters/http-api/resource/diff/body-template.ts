@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isValue, type Resolved } from '../../../../model/op/value.ts';
-import { toJsonValue } from '../../../params/value-tree.ts';
+import type { Resolved } from '../../../../model/op/value.ts';
+import { isValue } from '../../../../model/op/value.ts';
+import { toJsonValue } from '../../../../plan/params/value-tree.ts';
 import { jsonWith } from '../find/locate.ts';
 import type { DesiredField } from '../line/spec.ts';
 

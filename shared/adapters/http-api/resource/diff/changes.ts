@@ -1,13 +1,15 @@
 import { valueAt } from '../../../../json/pointer.ts';
 import type { FieldChange, ResourceChange } from '../../../../model/op/resource.ts';
-import { fieldHashes, type Resolved, sideOf } from '../../../../model/op/value.ts';
+import type { Resolved } from '../../../../model/op/value.ts';
+import { fieldHashes, shownValueOf } from '../../../../model/op/value.ts';
+import { invalid, nothingToKeep } from '../../../../plan/params/param.ts';
+import { asScalar, collapseTree, sameJson, toJsonValue } from '../../../../plan/params/value-tree.ts';
 import { literalValue } from '../../../params/created-fields.ts';
-import { invalid, nothingToKeep } from '../../../params/param.ts';
-import { asScalar, collapseTree, sameJson, toJsonValue } from '../../../params/value-tree.ts';
 import { comparable } from '../../sets.ts';
 import type { LiveObject } from '../find/locate.ts';
 import { asRecall, hashOf } from '../line/recall.ts';
-import { type DesiredField, isKept, type ResourceSpec } from '../line/spec.ts';
+import type { DesiredField, ResourceSpec } from '../line/spec.ts';
+import { isKept } from '../line/spec.ts';
 
 /**
  * Compares the desired object with the live one.
@@ -49,7 +51,7 @@ export function fieldChange(field: string, tree: Resolved, live: unknown): Field
   const after = collapseTree(tree, field);
   const before = live === undefined || live === null ? undefined : asScalar(live);
   const state = before === undefined ? 'absent' : 'sensitive';
-  return { path: field, before: { state }, after: sideOf(after), ...fieldHashes(before, after) };
+  return { path: field, before: { state }, after: shownValueOf(after), ...fieldHashes(before, after) };
 }
 
 /** A `keep` field never differs. A value that is not yet known always does. */

@@ -1,9 +1,10 @@
 import { z } from 'zod';
-import { isKeep, type Params } from '../../../../model/config/plan.ts';
+import type { Params } from '../../../../model/config/plan.ts';
+import { isKeep } from '../../../../model/config/plan.ts';
 import type { OutputSpec } from '../../../../model/op/op.ts';
+import { valueTree } from '../../../../plan/params/value-tree.ts';
 import { secretsIn } from '../../../../plan/references.ts';
 import { scalar, templated, value } from '../../../../plan/value-forms.ts';
-import { valueTree } from '../../../params/value-tree.ts';
 import { mayMutate } from '../../graphql-document.ts';
 import { placeholdersIn } from '../../placeholders.ts';
 import {

@@ -1,18 +1,20 @@
 /** Saves each field of an adopted object before Lockkeeper first overwrites it, and checks the object after a restore. */
+
 import { isPlainMap } from '../../../../json/json-value.ts';
 import { isEmpty } from '../../../../json/members.ts';
 import { isWithin, overlaps, valueAt, withoutFields, withValueAt } from '../../../../json/pointer.ts';
 import type { OpCall } from '../../../../model/op/call.ts';
 import type { LiveResource, OriginalComparison, Previous } from '../../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../../model/op/value.ts';
+import { sameJson, toJsonValue } from '../../../../plan/params/value-tree.ts';
 import { listed } from '../../../../text/quoted.ts';
-import { sameJson, toJsonValue } from '../../../params/value-tree.ts';
 import { serverProfiles } from '../../../servers/profiles.ts';
 import { comparable } from '../../sets.ts';
 import { orGone } from '../../status-errors.ts';
 import { editedMembers, fieldStates, withMembersOf, withWritten } from '../../unmanaged/written-fields.ts';
 import { relocate } from '../find/locate.ts';
-import { type ResourceRecall, recallOf, sourcePath } from '../line/recall.ts';
+import type { ResourceRecall } from '../line/recall.ts';
+import { recallOf, sourcePath } from '../line/recall.ts';
 import { isKept, resourceSpec } from '../line/spec.ts';
 import { splitQuery } from '../line/url-query.ts';
 import { providerId } from '../write/requests.ts';

@@ -3,7 +3,7 @@
 import { valueAt, withValueAt } from '../../../../json/pointer.ts';
 import type { OpCall } from '../../../../model/op/call.ts';
 import type { ResourceChange } from '../../../../model/op/resource.ts';
-import { sameJson } from '../../../params/value-tree.ts';
+import { sameJson } from '../../../../plan/params/value-tree.ts';
 import { orGone } from '../../status-errors.ts';
 import { sendWrite } from '../../write.ts';
 import { fieldChange } from '../diff/changes.ts';

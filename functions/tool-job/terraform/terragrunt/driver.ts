@@ -1,0 +1,178 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { byOwnBlock } from '../../../../shared/iac/terraform/commands/exclusion.ts';
+import {
+  engineOutput,
+  terragruntArgs,
+  terragruntEnvironment,
+  terragruntVersionIn,
+  type Unit,
+  unitIn,
+} from '../../../../shared/iac/terraform/commands/terragrunt.ts';
+import { hasWrites } from '../../../../shared/iac/values/compare-changes.ts';
+import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
+import { ToolFailed } from '../../diagnostics/tool-failed.ts';
+import { isSuccess, type RunTool, type ToolExit } from '../../process/run-tool.ts';
+import type { PlanToApply, StackContext, StackDriver } from '../../stack/driver.ts';
+import { provideRepository } from '../../stack/git-folder.ts';
+import { stackJob } from '../../stack/stack-job.ts';
+import { validateVersion } from '../../stack/validate.ts';
+import { terraformDriver } from '../driver.ts';
+import { supportFor } from '../job.ts';
+import { callFailed } from '../output/call-result.ts';
+import { rejectExcludedUnit, unitExcluded } from './exclusion.ts';
+import { checkArguments, droppedVariables } from './extra-arguments.ts';
+import { unitGenerator } from './generate-units.ts';
+import { configurationFiles, removeMockOutputs } from './remove-mocks.ts';
+import { isUnit } from './units.ts';
+
+export const terragruntJob = stackJob({ ...supportFor(terragruntDriver), generator: unitGenerator });
+
+/** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
+export function terragruntDriver(job: StackContext): StackDriver {
+  let engine: StackDriver;
+  let unit: Unit;
+  let hadMocks = false;
+  let hasArguments = false;
+  const explain = (error: unknown): Promise<never> =>
+    Promise.reject(withTargetsRefused(hadMocks ? withMocksNamed(error, job) : error, job));
+  async function prepare(approved?: PlanToApply): Promise<void> {
+    if (!isUnit(job.root))
+      throw new ToolFailed({
+        cause: 'source-unusable',
+        message: `There is no terragrunt.hcl in ${job.work.root.path}. Set \`path\` to a single Terragrunt unit.`,
+      });
+    provideRepository(job.source);
+    const files = configurationFiles(job.source);
+    // A destroy writes no input, and may need mocks once its dependency is gone.
+    hadMocks = !job.work.destroys && removeMockOutputs(files);
+    await rejectExcludedUnit(job, files);
+    hasArguments = files.some((file) => readFileSync(file, 'utf8').includes('extra_arguments'));
+    unit = await readUnit(job);
+    engine = terraformDriver(engineContext(job, unit));
+    await engine.version();
+    await engine.prepare(approved);
+  }
+  async function plan(version: string): Promise<StackPlan> {
+    const created = await engine.plan(version).catch(explain);
+    const isScan = job.work.drift && !job.work.lock;
+    if (hasArguments && hasWrites(created.changes) && !isScan)
+      await checkArguments(job, unit).catch(async (error: unknown) => {
+        await engine.discard?.();
+        throw error;
+      });
+    return created;
+  }
+  return {
+    async version() {
+      const end = await job.run({ program: 'terragrunt', args: ['--version'], describesProgram: true });
+      if (!isSuccess(end)) throw callFailed(end, 'tool-missing', 'terragrunt --version');
+      const found = terragruntVersionIn(end.stdout.toString('utf8'));
+      return found === undefined && job.work.version === undefined ? 'unknown' : validateVersion(job, found);
+    },
+    prepare: (approved) => prepare(approved).catch(explain),
+    readState: () => engine.readState(),
+    discard: async () => engine.discard?.(),
+    plan,
+    apply: (plan) => engine.apply(plan),
+    leaveAsIs: (plan) => engine.leaveAsIs(plan),
+  };
+}
+
+/** Someone who names a resource expects a change, so an exclusion must not pass as `unchanged`. */
+function withTargetsRefused(error: unknown, { work }: StackContext): unknown {
+  const isNamed = (work.targeting?.target ?? work.targeting?.replace) !== undefined;
+  if (!isNamed || !(error instanceof ToolFailed) || error.failure.cause !== 'excluded') return error;
+  const message = `The unit ${work.root.path} is excluded ${error.message}, so no resource can be targeted or replaced.`;
+  return new ToolFailed({ cause: 'target-missing', message });
+}
+
+/** A failure whose message already explains that mock outputs are never applied. */
+class MocksRefused extends ToolFailed {}
+
+/** Adds that mock outputs were removed, because Terragrunt then reports only a missing output. */
+function withMocksNamed(error: unknown, { work, log }: StackContext): unknown {
+  const isMissing = /Unsupported attribute|Invalid index|No value for required variable|mock outputs provided/.test(
+    log.text(),
+  );
+  if (
+    !(error instanceof ToolFailed) ||
+    !isMissing ||
+    error instanceof MocksRefused ||
+    error.failure.cause === 'excluded'
+  )
+    return error;
+  const why = `Lockkeeper never applies mock_outputs, so each output that ${work.root.path} reads must be in the state of its dependency.`;
+  return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
+}
+
+async function readUnit(job: StackContext): Promise<Unit> {
+  const { run, log } = job;
+  const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: terragruntEnvironment });
+  if (end.end === 'exited') log.append(end.stderr);
+  const unit = isSuccess(end) ? unitIn(end.stdout.toString('utf8')) : undefined;
+  if (unit === undefined) throw callFailed(end, 'init-failed', 'terragrunt info print');
+  if (!unit.folder.includes('.terragrunt-cache')) await rejectUnevaluatedUnit(job, end);
+  return unit;
+}
+
+function engineContext(job: StackContext, unit: Unit): StackContext {
+  const { version: _ofTerragrunt, ...work } = job.work;
+  return {
+    ...job,
+    root: unit.folder,
+    work: { ...work, tool: unit.engine },
+    run: throughTerragrunt(job, unit.folder),
+    runsScripts: true,
+    droppedVariables: () => droppedVariables(job, unit),
+  };
+}
+
+/** If it cannot evaluate the unit, `info print` exits 0 with the unit's own folder, and gives the reason only in its debug log. */
+async function rejectUnevaluatedUnit({ run, work, log }: StackContext, printed: ToolExit): Promise<void> {
+  const end = await run({
+    program: 'terragrunt',
+    args: ['info', 'print'],
+    environment: { ...terragruntEnvironment, TG_LOG_LEVEL: 'debug' },
+  });
+  const reason = end.end === 'exited' ? end.stderr.split('Fetching info with error:')[1] : undefined;
+  if (reason === undefined) return;
+  log.append(reason);
+  if (!reason.includes('detected no outputs'))
+    throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);
+  throw new MocksRefused({
+    cause: 'plan-failed',
+    message: `A dependency of ${work.root.path} has no outputs yet, and mock_outputs are never applied. ${applyFirst}`,
+  });
+}
+
+const applyFirst = 'Apply the dependency first, or name its line in `depends_on`.';
+
+function throughTerragrunt({ run, root, work, log }: StackContext, folder: string): RunTool {
+  return async (call) => {
+    const end = await run({
+      ...call,
+      // The unit chooses its engine.
+      describesProgram: false,
+      program: 'terragrunt',
+      args: terragruntArgs(call.args),
+      environment: { ...call.environment, ...terragruntEnvironment },
+    });
+    if (end.end !== 'exited') return end;
+    // With `no_run`, a block can also list a command such as `init` or `show`. Terragrunt then exits 0 without output.
+    const skipped = [...end.stderr.matchAll(/Early exit in terragrunt unit (.+) due to exclude block/g)];
+    if (!call.readsBack && skipped.some(([, path = '']) => resolve(root, path) === folder))
+      throw unitExcluded(byOwnBlock);
+    if (call.args[0] === 'version' && end.exit !== 0) {
+      log.append(end.stderr);
+      throw callFailed(end, 'init-failed', 'terragrunt run');
+    }
+    // With its mocks removed, a dependency without outputs would leave inputs at their defaults.
+    if (call.args[0] === 'plan' && !work.destroys && end.stderr.includes('mock outputs provided'))
+      throw new MocksRefused({
+        cause: 'plan-failed',
+        message: `The plan of ${work.root.path} uses mock_outputs of a dependency. ${applyFirst}`,
+      });
+    return { ...end, stdout: engineOutput(call.args, end.stdout) };
+  };
+}

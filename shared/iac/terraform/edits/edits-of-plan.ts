@@ -1,0 +1,99 @@
+/** Collects the edits that a plan's drift records report, with the values that the state had before. */
+
+import { type DriftFields, hasDrifted } from '../../../drift/format/record.ts';
+import { isMarked, markAt } from '../../../drift/readers/parsing/sensitive-marks.ts';
+import { type AttributePath, formatAttributePath, valueAt } from '../../../json/attribute-path.ts';
+import { isList, type Json, type JsonMap } from '../../../json/json-value.ts';
+import { overlaps } from '../../../model/iac/edited-paths.ts';
+import type { KnownEdit } from '../../../model/iac/known-edit.ts';
+import { exactJson, isBack, segmentsOf } from '../../values/expected-value.ts';
+import { echoFinder } from './mirrored-lists.ts';
+import { recordedAddress, rowsIn } from './restore-expected.ts';
+
+/** Whether only the provider can set this attribute of a resource type. */
+export type IsReadOnly = (row: JsonMap, path: AttributePath) => boolean;
+
+/** A plan's JSON with the expected values restored, and what was read from it. */
+export interface ComparedPlan {
+  readonly json: Json;
+  readonly drift: readonly DriftFields[];
+  /** The addresses, as in the state, whose live values the state does not have. */
+  readonly unsaved: ReadonlySet<string>;
+  /** The edits that the plan keeps, of arguments whose value it does not give. */
+  readonly ambiguous: readonly EditedAttribute[];
+}
+
+export type EditedAttribute = Pick<KnownEdit, 'address' | 'path'>;
+
+/** Returns a test of whether an attribute is at, above or below one of these attributes. */
+export function among(attributes: readonly EditedAttribute[]): (address: string, path: AttributePath) => boolean {
+  const byAddress = Map.groupBy(attributes, ({ address }) => address);
+  return (address, path) =>
+    (byAddress.get(address) ?? []).some((edit) => overlaps(edit.path, formatAttributePath(path)));
+}
+
+/** Returns the `known` edits with their new status, and then the new ones. */
+export function editsOfPlan(
+  { json: plan, drift: records, unsaved, ambiguous }: ComparedPlan,
+  known: readonly KnownEdit[],
+  isReadOnly: IsReadOnly,
+): KnownEdit[] {
+  const rowsOf = (list: Parameters<typeof rowsIn>[1]) =>
+    new Map(rowsIn(plan, list).map((row) => [row['address'], row]));
+  const [drifted, planned, isEcho] = [rowsOf('resource_drift'), rowsOf('resource_changes'), echoFinder(plan)];
+  const isAmbiguous = among(ambiguous);
+  const knownOf = Map.groupBy(known, ({ address }) => address);
+  const open = records.filter(hasDrifted).flatMap((record) => {
+    const row = drifted.get(record.address);
+    if (!row) return [];
+    const address = recordedAddress(planned.get(record.address) ?? row);
+    const paths = record.status === 'missing' ? [[]] : editedPaths(record, row);
+    const hasArguments = paths.some((path) => !isReadOnly(row, path));
+    return paths.map((path): KnownEdit => {
+      const earlier = knownOf.get(address)?.find((edit) => edit.path === formatAttributePath(path));
+      const ambiguity = isAmbiguous(record.address, path) && ({ isDoubtful: true } as const);
+      const computed = hasArguments ? 'side-effect' : 'read-only';
+      const kind = isEcho(row, path) ? 'echo' : isReadOnly(row, path) ? computed : 'argument';
+      return {
+        address,
+        path: formatAttributePath(path),
+        kind,
+        ...expectedAt(row, path),
+        ...(earlier ?? ambiguity),
+        status: 'open',
+      };
+    });
+  });
+  const openOf = Map.groupBy(open, ({ address }) => address);
+  const live = new Map([...planned.values()].map((row) => [recordedAddress(row), valueAt(row, ['change', 'before'])]));
+  const others = known.flatMap((edit): KnownEdit | never[] => {
+    const reported = openOf.get(edit.address) ?? [];
+    if (reported.some(({ path }) => path === edit.path)) return [];
+    if (reported.some(({ path }) => overlaps(path, edit.path))) return { ...edit, status: 'open' };
+    const isUndone = unsaved.has(edit.address) && (edit.kind === 'side-effect' || isBack(edit, live.get(edit.address)));
+    return { ...edit, status: isUndone ? 'undone' : 'closed' };
+  });
+  return [...others, ...open];
+}
+
+/** The record's paths, each cut where it enters a list that does not have exactly one item before and after. */
+function editedPaths({ attributes = [] }: DriftFields, row: JsonMap): AttributePath[] {
+  const cut = attributes.map(({ path }) => {
+    const segments = segmentsOf(path);
+    const end = segments.findIndex((step, index) => {
+      const values = ['before', 'after'].map((phase) => valueAt(row, ['change', phase, ...segments.slice(0, index)]));
+      const isSingle = typeof step === 'number' && values.every((value) => isList(value) && value.length === 1);
+      return values.some(isList) && !isSingle;
+    });
+    return end === -1 ? segments : segments.slice(0, end);
+  });
+  return [...new Map(cut.filter((path) => path.length > 0).map((path) => [formatAttributePath(path), path])).values()];
+}
+
+function expectedAt(row: JsonMap, path: AttributePath): Pick<KnownEdit, 'expected' | 'marks'> {
+  const [value, marks] = [valueAt(row, ['change', 'before', ...path]), valueAt(row, ['change', 'before_sensitive'])];
+  return {
+    ...(value !== undefined && { expected: exactJson(value) }),
+    ...(isMarked(marks, path) && { marks: exactJson(markAt(marks, path) ?? true) }),
+  };
+}
