@@ -13,7 +13,7 @@ export const slowPatterns: readonly string[] = [
   // Fault sweeps.
   'test/simulation/crash/{crash,fair-queue,liveness,pairs,seeds}.test.ts',
   '{functions/cli/state-copy/copy-state,shared/store/sides/ownership}.test.ts',
-  'shared/{engine/inspect/once-outputs,workflows/recover/recover,workflows/approval/tests/freeze-race}.test.ts',
+  'shared/{engine/inspect/values/once-outputs,workflows/recover/recover,workflows/approval/tests/freeze-race}.test.ts',
   // Days of simulated time.
   'shared/{runtime/wait-limits,intake/schedule/clean-up}.test.ts',
   // Each op through many releases. The op contract and the scenarios of `npm test` cover each once.
@@ -35,10 +35,10 @@ export const slowPatterns: readonly string[] = [
   'test/e2e/!(cli).test.ts',
   'test/contract/iam/people.test.ts',
   // Real git repositories and local workers.
-  'functions/cli/checkout/{absorb-branch,named-commit,pushed}.test.ts',
+  'functions/cli/checkout/{pull-requests/{absorb-branch,named-commit},git/pushed}.test.ts',
   'functions/cli/{backends/check-target,backends/local/backend,drift/tool/read-stack}.test.ts',
   'functions/cli/{backends/find-pull-request,clean-up/review-scope,init/create-workflow}.test.ts',
-  'functions/cli/{plugins/load,plugins/protection,commands/state-copy}.test.ts',
+  'functions/cli/{plugins/load,plugins/protection,commands/setup/state-copy}.test.ts',
   'functions/cli/{first-use,checkout/release,init/starter,backends/local/{draft-rules,lock/lock-file}}.test.ts',
   'functions/tool-job/checkout/same-as-git.test.ts',
   'shared/platform/git/code-host.test.ts',

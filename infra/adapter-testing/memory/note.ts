@@ -14,7 +14,7 @@ import {
   type ResolvedParams,
   type ResourceChange,
   refusedAsExisting,
-  sideOf,
+  shownValueOf,
   stateDigest,
   type Value,
   value,
@@ -96,7 +96,7 @@ function diff(params: ResolvedParams, { live: { found } }: Reading<Live>): reado
   const field = {
     path: 'text',
     before: found ? ({ state: 'sensitive' } as const) : ({ state: 'absent' } as const),
-    after: sideOf(text),
+    after: shownValueOf(text),
   };
   return [{ ...change, kind: found ? 'update' : 'create', fields: [{ ...field, ...fieldHashes(found?.text, text) }] }];
 }

@@ -21,7 +21,7 @@ const places: readonly { provider: Provider; files: string; request: RegExp }[] 
   // Matches any route-like string. `GET ` means the repository itself.
   {
     provider: 'github',
-    files: 'shared/platform/github/*.ts',
+    files: 'shared/platform/github/**/*.ts',
     request: /['`](GET|POST|PATCH|PUT|DELETE) (\/[^'`\s]*|(?='))['`]/g,
   },
 ];

@@ -76,7 +76,7 @@ const needed: Readonly<Record<string, readonly [string, Access] | 'the app itsel
 
 /** GitHub routes that appear as literals in the client. */
 function routes(): string[] {
-  const files = globSync('shared/platform/github/*.ts', { cwd: root }).filter((file) => !file.endsWith('.test.ts'));
+  const files = globSync('shared/platform/github/**/*.ts', { cwd: root }).filter((file) => !file.endsWith('.test.ts'));
   const found = files.flatMap((file) =>
     [...read(file).matchAll(/['"`]((?:GET|POST|PATCH|PUT|DELETE) \/[^'"`?\s]*)/g)].map(([, route = '']) => route),
   );

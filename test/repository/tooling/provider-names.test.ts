@@ -39,11 +39,7 @@ const exceptions: readonly (readonly [reason: string, paths: RegExp, providers: 
   ['deployment events come from the Vercel bot', /simulator\/github\/webhook/, 'vercel'],
   ['as the host of the state, Neon refuses a hashed password', /postgres\/roles\/logins/, 'neon'],
   ['as the host of the state, Supabase may lack IPv4', /postgres\/address/, 'supabase'],
-  [
-    'Supabase’s CLI migrates any PostgreSQL database',
-    /migration-history|(history-|migrations\/)table|migrations\/(order|pushed-files)|migrated-url/,
-    'supabase',
-  ],
+  ['Supabase’s CLI migrates any PostgreSQL database', /\/migrations\/tools\//, 'supabase'],
   ['an application connects with the function `neon` of that driver', /source\/script-connection/, 'neon'],
   ['Netlify resells Neon as `@netlify/neon`', /adapters\/(neon|netlify)\/adapter/, 'neon netlify'],
   ['an output explains that Vercel lacks IPv6', /adapters\/supabase\/branch/, 'vercel'],

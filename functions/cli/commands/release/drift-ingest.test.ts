@@ -14,7 +14,7 @@ import { createConsole } from '../../output/console.ts';
 import { printDiagnostics } from '../../output/print-result.ts';
 import { ingestCommand } from './drift-ingest.ts';
 
-const recordings = join(import.meta.dirname, '../../../test/recordings');
+const recordings = join(import.meta.dirname, '../../../../test/recordings');
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'ingest-'));

@@ -367,7 +367,8 @@ describe('the link to the JSON Schema', () => {
   const name = 'release.plan.schema.json';
   const packaged = `node_modules/lockkeeper/docs/${name}`;
   const linkOf = (path?: string): string | undefined => /^# yaml-language-server: \$schema=(.*)/.exec(read(path))?.[1];
-  const published = (file: string): string => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), 'utf8');
+  const published = (file: string): string =>
+    readFileSync(new URL(`../../../../docs/${file}`, import.meta.url), 'utf8');
 
   it('points to a new copy if the project does not depend on Lockkeeper', async () => {
     write(packaged, '{}');

@@ -6,7 +6,7 @@ import type { SetupPackages } from '../../../../infra/constructs/settings.ts';
 /** The bundled CLI is in dist/cli. The second path is for running from source. */
 export const dist = join(
   import.meta.dirname,
-  existsSync(join(import.meta.dirname, '../setup.json')) ? '..' : '../../../dist',
+  existsSync(join(import.meta.dirname, '../setup.json')) ? '..' : '../../../../dist',
 );
 const setupFile = join(dist, 'setup.json');
 

@@ -13,7 +13,7 @@ import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
 const identity = { adapter: 'terraform', account: { repository: '1' }, key: 'infra' };
 const key = { id: 'k1', key: Buffer.alloc(32, 7) };
 const recorded = (name: string): Uint8Array =>
-  readFileSync(join(import.meta.dirname, '../../../test/recordings', name));
+  readFileSync(join(import.meta.dirname, '../../../../test/recordings', name));
 const context = { member: 'infra', observedAt: '2026-11-30T12:00:00Z', show: [], key, graph: anyGraph };
 
 function terraform(name: string): StackPlan {
