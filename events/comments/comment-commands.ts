@@ -133,7 +133,7 @@ function parseArguments(verb: string, text: string): ParsedComment {
   return !harmlessVerbs.includes(verb) && isQualified(verb, parsed.trailing) ? unclear('text', verb) : parsed;
 }
 
-/** A flag without its dashes counts too. */
+/** Whether the text after a command may limit it: it starts with a word such as `except`, or with a flag's name, as in `undo <run> restore`. */
 const isQualified = (verb: string, [first = '']: readonly string[] = []): boolean =>
   qualifier.test(first) || flagsOf.get(verb)?.includes(first.toLowerCase()) === true;
 
@@ -200,7 +200,7 @@ function parseUnhold({ words: [word, ...others], flags }: Arguments): ParsedComm
   return only && others.length === 0 ? { command: { hold: { verb: 'unhold' }, ...only } } : unclear('text', 'unhold');
 }
 
-/** Undefined if the word can be no environment, or `--env` names another. */
+/** Undefined if the word is not a valid environment name, or `--env` names another. */
 function withEnvironment(word: string, flags: Arguments['flags']): Pick<CommentCommand, 'only'> | undefined {
   const env = bare(word);
   return /^\w[\w.-]{0,63}$/.test(env) && (flags['env'] ?? env) === env ? selection({ ...flags, env }) : undefined;

@@ -10,7 +10,7 @@ export const controlHeader = {
   publish: { format: controlFormat.publish, look: 'publish' },
 } as const;
 
-/** Has the dashboard of a repository updated, or the request with that sort key processed. */
+/** Asks for an update of the repository's dashboard or, with `requestKey`, for processing the request with that sort key. */
 export const dashboardMessage = (repository: string, requestKey?: string): DashboardMessage => ({
   format: controlFormat.dashboard,
   look: 'dashboard',

@@ -1,14 +1,18 @@
+import { spellStatus } from '../../shared/advice/status.ts';
 import { hasCode } from '../../shared/errors/error.ts';
 import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
 import { hasRequest } from '../../shared/model/run/run.ts';
 import { githubSiteUrl } from '../../shared/platform/github/client/urls.ts';
 import { policyOf } from '../../shared/policy/policy.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
+import { readStatus } from '../../shared/reporting/status/read-status.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';
-import type { HostedQueries } from '../web-app/model/hosted.ts';
+import { inBatches } from '../../shared/table/in-batches.ts';
+import { listed } from '../../shared/text/quoted.ts';
+import { readerOf } from '../queries/reader.ts';
+import type { HeldEnvironment, HostedQueries } from '../web-app/model/hosted.ts';
 import type { ApprovalView, OverviewView, Queries, RunView } from '../web-app/model/views.ts';
 import { createQueries, required } from '../web-app/routes.ts';
-import { holdsView } from './holds.ts';
 import { decisionRefusals, holdRefusal, hotfixOffer } from './offers.ts';
 import { requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';
 import { requireScanAccess, scanRefusal, withoutFindings } from './scan-access.ts';
@@ -122,4 +126,20 @@ async function approvalFor(view: ApprovalView, access: Access): Promise<Approval
     return { ...view, ...closed, badge: { text: 'closed', tone: 'neutral' } };
   }
   return { ...view, refusals: await decisionRefusals(access, run), hotfix: await hotfixOffer(access, run) };
+}
+
+/** The environments of the default branch with their holds. A hold on several plans is listed once, because one vote covers them all. */
+async function holdsView(access: Access): Promise<HeldEnvironment[]> {
+  const read = await readStatus(access.ports, access.repository.id, await access.policy());
+  const all = read.map((status) => spellStatus(status, readerOf(access.ports.flags)));
+  return inBatches([...Map.groupBy(all, ({ environment }) => environment)], async ([name, plans]) => {
+    const held = plans.flatMap(({ plan, releaseHolds = [] }) => releaseHolds.map((one) => ({ ...one, plan })));
+    const holds = [...Map.groupBy(held, ({ id }) => id)].map(([id, same]) => {
+      const only = same.length < plans.length ? `Only for plan ${listed(same.map(({ plan }) => plan))}. ` : '';
+      return { id, text: `${only}${same[0]?.text ?? ''}` };
+    });
+    const heldPlans = new Set(held.map(({ plan }) => plan)).size;
+    const state = heldPlans === 0 ? 'not held' : heldPlans < plans.length ? 'partly held' : 'held';
+    return { name, state, holds, refusal: await holdRefusal(access, name) };
+  });
 }

@@ -66,7 +66,7 @@ type ListedScope = Pick<ListedApproval, 'plan' | 'environment' | 'scope'>;
 
 /** For example `production/main`, or `production/main (billing)` if the list has a plan with its own name. */
 export function placeText({ plan, environment, scope }: ListedScope, listed: readonly ListedScope[]): string {
-  const namesPlan = listed.some((one) => one.plan !== defaultPlanName);
+  const namesPlan = listed.some((entry) => entry.plan !== defaultPlanName);
   return `${plain(environment)}/${plain(scope)}${namesPlan ? ` (${plain(plan)})` : ''}`;
 }
 
@@ -111,7 +111,9 @@ export function approvalSections(
   const rows = (title: string, listed: readonly ListedApproval[]) =>
     listed.length === 0
       ? []
-      : [title, ...listed.flatMap((one) => approvalRows(one, placeText(one, requests), screen, flags)), ''];
-  const { waiting = [], approved = [] } = Object.groupBy(requests, (one) => (one.approved ? 'approved' : 'waiting'));
+      : [title, ...listed.flatMap((request) => approvalRows(request, placeText(request, requests), screen, flags)), ''];
+  const { waiting = [], approved = [] } = Object.groupBy(requests, (request) =>
+    request.approved ? 'approved' : 'waiting',
+  );
   return [...rows('Waiting for approval:', waiting), ...rows('Approved:', approved)];
 }

@@ -37,11 +37,11 @@ export async function selectEnvironments(
   const found = await withFormerPlans({ store, repository }, read, plans);
   // The default branch has no preview.
   const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
-  const names = [...found.map((one) => one.environment), ...configured];
+  const names = [...found.map((status) => status.environment), ...configured];
   const hidden = await hiddenAmong({ store, repository }, policy, names, flags.env);
   const all = found.filter(({ environment }) => !hidden.includes(environment));
   const name = policy.plans.find(({ path }) => planSpellings(path).includes(plan ?? ''))?.name ?? plan;
-  const ofPlan = select(found, 'plan', name).filter((one) => all.includes(one));
+  const ofPlan = select(found, 'plan', name).filter((status) => all.includes(status));
   const environments = select(ofPlan, 'environment', flags.env);
   return { all, environments, hidden };
 }
@@ -51,9 +51,9 @@ function select(
   field: 'plan' | 'environment',
   wanted: string | undefined,
 ): readonly EnvironmentStatus[] {
-  const found = all.filter((one) => wanted === undefined || one[field] === wanted);
+  const found = all.filter((status) => wanted === undefined || status[field] === wanted);
   if (wanted === undefined || found.length > 0) return found;
-  const known = [...new Set(all.map((one) => one[field]))];
+  const known = [...new Set(all.map((status) => status[field]))];
   const omit = `Omit ${field === 'plan' ? '--plan' : '--env'}`;
   const hint = known.length > 0 ? `${omit}, or choose from ${listed(known)}.` : `${omit}.`;
   const preview =
@@ -61,7 +61,7 @@ function select(
   throw usageError(`The default branch has no releases for the ${field} ${wanted}.`, hint, preview);
 }
 
-/** The clone describes the commits that no run has. */
+/** Uses the commit summaries that runs have stored, and reads the others from the clone. */
 export async function describeStatuses(
   statuses: readonly EnvironmentStatus[],
   describe: DescribeCommits,

@@ -29,7 +29,7 @@ export interface CurrentPlans {
   };
 }
 
-/** By the name that their ledger has. */
+/** Keyed by the name under which each plan's ledger is stored. */
 export async function findFormerPlans(
   { store, repository }: State,
   { environment, scope }: { readonly environment: string; readonly scope: string },
@@ -61,7 +61,7 @@ export async function withFormerPlans(
   if (!current) return statuses;
   const unlisted = statuses.filter(({ plan }) => !current.listed.some(({ name }) => name === plan));
   const found = new Map<string, Map<string, FormerPlan>>();
-  for (const environment of new Set(unlisted.map((one) => one.environment)))
+  for (const environment of new Set(unlisted.map((status) => status.environment)))
     found.set(environment, await findFormerPlans(state, { environment, scope: mainScope }, current));
   const formerOf = ({ plan, environment }: EnvironmentStatus): FormerPlan | undefined =>
     found.get(environment)?.get(plan);
@@ -69,7 +69,7 @@ export async function withFormerPlans(
     const former = formerOf(status);
     if (former) return { ...status, former };
     const old = unlisted.find(
-      (one) => one.environment === status.environment && formerOf(one)?.renamedTo === status.plan,
+      (other) => other.environment === status.environment && formerOf(other)?.renamedTo === status.plan,
     );
     if (!old || status.current.state !== 'never') return status;
     return { ...status, current: { ...old.current, text: `${old.current.text} The plan was then named ${old.plan}.` } };

@@ -3,8 +3,8 @@ import { hintOf } from '../../shared/advice/problem.ts';
 import type { Problem } from '../../shared/errors/error.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { decodeRun, encodeRun } from '../../shared/model/run/run-codec.ts';
-import { decisionCommands } from '../cli/output/decisions.ts';
 import { buildEnvelope } from '../cli/output/envelope.ts';
+import { decisionCommands } from '../cli/output/run-result.ts';
 import { type HintFlags, readerOf, readerOfRun } from './reader.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);

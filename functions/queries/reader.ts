@@ -58,7 +58,7 @@ export function readerOf(given: HintFlags, report?: RunReport): Reader {
   };
 }
 
-/** For what a run has logged. */
+/** The reader of the advice in a run's log, which has no report to take the scope from. */
 export const readerOfRun = (given: HintFlags, run: Run): Reader => ({
   ...readerOf(given),
   ...topicOfRun(run),

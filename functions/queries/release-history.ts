@@ -32,14 +32,14 @@ export async function readHistories(
     );
     const listed = found
       .slice(0, limit)
-      .map((one) => ({ ...listedRelease(one, commits.get(one.receipt.commit)), current: one === live }));
+      .map((past) => ({ ...listedRelease(past, commits.get(past.receipt.commit)), current: past === live }));
     const releases = await Promise.all(
-      listed.map(async (one) => withPullRequest(await withRecordedCommit(store, one))),
+      listed.map(async (release) => withPullRequest(await withRecordedCommit(store, release))),
     );
     return {
       plan,
       environment,
-      releases: releases.map((one) => withKnownSubject(one, releases)),
+      releases: releases.map((release) => withKnownSubject(release, releases)),
       more: found.length > limit,
       ...(current.state === 'unknown' && { warning: current.text }),
     };
@@ -54,13 +54,13 @@ async function withRecordedCommit({ table }: View['store'], release: ListedRelea
   return { ...release, ...definedFields({ subject: recorded?.subject, author: recorded?.authors[0] }) };
 }
 
-/** Such a rollback stored no commit message, so its row copies the subject and author from another row of that commit. */
+/** A rollback by 0.3.0 or earlier stored no commit message, so its row copies the subject and author from another row of that commit. */
 function withKnownSubject(release: ListedRelease, all: readonly ListedRelease[]): ListedRelease {
   const known = all.find(({ commit, subject }) => commit === release.commit && subject !== undefined);
   return { ...definedFields({ subject: known?.subject, author: known?.author }), ...release };
 }
 
-/** A run that changed nothing gives way to the run before it of the same commit, which has the approval. */
+/** Skips a run that changed nothing in favour of the previous run of the same commit, which has the approval. */
 async function withoutRepeats(releases: AsyncIterable<PastRelease>, most: number): Promise<PastRelease[]> {
   const kept: PastRelease[] = [];
   for await (const release of releases) {
@@ -89,7 +89,7 @@ function listedRelease(
   return {
     ...{ run, commit, at: receipt.finishedAt, status, complete: isComplete, inClone: cloned !== undefined },
     approvedBy: [...new Set(approvals.map(({ person }) => person))],
-    allowedBy: [...new Set([...stops, approvalRequest].flatMap((one) => one?.allowedBy ?? []))],
+    allowedBy: [...new Set([...stops, approvalRequest].flatMap((request) => request?.allowedBy ?? []))],
     ...definedFields({
       subject: summary?.subject,
       author: summary?.author,

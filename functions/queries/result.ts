@@ -1,6 +1,7 @@
 import type { Problem } from '../../shared/errors/error.ts';
 import type { RunReport } from '../../shared/model/run/report.ts';
-import type { Painter } from '../../shared/render/terminal/paint.ts';
+import { type Painter, painter } from '../../shared/render/terminal/paint.ts';
+import { wrapLines } from '../../shared/render/text/wrap.ts';
 
 /** Rendering settings for text output. */
 export interface Screen {
@@ -11,6 +12,9 @@ export interface Screen {
   /** The width to wrap at. Unset if the output is not a terminal, so that piped text is not wrapped. */
   readonly columns?: number;
 }
+
+/** For text that goes to no terminal. */
+export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
 
 /** A command's result as data, with functions that render it as text. */
 export interface CommandResult {
@@ -44,3 +48,10 @@ export const asSuccess = ({ problem: _problem, ...result }: CommandResult): Comm
 /** Every run that the command reports. */
 export const reportsOf = ({ parts, report, removals = [] }: CommandResult): RunReport[] =>
   parts?.flatMap(reportsOf) ?? [...(report ? [report] : []), ...removals];
+
+/** A successful result whose text is `rows`, wrapped to the terminal. */
+export const textResult = (rows: readonly string[], document: CommandResult['document']): CommandResult => ({
+  exit: 0,
+  document,
+  text: ({ columns }) => wrapLines(`${rows.join('\n')}\n`, columns),
+});

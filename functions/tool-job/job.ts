@@ -43,6 +43,7 @@ export interface JobRuntime {
   readonly progress?: Omit<ProgressReports, 'read'>;
   /** The job's `PATH`. */
   readonly path: string;
+  /** Proxy and certificate variables for the commit's programs. */
   readonly inherited?: JobContext['inherited'] | undefined;
   /** Download the tool from its release site instead of using one on `PATH`. */
   readonly fetchesTool?: boolean;

@@ -1,29 +1,26 @@
 import { join } from 'node:path';
 import { retry } from '../../shared/async/retry.ts';
+import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import type { JobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
 import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailbox.ts';
-import type { JobWork } from '../../shared/model/iac/tool-work.ts';
+import { findTool } from '../../shared/iac/stack-tools.ts';
+import type { JobWork, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { isoNow } from '../../shared/time/timestamps.ts';
 import { askEngine } from './ask-engine.ts';
 import { bucketStore, folderStore } from './cache/store.ts';
 import { watchCancellation } from './cancellation.ts';
-import { executeWork } from './job.ts';
-import { jobFolderName } from './job-folder-name.ts';
-import { createPrivateFolder } from './process/private-folder.ts';
+import { executeWork, type JobRuntime } from './job.ts';
+import { commonFolderName, createPrivateFolder } from './process/private-folder.ts';
+import { stackFolderName } from './stack/stack-folder.ts';
+import { predatesStackFolders } from './terraform/plan/saved-plan.ts';
 
-export interface RunJobOptions {
+export interface RunJobOptions extends Pick<JobRuntime, 'path' | 'inherited' | 'fetchesTool'> {
   readonly place: JobEnvironment;
   readonly objects: Pick<Objects, 'get' | 'put'>;
   readonly random: (count: number) => Uint8Array;
   readonly clock: Clock;
-  /** The job's `PATH`. */
-  readonly path: string;
-  /** Proxy and certificate variables for the commit's programs. */
-  readonly inherited?: Readonly<Record<string, string>>;
-  /** Download the tool instead of using one on `PATH`. */
-  readonly fetchesTool?: boolean;
   /** Parent of the job's private folder. */
   readonly tmp: string;
   /** Keeps cached downloads here instead of in the bucket. */
@@ -134,3 +131,17 @@ function assertPurpose(work: JobWork, { purpose }: JobEnvironment): void {
 /** Retries, because the outcome is the only record of what an apply changed. */
 const sendOutcome = (mailbox: JobMailbox, outcome: Parameters<JobMailbox['sendOutcome']>[0], clock: Clock) =>
   retry(() => mailbox.sendOutcome(outcome), { attempts: 10, pause: (attempt) => clock.sleep(1000 * attempt) });
+
+const isStackWork = (work: JobWork): work is ToolWork => findTool(work.tool) !== undefined;
+
+/** A stack's job runs in the stack's own folder, unless it applies a plan that an earlier version made in the common one. */
+async function jobFolderName(work: JobWork, object: JobRuntime['object']): Promise<string> {
+  if (!isStackWork(work)) return commonFolderName;
+  const plan = work.do === 'apply' ? work.approved?.plan : undefined;
+  try {
+    if (plan && predatesStackFolders(decryptObject((await object(plan.object)) ?? '', plan))) return commonFolderName;
+  } catch {
+    // The job reads the plan again, and reports why it cannot.
+  }
+  return stackFolderName(work.root);
+}

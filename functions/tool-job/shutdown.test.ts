@@ -9,7 +9,7 @@ import { runCommand } from '../../shared/platform/secrets/run-command.ts';
 import { createToolLog } from './diagnostics/tool-log.ts';
 import { createProcessRunner } from './process/run-tool.ts';
 import type { StackContext } from './stack/driver.ts';
-import { pushErroredState } from './terraform/apply/errored-state.ts';
+import { pushErroredState } from './terraform/apply/apply.ts';
 
 const environment = { PATH: '/usr/bin:/bin' };
 const guard = { watch: () => undefined, unwatch: () => undefined };

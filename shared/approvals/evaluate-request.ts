@@ -15,11 +15,10 @@ import { isProtected, policyOf } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { consumeOrigins, readCurrentDecisions } from '../store/approvals/carried-decisions.ts';
 import { consumeDecisions, markDecisionIgnored } from '../store/approvals/decision.ts';
-import { loadPolicy } from '../store/repositories/load-policy.ts';
+import { loadPolicy, policyIfValid } from '../store/repositories/load-policy.ts';
 import { logEvent } from '../store/runs/run-log.ts';
 import { readRunLines } from '../store/runs/run-store.ts';
 import { denialOf, withAllowRules } from './decisions/apply-ruling.ts';
-import { withCarriedApprovals } from './decisions/carried-authors.ts';
 import { decidedRun, loadEligibleApprovers } from './decisions/eligible-approvers.ts';
 import { type DecisionOutcome, type EligibleApprovers, evaluateDecisions } from './decisions/evaluate-decisions.ts';
 import { reportedApprovers, vouchedBy } from './decisions/reported-approvers.ts';
@@ -172,14 +171,13 @@ export async function loadPolicyIfValid(
   ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>,
   run: Run,
 ): Promise<Policy | undefined> {
-  try {
-    return await loadPolicy(ports, run.repository);
-  } catch (error) {
-    const problem: Problem = problemOf(error);
-    if (problem.code !== 'POLICY_INVALID') throw error;
-    ports.log.warn('decisions cannot be evaluated because the policy is invalid', { run: run.id, code: problem.code });
-    return undefined;
-  }
+  const policy = await policyIfValid(ports, run.repository);
+  if (!policy)
+    ports.log.warn('decisions cannot be evaluated because the policy is invalid', {
+      run: run.id,
+      code: 'POLICY_INVALID',
+    });
+  return policy;
 }
 
 /**
@@ -195,4 +193,29 @@ export async function lockCountedDecisions(
   if ((await consumeOrigins(ports, counted)) && (await consumeDecisions(ports, requestKeyOf(run), counted, attempt)))
     return counted;
   throw new RetryLater(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
+}
+
+/**
+ * Judges carried approvals by who had written what when they were given (SEC-364). The plan has not changed since, so
+ * merging it, or merging something else, makes nobody its author. Nor does a later commit clear somebody who was its
+ * author.
+ */
+function withCarriedApprovals(eligible: EligibleApprovers, decisions: readonly Decision[]): EligibleApprovers {
+  const carried = decisions.filter(({ verdict, from }) => verdict === 'approve' && from !== undefined);
+  if (carried.length === 0) return eligible;
+  const namesOf = (as: 'author' | 'reviewer'): string[] =>
+    carried.flatMap(({ from, person }) => (from?.as === as ? [person.name.toLowerCase()] : []));
+  const [authors, reviewers] = [namesOf('author'), namesOf('reviewer')];
+  const others = (logins: readonly string[]): string[] =>
+    logins.filter((login) => !reviewers.includes(login.toLowerCase()));
+  return {
+    ...eligible,
+    // mutation-point: once.authors
+    own: [...others(eligible.own), ...authors],
+    earlierAuthors: (eligible.earlierAuthors ?? []).map(others),
+    channelRefusal: (person, verdict) =>
+      !eligible.carries && carried.some((decision) => decision.person === person)
+        ? 'It was given on another plan, and `approve_on_pull_request` is off now. Approve this plan.'
+        : eligible.channelRefusal?.(person, verdict),
+  };
 }

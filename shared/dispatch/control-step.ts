@@ -5,7 +5,7 @@ import { say } from '../advice/sentences.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater, StillWorking } from '../errors/retry-later.ts';
-import { commandStep } from '../intake/cli/command-step.ts';
+import { commandStep, storeCommandResult } from '../intake/cli/command-step.ts';
 import { consoleStep } from '../intake/console/console-step.ts';
 import { dashboardStep } from '../intake/dashboard/dashboard-step.ts';
 import { processInboundEvent } from '../intake/github/process-event.ts';
@@ -23,16 +23,17 @@ import { present } from '../ports/condition.ts';
 import { type Item, ResponseLost } from '../ports/table.ts';
 import { publishDamagedRun } from '../reporting/publish/github/damaged-run.ts';
 import { outboxStep } from '../reporting/publish/outbox-step.ts';
-import type { Ports } from '../runtime/ports.ts';
+import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { isStageItem, stageTargetOf } from '../store/promotion/stage.ts';
-import { queueStep } from '../store/runs/phase.ts';
+import { lineMessageOf, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { isBusyWaiting, repeatStep } from '../store/runs/repeat-step.ts';
 import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
+import { inBatches } from '../table/in-batches.ts';
 import { isClickId, isCommandId, isConsoleRequestId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { stepOfPhase } from '../workflows/run-lifecycle.ts';
-import { failStep } from './fail-step.ts';
+import { handleDeadLine, stopRun } from './dead-letter.ts';
 import { portsForRun } from './retired-repository.ts';
 import { handleToolEnded } from './tool-ended.ts';
 
@@ -138,4 +139,34 @@ async function advance(ports: Ports, run: Run, task?: StateMachineTask): Promise
     await freeStep(ports, own);
     throw error;
   }
+}
+
+/**
+ * Fails the command or run whose control step met a permanent problem, as the dead-letter function would after ten deliveries, but at
+ * once and with the reason. Each call moves the run towards its end, so a problem that repeats cannot loop.
+ *
+ * @returns false when there is no command or active run to fail.
+ */
+async function failStep(ports: BasePorts, id: string, problem: Problem): Promise<boolean> {
+  if (isCommandId(id)) {
+    await storeCommandResult(ports, id, 'died', { problem });
+    return true;
+  }
+  if (isClickId(id) || (await ports.table.get(runKey(id)))?.['kind'] === 'intake') return false;
+  const run = await readRun(ports.table, id);
+  if (!run || isIdle(run)) return false;
+  const repeated = run.progress.stopping?.cause === 'died' && run.progress.stopping.phase === run.phase;
+  if (!repeated || !(await failOpenLines(ports, run, problem))) await stopRun(ports, run, problem);
+  return true;
+}
+
+/** The controller cannot queue these lines, so they would never drain. False: none is open. */
+async function failOpenLines(ports: BasePorts, run: Run, problem: Problem): Promise<boolean> {
+  const open = await readOpenWork(ports, run);
+  const withoutLines: BasePorts = {
+    ...ports,
+    queues: { control: (...message) => ports.queues.control(...message), lines: async () => undefined },
+  };
+  await inBatches(open, ({ line }) => handleDeadLine(withoutLines, lineMessageOf(run, line), problem));
+  return open.length > 0;
 }

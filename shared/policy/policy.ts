@@ -12,9 +12,9 @@ import {
   type SlackTarget,
 } from '../model/config/policy.ts';
 import type { PullRequest } from '../ports/code-host.ts';
+import { nearest } from '../text/nearest.ts';
 import { environmentOf } from './environment-defaults.ts';
 import { everyApprover } from './every-approver.ts';
-import { chainTo, withChainBlocks } from './implied-chain.ts';
 import { defaultLabel, defaultTitle, type PolicyContent } from './schema/file.ts';
 import { notifyEntryOf } from './schema/notify.ts';
 import { matchesPrincipal } from './schema/principal.ts';
@@ -186,4 +186,23 @@ export function isExcludedBot({ excludeBots }: Policy, { openedBy }: Pick<PullRe
   return excludeBots
     .map((listed) => listed.toLowerCase())
     .some((listed) => login === listed || login === `${listed}[bot]`);
+}
+
+type Blocks = NonNullable<PolicyContent['environments']>;
+
+/** An environment and those that its `after` leads to, upstream first. Stops at a cycle. */
+function chainTo(environment: string, blocks: Blocks): string[] {
+  const chain = new Set([environment]);
+  for (const name of chain) {
+    const upstream = Object.hasOwn(blocks, name) ? blocks[name]?.after?.environment : undefined;
+    if (upstream !== undefined) chain.add(upstream);
+  }
+  return [...chain].reverse();
+}
+
+/** Adds an empty block for a member of the chain that has none, unless its name looks like a typo of a declared one. */
+function withChainBlocks(chain: readonly string[], blocks: Blocks, builtIn: readonly string[]): Blocks {
+  const declared = [...builtIn, ...Object.keys(blocks)];
+  const implied = chain.filter((name) => !declared.includes(name) && nearest(name, declared) === undefined);
+  return { ...Object.fromEntries(implied.map((name) => [name, {}])), ...blocks };
 }

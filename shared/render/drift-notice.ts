@@ -98,14 +98,12 @@ const maxStepsLength = 2500;
 const nextStepsText = (news: readonly NewDrift[], { reader }: NoticeTarget, channel: Channel): string =>
   say({ ...reader, channel }, ...stepsToRevert(news).flat(), ...stepsToKeep(news));
 
-/** Lets a retried step find its comment instead of posting a duplicate. */
-const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
-
 /** Renders one comment for all new drift in a scan. */
 export function renderDriftNotice(drift: DriftNotice): Comment {
   const { findings, at } = drift;
   const news = findNewDrift(drift);
-  const marker = driftNoticeMarker(findings.run);
+  // Lets a retried step find its comment instead of posting a duplicate.
+  const marker = `<!-- lockkeeper drift: ${findings.run} -->`;
   const rows = listed(news, code).map((row) => `- ${row}`);
   const foot = `<sub>Commit ${code(findings.commit.slice(0, 7))} · scan ${code(findings.run, 40)}${pageLink(dashboardPage(at.dashboardUrl), ' · ')}</sub>`;
   const body = `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${message(nextStepsText(news, at, 'dashboard'), maxStepsLength)}\n\n${foot}\n`;

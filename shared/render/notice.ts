@@ -79,8 +79,8 @@ function viewRows(report: ReadReport, total: number): string[] {
   return [...titledRows(shown).flatMap((item) => item.split('\n')), ...omissionsText(all, shown)];
 }
 
-function firstOf(rows: readonly string[], noun: string, omitted = 0): string[] {
-  const more = Math.max(0, rows.length - maxListed) + omitted;
+function firstOf(rows: readonly string[], noun: string): string[] {
+  const more = rows.length - maxListed;
   return [...rows.slice(0, maxListed), ...(more > 0 ? [`and ${count(more, noun)}`] : [])];
 }
 

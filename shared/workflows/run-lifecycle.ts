@@ -11,10 +11,19 @@
  */
 
 import type { ExecRequest } from '../../events/exec-request.ts';
+import { showReviewDecisions } from '../approvals/review-decisions.ts';
 import { together } from '../async/together.ts';
 import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
+import { isWaitOver } from '../lifecycle/control/poll-deployment.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
+import { resumeRun } from '../lifecycle/control/resume.ts';
+import { releaseAndWake } from '../lifecycle/control/run-lease.ts';
+import { watchAddressesOfWaitingRun } from '../lifecycle/control/watch-address.ts';
+import { watchStoppedChecks } from '../lifecycle/control/watch-checks.ts';
+import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
 import { closeEarly } from '../lifecycle/finish/close-early.ts';
+import { afterWait } from '../lifecycle/finish/end-run.ts';
+import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
 import { finalizeRun, readForFinalize } from '../lifecycle/finish/finalize.ts';
 import { failIfLedgerUnreadable } from '../lifecycle/start/unreadable-ledger.ts';
 import { verifyKeys } from '../lifecycle/start/verify-keys.ts';
@@ -24,14 +33,28 @@ import { followMovesForRemoval } from '../lifecycle/transfer/follow-moves.ts';
 import { isPlanning, type Phase } from '../model/phase/phase.ts';
 import { continuesOnFailure } from '../model/run/on-failure.ts';
 import { appliesPlan, initialKind, type RunKind } from '../model/run/purpose/run-kind.ts';
-import { hasCrashed, isCancelled, isRechecking, kindOf, type Run } from '../model/run/run.ts';
+import {
+  hasCrashed,
+  hasRequest,
+  isCancelled,
+  isRechecking,
+  isReviewed,
+  isUnconsumed,
+  kindOf,
+  type Run,
+  requestKeyOf,
+} from '../model/run/run.ts';
 import type { Item } from '../ports/table.ts';
+import { wakeDashboardRequests } from '../reporting/dashboard/finish-request.ts';
+import { rescanFromStoredReport } from '../reporting/dashboard/rescan-after-run.ts';
 import { republish } from '../reporting/publish/republish.ts';
-import { repairApprovedCard } from '../reporting/publish/slack/slack-card.ts';
+import { repairApprovedCard, repairCard } from '../reporting/publish/slack/slack-card.ts';
 import { roundStatus } from '../reporting/report/build-report.ts';
 import type { Ports } from '../runtime/ports.ts';
+import { closeApprovalRequest } from '../store/approvals/approval-request.ts';
 import { isStale } from '../store/approvals/stale-plans.ts';
 import { assertNotMoved } from '../store/moves/move-mark.ts';
+import { addDeadlineToStoredWait } from '../store/runs/deploy-wait.ts';
 import { readOpenWork } from '../store/runs/phase.ts';
 import { freeStep, readLinesOfRound, saveRunOrRetry } from '../store/runs/run-store.ts';
 import { linePrefix, runPartition } from '../table/keys.ts';
@@ -46,7 +69,6 @@ import { finalizeExec } from './exec/finalize-exec.ts';
 import { prepareExec } from './exec/prepare-exec.ts';
 import { finalizePlan } from './finalize-plan.ts';
 import { replan } from './gate/replan.ts';
-import { cleanUpEndedRun, resumeIfDue } from './idle-steps.ts';
 import { recover } from './recover/recover.ts';
 import { prepareApply } from './release/prepare-apply.ts';
 import { prepareDestroy } from './release/prepare-destroy.ts';
@@ -196,3 +218,30 @@ async function isStaleWithoutFailure(ports: Pick<Ports, 'table'>, run: Run): Pro
   // mutation-point: phase.failure-beats-stale
   return (await isStale(ports, run)) && status !== 'failed' && status !== 'superseded';
 }
+
+/** Resumes a waiting run if it is due. Otherwise repeats the follow-up of its pause, which a crash may have interrupted. */
+async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
+  if (isCancelled(run)) return void (await endWaiting(ports, run, 'cancelled', run.progress.stopping?.problem));
+  if (!(await republish(ports, run))) await repairCard(ports, run);
+  if (isResumeDue(ports, run) || (await isWaitOver(ports, run))) return void (await resumeRun(ports, run));
+  await afterWait(ports, run);
+  await addDeadlineToStoredWait(ports, run);
+  await watchAddressesOfWaitingRun(ports, run);
+}
+
+/** Completes cleanup that a crash may have interrupted after the run ended, or retries a failed destroy that is due. */
+async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
+  if (hasRequest(run) && isUnconsumed(run)) await closeApprovalRequest(ports, requestKeyOf(run));
+  if (!(await republish(ports, run))) await repairCard(ports, run);
+  if (isReviewed(run)) return showReviewDecisions(ports, run);
+  if (isResumeDue(ports, run)) return void (await resumeRun(ports, run));
+  await releaseAndWake(ports, run);
+  await wakeDashboardRequests(ports, run);
+  await rescanFromStoredReport(ports, run);
+  await watchRedeploy(ports, run);
+  await watchStoppedChecks(ports, run);
+}
+
+/** A provider's rate limit has ended, or a failed destroy is due for retry. */
+const isResumeDue = (ports: Pick<Ports, 'clock'>, run: Run): boolean =>
+  run.timers.resumeAt !== undefined && run.timers.resumeAt <= ports.clock.now();

@@ -5,7 +5,7 @@ import { mainScope } from '../../../shared/plan/scope.ts';
 import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
 import type { State } from '../../queries/view.ts';
 import { inCi } from '../checkout/git/ci-variables.ts';
-import { branchPullRequests } from '../checkout/pull-requests/branch-pull-requests.ts';
+import { branchPullRequests } from '../checkout/pull-requests/listed-pull-requests.ts';
 import { type ResolvedScope, resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import { type Selector, worksFromLedger } from '../model/input.ts';

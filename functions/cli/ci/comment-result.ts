@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { hintOf } from '../../../shared/advice/problem.ts';
-import { hasCode, type Problem, problemOf } from '../../../shared/errors/error.ts';
+import { hasCode, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { isReadOnly } from '../../../shared/model/run/purpose/run-kind.ts';
@@ -15,7 +15,6 @@ import type { Invocation } from '../model/input.ts';
 import { resultMarkdown, resultsByPlan } from '../output/markdown.ts';
 import type { CommentThread } from './comment-thread.ts';
 import { type Draft, keepComment } from './keep-comment.ts';
-import { openThread } from './open-thread.ts';
 
 /** Both are absent if there is no pull request. */
 export interface CommentOutcome {
@@ -67,6 +66,22 @@ export async function commentResult(
     const text = `The pull request’s comment was not updated. ${code}: ${message}`;
     return { warning: { code: 'COMMENT_FAILED', message: text, ...definedFields({ hint: next }) } };
   }
+}
+
+/** The pull request's comments on the host that runs this job. @throws LockkeeperError USAGE, PROVIDER_AUTH */
+export async function openThread(
+  context: Pick<Context, 'environment' | 'redactor'>,
+  pullRequest: number,
+): Promise<CommentThread> {
+  const { environment } = context;
+  if (environment['GITHUB_ACTIONS'] === 'true')
+    return (await import('./github-thread.ts')).githubThread(context, pullRequest);
+  if (environment['GITLAB_CI'] === 'true')
+    return (await import('./gitlab-thread.ts')).gitlabThread(context, pullRequest);
+  throw usageError(
+    'This is not a job of GitHub Actions or GitLab CI/CD.',
+    'On other hosts, post the output of `--format markdown` yourself.',
+  );
 }
 
 /** Before their first apply, several plan files can all be planned as `main`. */

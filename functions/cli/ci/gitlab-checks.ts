@@ -1,12 +1,11 @@
 /** A commit's jobs, external statuses and pipelines. https://docs.gitlab.com/api/commits/#commit-status */
 import { z } from 'zod';
 import { codedError, hasCode } from '../../../shared/errors/error.ts';
-import { providerHttp } from '../../../shared/http/client.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { systemClock } from '../../../shared/platform/clock.ts';
 import type { OpenSuite, ReportedCheck } from '../../../shared/ports/code-host.ts';
 import { readOnlyGuard } from '../../../shared/runtime/deadline.ts';
 import type { CheckContext } from './check-context.ts';
+import { gitlabApi, readEveryPage } from './gitlab-api.ts';
 
 const user = z.object({ username: z.string() }).nullish();
 const job = z.object({
@@ -157,25 +156,6 @@ function projectLists({ environment, redactor }: CheckContext, commit: string): 
   if (!baseUrl || !project)
     throw codedError('CHECKS_UNKNOWN', `${cannot(commit)}.`, 'Set CI_API_V4_URL and CI_PROJECT_ID.');
   if (!token) throw codedError('CHECKS_UNKNOWN', `${cannot(commit)} without an access token.`, accessHint);
-  redactor.register(token);
-  const http = providerHttp({
-    adapter: 'GitLab',
-    baseUrl,
-    authorize: { 'private-token': token },
-    guard: readOnlyGuard,
-    redact: (text) => redactor.mask(text),
-    clock: systemClock,
-  });
-  return async (list, item, filter) => {
-    const path = `/projects/${encodeURIComponent(project)}/${list}`;
-    const found = [];
-    for (let page: string | null = '1'; page; ) {
-      const onHeaders = (headers: Pick<Headers, 'get'>): void => {
-        page = headers.get('x-next-page');
-      };
-      const query = { ...filter, per_page: 100, page };
-      found.push(...(await http.send({ method: 'GET', path, query, onHeaders, answer: z.array(item) })));
-    }
-    return found;
-  };
+  const http = gitlabApi({ baseUrl, authorize: { 'private-token': token }, guard: readOnlyGuard }, redactor);
+  return (list, item, filter) => readEveryPage(http, `/projects/${encodeURIComponent(project)}/${list}`, item, filter);
 }

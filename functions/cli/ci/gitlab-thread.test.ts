@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { type FakeGitlab, gitlabBot, gitlabTokens, startFakeGitlab } from '../../../test/support/ci/gitlab-api.ts';
+import { openThread } from './comment-result.ts';
 import type { HostComment } from './comment-thread.ts';
 import { keepComment } from './keep-comment.ts';
-import { openThread } from './open-thread.ts';
 
 type Report = (text: string, variables?: Record<string, string>) => Promise<HostComment>;
 

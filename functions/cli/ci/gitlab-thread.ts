@@ -2,13 +2,12 @@
 import { z } from 'zod';
 import { codedError } from '../../../shared/errors/error.ts';
 import { orAbsent } from '../../../shared/http/absent.ts';
-import { providerHttp } from '../../../shared/http/client.ts';
-import { systemClock } from '../../../shared/platform/clock.ts';
 import type { Context } from '../model/context.ts';
 import type { CommentThread, HostComment } from './comment-thread.ts';
+import { gitlabApi, readEveryPage } from './gitlab-api.ts';
 
 const account = z.object({ id: z.int() });
-const notes = z.array(z.object({ id: z.int(), body: z.string(), system: z.boolean(), author: account.nullish() }));
+const note = z.object({ id: z.int(), body: z.string(), system: z.boolean(), author: account.nullish() });
 
 const member = z.object({ access_level: z.int() });
 const reporterLevel = 20;
@@ -33,15 +32,8 @@ export function gitlabThread(
   const project = environment['CI_MERGE_REQUEST_PROJECT_ID'] || environment['CI_PROJECT_ID'];
   if (!token) throw codedError('PROVIDER_AUTH', 'A job token cannot write notes.', accessHint);
   if (!baseUrl || !project) throw codedError('PROVIDER_AUTH', 'CI_API_V4_URL or CI_PROJECT_ID is not set.');
-  redactor.register(token);
-  const http = providerHttp({
-    adapter: 'GitLab',
-    baseUrl,
-    authorize: { 'private-token': token },
-    guard: { beforeWrite: () => undefined },
-    redact: (text) => redactor.mask(text),
-    clock: systemClock,
-  });
+  const guard = { beforeWrite: () => undefined };
+  const http = gitlabApi({ baseUrl, authorize: { 'private-token': token }, guard }, redactor);
   const path = `/projects/${encodeURIComponent(project)}/merge_requests/${mergeRequest}/notes`;
   const projectUrl = environment['CI_MERGE_REQUEST_PROJECT_URL'] || environment['CI_PROJECT_URL'];
   const urlOf = (id: number): string | undefined =>
@@ -69,21 +61,9 @@ export function gitlabThread(
     async listOwn() {
       const user = await ownId();
       const own = new Map<number, HostComment>();
-      // GitLab removes hidden notes after it has cut the page, so a short page may not be the last.
-      for (let page: string | null = '1'; page; ) {
-        const found: z.infer<typeof notes> = await http.send({
-          method: 'GET',
-          path,
-          query: { sort: 'asc', per_page: 100, page },
-          onHeaders: (headers) => {
-            page = headers.get('x-next-page');
-          },
-          answer: notes,
-        });
-        for (const { id, body, system, author } of found) {
-          // mutation-point: gitlab.own-note
-          if (author?.id === user && !system) own.set(id, { id, body, url: urlOf(id) });
-        }
+      for (const { id, body, system, author } of await readEveryPage(http, path, note, { sort: 'asc' })) {
+        // mutation-point: gitlab.own-note
+        if (author?.id === user && !system) own.set(id, { id, body, url: urlOf(id) });
       }
       return [...own.values()];
     },

@@ -3,11 +3,10 @@
 import { z } from 'zod';
 import { type Advice, adviceFrom, advised, type Step } from '../../../shared/errors/advice.ts';
 import { hasCode, LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
-import { providerHttp } from '../../../shared/http/client.ts';
-import { systemClock } from '../../../shared/platform/clock.ts';
 import type { PullRequest } from '../../../shared/ports/code-host.ts';
 import { readOnlyGuard } from '../../../shared/runtime/deadline.ts';
 import type { Context } from '../model/context.ts';
+import { gitlabApi } from './gitlab-api.ts';
 
 type JobContext = Pick<Context, 'environment' | 'redactor'>;
 
@@ -76,15 +75,8 @@ async function mergeRequest({ environment, redactor }: JobContext, number: numbe
   const project = environment['CI_MERGE_REQUEST_PROJECT_ID'] || environment['CI_PROJECT_ID'];
   const token = own?.trim() || ofJob;
   if (!baseUrl || !project || !token) return undefined;
-  redactor.register(token);
-  const http = providerHttp({
-    adapter: 'GitLab',
-    baseUrl,
-    authorize: { [token === ofJob ? 'job-token' : 'private-token']: token },
-    guard: readOnlyGuard,
-    redact: (text) => redactor.mask(text),
-    clock: systemClock,
-  });
+  const authorize = { [token === ofJob ? 'job-token' : 'private-token']: token };
+  const http = gitlabApi({ baseUrl, authorize, guard: readOnlyGuard }, redactor);
   const path = `/projects/${encodeURIComponent(project)}/merge_requests/${number}`;
   const found = await http.send({ method: 'GET', path, answer: mergeRequestResponse });
   const { state, sha, source_branch: branch, target_branch: base, draft, labels } = found;

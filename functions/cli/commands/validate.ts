@@ -4,7 +4,6 @@ import { sharedSettingWarnings } from '../../../shared/engine/inspect/shared-set
 import { migrationOrderWarnings } from '../../../shared/engine/plan-file/migration-order.ts';
 import { everyProblem, lineOfProblem } from '../../../shared/errors/details.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { ActiveLine, Plan } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
@@ -23,15 +22,14 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { caFileWarnings } from '../checkout/project/ca-files.ts';
-import { guardWarnings } from '../checkout/project/guard-warnings.ts';
+import { guardWarnings, planAt } from '../checkout/project/guard-warnings.ts';
 import { ignoredFileWarnings } from '../checkout/project/ignored-files.ts';
 import { readPlanBytes } from '../checkout/project/plan-file.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
-import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/project/recipe-files.ts';
 import {
   booleanRuleWarnings,
+  caFileWarnings,
   missingRegoWarnings,
   unmatchedPathWarnings,
 } from '../checkout/project/unmatched-paths.ts';
@@ -183,8 +181,7 @@ const isInListedPlan =
   (id: string): boolean =>
     plans.length > 1 &&
     plans.some(({ path }) => {
-      const bytes = orUndefined(() => readPlanBytes(repositoryRoot(cwd), path));
-      const lines = bytes && readPlan(bytes, path, registry, proposedRecipes(cwd)).plan?.lines;
+      const lines = planAt(cwd, path)?.lines;
       return lines?.some((line) => line.id === id && (line.environments?.includes(environment) ?? true)) ?? true;
     });
 

@@ -24,8 +24,7 @@ export function parseReadRequest(flags: Pick<DriftInput, 'read' | 'resource' | '
       `--read ${read} is not supported for plan lines. Use live-read or state.`,
     );
   if (resource === undefined) return { read };
-  const place = graphPositionOf(resource);
-  const line = place?.instanceOf ?? place?.node;
+  const line = lineOfAddress(resource);
   if (line === undefined || line.includes('/'))
     throw new ReadRefused(
       'resource-unsupported',
@@ -60,4 +59,10 @@ export function assertKnownLine({ line, resource = '' }: ReadRequest, lines: rea
   if (line === undefined || lines.some(({ id }) => id === line)) return;
   const message = `${quoted(resource)} matches no line in this environment. Available lines: ${listed([...new Set(lines.map(({ id }) => id))])}.`;
   throw new ReadRefused('resource-unsupported', message);
+}
+
+/** Returns `web` for `web["key"]`. */
+export function lineOfAddress(address: string): string | undefined {
+  const place = graphPositionOf(address);
+  return place?.instanceOf ?? place?.node;
 }

@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { say } from '../../../shared/advice/sentences.ts';
-import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { chantDocument } from '../../../shared/drift/format/chant-form.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
@@ -16,14 +15,14 @@ import type { Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { replaceFile } from '../../../shared/platform/write-file.ts';
-import { painter } from '../../../shared/render/terminal/paint.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { type HintFlags, readerOf } from '../../queries/reader.ts';
-import type { CommandResult, Screen } from '../../queries/result.ts';
+import { type CommandResult, plainScreen, type Screen } from '../../queries/result.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { failureOf } from './found-problem.ts';
 import { unwritable } from './output-flags.ts';
+import { lineOfAddress } from './read-request.ts';
 import { driftText, notesOf } from './text.ts';
 
 type OutputOptions = Pick<DriftInput, 'json' | 'text' | 'stream' | 'output' | 'failOnDrift' | 'format'> & HintFlags;
@@ -64,8 +63,7 @@ export function driftResult(
     return documentText(document);
   };
   const pieces = (screen: Screen): Iterable<string> => (output === undefined ? render(screen) : []);
-  if (output !== undefined && !(failed && options.stream))
-    writeTo(resolve(cwd, output), output, render({ paint: painter(false), colour: false, width: 100 }));
+  if (output !== undefined && !(failed && options.stream)) writeTo(resolve(cwd, output), output, render(plainScreen));
   const unobserved = failed || options.json ? 0 : document.counts['not-observed'];
   const notes = unobserved > 0 ? [`${count(unobserved, 'record')} could not be observed. Drift there is unknown.`] : [];
   return {
@@ -89,7 +87,7 @@ function nextSteps(document: ReadDocument, outcome: DriftOutcome, options: HintF
     records
       .filter(({ status }) => status === 'drifted' || status === 'missing')
       .flatMap(({ address, engine, member }) =>
-        engine === 'lockkeeper' ? (lineOf(address) ?? []) : member === plan ? [] : member,
+        engine === 'lockkeeper' ? (lineOfAddress(address) ?? []) : member === plan ? [] : member,
       ),
   );
   if (lines.size === 0) return [];
@@ -108,12 +106,6 @@ function nextSteps(document: ReadDocument, outcome: DriftOutcome, options: HintF
     ...(mayBeShared ? ['If the default branch manages the stack, check that branch out first.'] : []),
     ...steps.map((step) => say(readerOf(options), step)),
   ];
-}
-
-/** Returns `web` for `web["key"]`. */
-function lineOf(address: string): string | undefined {
-  const place = graphPositionOf(address);
-  return place?.instanceOf ?? place?.node;
 }
 
 /** Streams each read in turn: the plan's own lines and each of its stacks. */

@@ -1,13 +1,13 @@
 /** A later `init`: offers the migration lines that an existing plan lacks. Calls no provider. */
 
-import { join, relative, resolve } from 'node:path';
+import { join, posix, relative, resolve } from 'node:path';
 import type { StarterDatabase } from '../../../shared/adapters/definition/starter.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
 import { type Problem, withAdvice } from '../../../shared/errors/error.ts';
-import type { Plan } from '../../../shared/model/config/plan.ts';
+import type { Plan, PlanLine } from '../../../shared/model/config/plan.ts';
 import { createFile, writing } from '../../../shared/platform/write-file.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -23,7 +23,6 @@ import { flow, type NewLine } from './line-text.ts';
 import { freeId, type MigrationLines, migrationLines } from './migration-lines.ts';
 import { isUsable, type Migration, needsPostgres, titleOf } from './migrations/find.ts';
 import { valueFor } from './migrations/values.ts';
-import { databasesIn, missingMigrations, previewLinesOf } from './missing-migrations.ts';
 import { type Asking, askDatabase, askVariable, askVisibility } from './questions.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { chooseSections, databaseChoices, hostChoices, postgresSections, suggestedDatabase } from './sections.ts';
@@ -61,6 +60,31 @@ export async function offerMigrations(
   const { visibility } = await askVisibility(answers, asking);
   return { result: write(asking.cwd, file, added, visibility, flags.dryRun) };
 }
+
+const previewLinesOf = ({ lines }: Plan): PlanLine[] =>
+  lines.filter(({ environments }) => environments?.includes('preview') ?? true);
+
+/** The migrations that no preview line seems to run. A line in another folder counts, unless that has its own tool. */
+function missingMigrations(plan: Plan, migrations: readonly Migration[]): Migration[] {
+  const paths = previewLinesOf(plan)
+    .filter(({ adapter }) => adapter === 'command')
+    .filter(
+      ({ id, params }) =>
+        'migrations' in params ||
+        /migrat|alembic|goose|drizzle-kit|\bdb\W(push|upgrade|prepare)/.test(`${id} ${params['run']}`),
+    )
+    .map(({ params }) => posix.join(String(params['path'] ?? '.'), '.'));
+  if (paths.some((path) => !migrations.some(({ folder }) => folder.path === path))) return [];
+  return migrations.filter(({ folder }) => !paths.includes(folder.path));
+}
+
+/** The lines that give a preview a PostgreSQL database. */
+const databasesIn = (plan: Plan): StarterDatabase[] =>
+  previewLinesOf(plan).flatMap(({ id, adapter, op }) =>
+    databaseChoices.flatMap(({ database }) =>
+      database?.op.adapter === adapter && database.op.name === op ? { ...database, line: id } : [],
+    ),
+  );
 
 function linesToAdd(plan: Plan, detected: Detected, answers: Answers): MigrationLines {
   const missing = missingMigrations(plan, detected.migrations);

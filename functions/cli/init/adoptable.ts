@@ -6,6 +6,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { NewLine } from './line-text.ts';
+import { freeId } from './migration-lines.ts';
 
 export interface UnmanagedResource {
   readonly adapter: string;
@@ -70,14 +71,14 @@ export function buildAdoptionLines(
   registry: Pick<OpRegistry, 'find'>,
   place: { readonly environment: string; readonly ids: Iterable<string> },
 ): { readonly taken: readonly Adoption[]; readonly left: readonly UnmanagedResource[] } {
-  const used = new Set(place.ids);
+  const used = [...place.ids];
   const taken: Adoption[] = [];
   const literal = found.filter(({ key }) => isLiteral(key));
   for (const group of Map.groupBy(literal, ({ adapter, op, provider }) => nameOf(adapter, provider, op)).values()) {
     const { adapter, op, provider } = group[0] as UnmanagedResource;
     for (const adopted of registry.find(adapter, op)?.adopt?.(group.map(({ key }) => key)) ?? []) {
-      const id = freeId(adopted, used);
-      used.add(id);
+      const id = freeId(slugOf(adopted), used);
+      used.push(id);
       taken.push({
         line: {
           id,
@@ -99,15 +100,9 @@ export function buildAdoptionLines(
 /** A key with `${…}` would be interpolated, and a masked key identifies no resource. */
 const isLiteral = (key: string): boolean => !key.includes('${') && !key.includes(redacted);
 
-function freeId({ id }: AdoptedLine, used: ReadonlySet<string>): string {
-  const slug =
-    id
-      .toLowerCase()
-      .replace(/[^a-z0-9_-]+/g, '-')
-      .replace(/^[^a-z]+|-+$/g, '')
-      .slice(0, 60) || 'kept';
-  for (let count = 1; ; count += 1) {
-    const name = count === 1 ? slug : `${slug}-${count}`;
-    if (!used.has(name)) return name;
-  }
-}
+const slugOf = ({ id }: AdoptedLine): string =>
+  id
+    .toLowerCase()
+    .replace(/[^a-z0-9_-]+/g, '-')
+    .replace(/^[^a-z]+|-+$/g, '')
+    .slice(0, 60) || 'kept';

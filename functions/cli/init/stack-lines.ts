@@ -1,16 +1,24 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { advised, type Step } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { FoundStack, FoundStacks, PlacedStack } from '../../../shared/iac/definition/detection.ts';
-import { defaultToolOf } from '../../../shared/iac/stack-tools.ts';
+import type {
+  DetectionContext,
+  FoundStack,
+  FoundStacks,
+  PlacedStack,
+} from '../../../shared/iac/definition/detection.ts';
+import { defaultToolOf, loadParts } from '../../../shared/iac/stack-tools.ts';
 import { noBackendNote } from '../../../shared/iac/terraform/cli/init/find-roots.ts';
+import { readTerramate } from '../../../shared/iac/terraform/cli/init/terramate.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
+import { compareTexts } from '../../../shared/text/compare.ts';
 import { annotate, oneLine } from './line-notes.ts';
 import { flowText, type NewLine } from './line-text.ts';
+import { packageManagerOf } from './repository/package-manager.ts';
+import { readProject } from './repository/project-folders.ts';
 import { type RepositoryFiles, repositoryFiles } from './repository/repository-files.ts';
 import { atlantisProjects } from './stacks/atlantis.ts';
 import { environmentsOf } from './stacks/environments.ts';
-import { findStacks, isInCluster } from './stacks/find-stacks.ts';
 import { lineIds } from './stacks/line-ids.ts';
 import { type Links, linkStacks } from './stacks/link-stacks.ts';
 
@@ -72,6 +80,30 @@ async function stacksIn(files: RepositoryFiles): Promise<FoundStacks> {
       ...(paths ? [`No line was written for ${paths}: not among the Atlantis projects.`] : []),
     ],
   };
+}
+
+const isInCluster = ({ adapter }: FoundStack): boolean => defaultToolOf(adapter)?.op.stack?.inCluster === true;
+
+/** What every tool's detection finds, in the order of the paths. Stacks in a cluster come last. */
+async function findStacks(files: RepositoryFiles): Promise<FoundStacks> {
+  const detections = await loadParts(({ detection }) => detection);
+  const context: DetectionContext = {
+    isProject: (names) => detections.some(({ isProject }) => isProject?.(names)),
+    nodeCommands(folder, program, from) {
+      const project = readProject(files);
+      const app = project.open(folder);
+      const manager = packageManagerOf(project, app);
+      const start = app.packages.includes(from) ? [...manager.executable(program), program] : ['npx', '--yes', from];
+      return { start: start.join(' '), ...(app.hasFile('package.json') && { install: manager.setup('with-scripts') }) };
+    },
+  };
+  const found = detections.map((detection) => detection.find(files, context));
+  const all = found.flatMap(({ stacks }) => stacks);
+  // Terramate orders the stacks of any tool.
+  const inFolders = all.filter((stack) => !isInCluster(stack)).map(readTerramate(files).complete);
+  const key = ({ params }: FoundStack): string => params.path.replaceAll('/', '\0');
+  inFolders.sort((a, b) => compareTexts(key(a), key(b)));
+  return { stacks: [...inFolders, ...all.filter(isInCluster)], notes: found.flatMap(({ notes }) => notes) };
 }
 
 function usable(stacks: readonly FoundStack[]): { readonly accepted: FoundStack[]; readonly refusals: string[] } {

@@ -1,12 +1,11 @@
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { everyRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { installationFromOutputs } from '../backends/remote/installation.ts';
 import { awsClientSettings, outputsOf, prefixOf } from '../backends/remote/outputs.ts';
 import type { Context } from '../model/context.ts';
-import { createSecretStore } from '../secrets/secret-store.ts';
+import { createSecretStore, readKeySecret } from '../secrets/secret-store.ts';
 import type { KeyStore } from './key-store.ts';
 
 /** Reads the table and changes the two secrets with the caller's own credentials. No function of the installation may write them. */
@@ -25,8 +24,7 @@ export function withInstallationKeys<T>(
       table,
       repositories: async () => (await everyRepository(table)).map(({ id }) => id),
       async read(key) {
-        const secret = await secrets.read(`${key}-key`);
-        if (secret === undefined) throw deletedSecret(`${prefix}/${key}-key`);
+        const secret = await readKeySecret(secrets, prefix, key);
         const { key: current, previous } = parseKeySecret(secret);
         for (const value of [current, ...previous]) redactor.register(value, `${key} key`);
         return secret;
@@ -35,11 +33,3 @@ export function withInstallationKeys<T>(
     });
   }).finally(() => client.destroy());
 }
-
-/** The functions name the secret by its ARN, which a new secret of the same name would not have. */
-const deletedSecret = (name: string): LockkeeperError =>
-  codedError(
-    'STACK_INCOMPLETE',
-    `The secret ${name} does not exist or has no value.`,
-    'See "A deleted secret" in docs/reference/state.md.',
-  );

@@ -6,7 +6,6 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Screen } from '../../queries/result.ts';
 import type { Progress } from '../model/context.ts';
 import { inertWriter } from './inert-text.ts';
-import { createProgress } from './progress.ts';
 
 export interface OutputStream {
   write(text: string): unknown;
@@ -92,5 +91,27 @@ function screenOf(stream: OutputStream, colour: boolean): Screen {
     colour: coloured,
     width: widthOf(stream),
     ...(stream.isTTY === true ? { columns: columnsOf(stream) } : {}),
+  };
+}
+
+/** On a terminal, overwrites one line. Elsewhere, prints each step once to keep logs short. */
+function createProgress(write: (text: string) => void, terminal: boolean, columns: () => number): Progress {
+  let shown = '';
+  let step = '';
+  return {
+    show(next, detail) {
+      const text = detail === undefined ? next : `${next}: ${detail}`;
+      if (!terminal) {
+        if (next !== step) write(`${text}\n`);
+      } else if (text !== shown) {
+        write(`\r\u001b[2K${text.length < columns() ? text : `${text.slice(0, columns() - 2)}…`}`);
+        shown = text;
+      }
+      step = next;
+    },
+    clear() {
+      if (shown !== '') write('\r\u001b[2K');
+      shown = '';
+    },
   };
 }

@@ -44,10 +44,10 @@ function withErrorCodes(document: CommandResult['document']): CommandResult['doc
   };
 }
 
-export const failureEnvelope = (command: string | null, problem: Problem, reader: Reader = anyReader): Envelope => ({
+export const failureEnvelope = (command: string | null, problem: Problem): Envelope => ({
   ok: false,
   command,
-  error: errorOf(problem, reader),
+  error: errorOf(problem, anyReader),
 });
 
 /** A report's problems were spelled for a reader who knew their scope and line. */

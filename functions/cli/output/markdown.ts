@@ -6,12 +6,11 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { problemText } from '../../../shared/render/github/markdown-view.ts';
-import { painter } from '../../../shared/render/terminal/paint.ts';
 import { message, plain, preformatted } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { type Block, shorten } from '../../../shared/render/text/shorten.ts';
 import { readerOf } from '../../queries/reader.ts';
-import type { CommandResult } from '../../queries/result.ts';
+import { type CommandResult, plainScreen } from '../../queries/result.ts';
 import type { Invocation } from '../model/input.ts';
 
 export interface Findings {
@@ -55,7 +54,7 @@ function textMarkdown(result: CommandResult, input: Invocation, redactor: Redact
   const { problem, document, exit } = result;
   const errors = problem ? redactor.maskJson(everyProblem(problem)) : [];
   const hasText = Object.keys(document).length > 0;
-  const text = hasText ? redactor.mask(result.text({ paint: painter(false), colour: false, width: 100 })) : '';
+  const text = hasText ? redactor.mask(result.text(plainScreen)) : '';
   const rows = text.split('\n').flatMap((row) => (row.trim() ? [/^ */.exec(row)?.[0] + plain(row)] : []));
   const output: Block = {
     head: '\n<pre>',

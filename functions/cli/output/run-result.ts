@@ -1,3 +1,4 @@
+import { commandOf } from '../../../shared/advice/command.ts';
 import { spellProblem } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { spellReport } from '../../../shared/advice/report.ts';
@@ -15,7 +16,6 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { type HintFlags, readerOf } from '../../queries/reader.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
-import { decisionCommands } from './decisions.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
 
 /** Converts a run's report to a command result. */
@@ -121,3 +121,8 @@ function factsText(
     : '';
   return wrapLines(approval + held + deferredHint(report), columns);
 }
+
+export const decisionCommands = (digest: string, flags: HintFlags): Readonly<Record<'approve' | 'reject', string>> => ({
+  approve: commandOf({ verb: 'approve', digest }, readerOf(flags)),
+  reject: commandOf({ verb: 'reject', digest }, readerOf(flags)),
+});

@@ -10,6 +10,7 @@ import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { minSecretLength } from '../../../shared/redact/forms.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
+import type { KeyUse } from '../../../shared/secrets/key-ring.ts';
 import type { Context } from '../model/context.ts';
 
 /** An installation's secrets, named without their prefix: `github-app`, `preview/VERCEL_TOKEN`. */
@@ -72,4 +73,12 @@ export async function secretNames(client: SecretsManagerClient, prefix: string):
   const pages = await allPages(paginateListSecrets({ client }, { Filters: [{ Key: 'name', Values: [prefix] }] }));
   const secrets = pages.flatMap(({ SecretList = [] }) => SecretList);
   return secrets.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : []));
+}
+
+/** The functions name a key's secret by its ARN, so a new secret of the same name cannot replace a deleted one. @throws LockkeeperError STACK_INCOMPLETE */
+export async function readKeySecret(store: SecretStore, prefix: string, use: KeyUse): Promise<string> {
+  const secret = await store.read(`${use}-key`);
+  if (secret !== undefined) return secret;
+  const hint = 'See "A deleted secret" in docs/reference/state.md.';
+  throw codedError('STACK_INCOMPLETE', `The secret ${prefix}/${use}-key does not exist or has no value.`, hint);
 }

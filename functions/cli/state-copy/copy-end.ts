@@ -24,7 +24,7 @@ export interface CopyEnd {
   readonly parts: readonly [Part, ...Part[]];
   /** The flags that send another command here. */
   readonly flags: StateOptions;
-  /** Makes released versions obey the marks, which they do not know. */
+  /** Stops older versions of Lockkeeper, which do not read the marks, from starting runs here. */
   blockOlderVersions?(other: string): Promise<void>;
   close(): Promise<void>;
 }

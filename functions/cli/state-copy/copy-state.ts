@@ -6,7 +6,9 @@
  */
 
 import { usageError } from '../../../shared/errors/error.ts';
+import { teardownPrefix } from '../../../shared/iac/jobs/stored-object.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { describeEntry } from '../../../shared/model/kinds/entry-kinds.ts';
 import { type MoveMark, stateMoved } from '../../../shared/store/moves/move-mark.ts';
 import { recordArrival } from '../../../shared/store/moves/state-elsewhere.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
@@ -16,14 +18,13 @@ import type { Context } from '../model/context.ts';
 import { abortCopy } from './abort-copy.ts';
 import { carryKeys } from './carry-keys.ts';
 import { writeClaim } from './claims.ts';
-import { copyKeptFiles } from './kept-files.ts';
 import { changeMark, markOf } from './marks.ts';
 import { readScopes, type StoredScope, sortOutForged } from './read-scopes.ts';
 import { concurrentCopy, copyReceipts } from './receipts.ts';
 import { copyRepositoryItems } from './repository-items.ts';
 import { copyRuns, refuseOpenRuns } from './runs.ts';
 import { conflictError, type Survey, surveyRoute, type TargetLedgers } from './survey.ts';
-import type { Route } from './transfer.ts';
+import { partFor, type Route } from './transfer.ts';
 import { writeScope } from './write-scope.ts';
 
 export interface CopyOutcome {
@@ -125,6 +126,17 @@ async function writeState(
   await copyRepositoryItems(survey, environments, ledgers);
   reporter.progress.show('Copying', 'ended runs');
   await copyRuns(survey);
+}
+
+/** Copies the files that `destroy` commands run on. Each has its own key, which the ledger carries. Safe to repeat. */
+async function copyKeptFiles(route: Route, { at, part, ledger }: StoredScope): Promise<void> {
+  const keys = new Set(ledger.flatMap(({ entries }) => entries).flatMap((entry) => describeEntry(entry).objects ?? []));
+  for (const key of keys) {
+    // A pull request can write any name into a preview's ledger.
+    const isKept = key.startsWith(teardownPrefix) && /^[\w/-]+$/.test(key);
+    const stored = isKept ? await part.store.objects.get(key) : undefined;
+    if (stored) await partFor(route, part, at.environment).store.objects.put(key, stored.body, { ifAbsent: true });
+  }
 }
 
 /** A run that began just before the mark may have been missing from an installation's index. */

@@ -13,7 +13,7 @@ import { installationReader, remediesFor } from '../backends/remote/remedies.ts'
 import type { KeySecrets } from '../backends/state-key.ts';
 import { findRemote, type Remote } from '../checkout/git/remote.ts';
 import type { Context } from '../model/context.ts';
-import { createSecretStore } from '../secrets/secret-store.ts';
+import { createSecretStore, readKeySecret } from '../secrets/secret-store.ts';
 import type { CopyEnd, PlaceUse } from './copy-end.ts';
 
 /**
@@ -35,12 +35,7 @@ export async function openInstallationPlace(name: string, use: PlaceUse, context
   const client = new SecretsManagerClient(awsClientSettings(environment));
   const prefix = prefixOf(String(outputs['WebhookSecretName']));
   const vault = createSecretStore(client, prefix, redactor);
-  async function read(key: KeyUse): Promise<string> {
-    const secret = await vault.read(`${key}-key`);
-    if (secret !== undefined) return secret;
-    const hint = 'See "A deleted secret" in docs/reference/state.md.';
-    throw codedError('STACK_INCOMPLETE', `The secret ${prefix}/${key}-key does not exist or has no value.`, hint);
-  }
+  const read = (key: KeyUse): Promise<string> => readKeySecret(vault, prefix, key);
   try {
     const secrets = { fingerprint: await read('fingerprint'), sealing: await read('sealing') };
     async function saveKeys(next: KeySecrets): Promise<undefined> {

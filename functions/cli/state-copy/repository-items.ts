@@ -9,13 +9,12 @@ import { listRecordedStacks } from '../../../shared/store/lease/state-index.ts';
 import { stageId } from '../../../shared/store/promotion/stage.ts';
 import { holdEnvironment } from '../../../shared/store/sides/environment-side.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
-import { derivedUsesKey, freezeKey, runKey, scopeKey } from '../../../shared/table/keys.ts';
+import { derivedUsesKey, freezeKey, holdPrefix, runKey, scopeKey } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
 import { copyGateEvents } from './gate-events.ts';
-import { copyHolds } from './holds.ts';
 import type { StoredScope } from './read-scopes.ts';
 import type { TargetLedgers } from './survey.ts';
-import { contentOf, partFor, receiptKeyIn, type Transfer } from './transfer.ts';
+import { contentOf, partFor, type Route, receiptKeyIn, type Transfer } from './transfer.ts';
 
 /**
  * Call after the claims are written.
@@ -52,6 +51,30 @@ async function copyFreeze(transfer: Transfer, environment: string): Promise<void
     const isLater = any(absent, below('at', String(item['at'])));
     await write(store, key, { put: contentOf(item) }, isLater);
   }
+}
+
+/**
+ * Copies an environment's holds in every state, because a lifted one may still refuse values. Safe to repeat.
+ * @param isOutdated the state has left the target before. A hold that only the target has was then lifted since.
+ */
+async function copyHolds(route: Route, environment: string, isOutdated: boolean): Promise<void> {
+  const { source, target, isProtected } = route;
+  const [from, to] = [source, target].map(({ repository }) => freezeKey(repository.id, environment).pk) as [
+    string,
+    string,
+  ];
+  const copied = new Set<string>();
+  // A pull request can write any item on the preview side, such as a hold that says it was lifted.
+  for (const part of source.parts.filter(({ side }) => side !== 'preview' || !isProtected(environment))) {
+    const { store } = partFor(route, part, environment);
+    await inBatches(await part.store.table.query(from, holdPrefix), async (item) => {
+      copied.add(item.sk);
+      await write(store, { pk: to, sk: item.sk }, { put: contentOf(item) }, always);
+    });
+  }
+  for (const { store } of isOutdated ? target.parts : [])
+    for (const { pk, sk } of await store.table.query(to, holdPrefix))
+      if (!copied.has(sk)) await write(store, { pk, sk }, { delete: true }, always);
 }
 
 /** A soak admits a release to production, so the preview role's word for it does not count. */

@@ -3,22 +3,15 @@
 import { bundledOps } from '../../../shared/adapters/registry.ts';
 import { countManaged } from '../../../shared/model/ledger/entry.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { everyRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
-import type { CommandResult } from '../../queries/result.ts';
+import { type CommandResult, textResult } from '../../queries/result.ts';
 import type { StateHome } from '../checkout/project/state-home.ts';
 import type { CopyOutcome } from './copy-state.ts';
 import { hasEntries, labelOf, type StoredScope } from './read-scopes.ts';
 import type { Route } from './transfer.ts';
-
-export const textResult = (rows: readonly string[], document: CommandResult['document']): CommandResult => ({
-  exit: 0,
-  document,
-  text: ({ columns }) => wrapLines(`${rows.join('\n')}\n`, columns),
-});
 
 const receiptsIn = ({ at, receipts }: StoredScope): number =>
   receipts.filter(({ key }) => key === latestKey(scopePath(at))).length;

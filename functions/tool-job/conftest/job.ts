@@ -12,13 +12,12 @@ import {
   planInputPath,
   stackInputPath,
 } from '../../../shared/model/iac/conftest-work.ts';
-import { messageRuleAdvice } from '../../../shared/model/iac/rego-heads.ts';
+import { messageRuleAdvice, type RegoFile, singleValueRules } from '../../../shared/model/iac/rego-heads.ts';
 import { defaultConftestVersion } from '../../../shared/policy/schema/conftest.ts';
 import type { JobContext, JobDriver } from '../driver/driver.ts';
 import { maskOfPlan, onlyWords, unpackPlanJson, wordsIn } from '../process/plan-json.ts';
 import type { ToolExit } from '../process/run-tool.ts';
 import { capabilities } from './capabilities.ts';
-import { probeNamespace, probePolicy } from './probe.ts';
 import { findingsIn, parseResults, strictestFindings, whyNoRules } from './results.ts';
 
 export const conftestProgram: Program = {
@@ -152,4 +151,21 @@ function whyFailed(end: ToolExit, { mask }: Input): string {
   const detail = isSafe ? printed.replace(/\s+/g, ' ').trim() : /[\w./-]+\.rego:\d+/.exec(printed)?.[0];
   if (detail) return isSafe ? detail : `a rule failed at ${mask?.(detail)}`;
   return end.exit === null ? 'it crashed' : `it exited with ${end.exit} and no results`;
+}
+
+const probeNamespace = 'lockkeeper_probe';
+
+/**
+ * A policy that reports each rule which fires with a value that Conftest ignores, such as a boolean `deny if …`.
+ * Each warning's message is a rule's full name. Undefined if no rule can have such a value.
+ */
+function probePolicy(files: readonly RegoFile[], { namespaces, regoVersion }: ConftestPolicy): string | undefined {
+  const names = new Set(singleValueRules(files, namespaces).map(({ namespace, name }) => `${namespace}.${name}`));
+  const rules = [...names].map((name) => {
+    const head = regoVersion === 'v0' ? `warn["${name}"]` : `warn contains "${name}" if`;
+    // Through JSON, a set becomes a list, and the compiler no longer objects to comparing it with other types.
+    const value = `value := json.unmarshal(json.marshal(data.${name}))`;
+    return `${head} { ${value}; not is_array(value); not is_number(value); value != false; value != null; value != ""; value != {} }`;
+  });
+  return rules.length === 0 ? undefined : [`package ${probeNamespace}`, ...rules, ''].join('\n');
 }

@@ -2,6 +2,7 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { ToolWarning } from '../../../shared/model/iac/tool-work.ts';
 import { foreignText } from '../../../shared/text/foreign-text.ts';
 
@@ -94,10 +95,4 @@ async function processesOf(jobId: string): Promise<number[]> {
 const procFile = (pid: number, name: string): Promise<string> =>
   readFile(`/proc/${pid}/${name}`, 'latin1').catch(() => '');
 
-function kill(pid: number): boolean {
-  try {
-    return process.kill(pid, 'SIGKILL');
-  } catch {
-    return false;
-  }
-}
+const kill = (pid: number): boolean => orUndefined(() => process.kill(pid, 'SIGKILL')) ?? false;

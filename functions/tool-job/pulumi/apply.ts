@@ -5,11 +5,16 @@ import {
   streamingEnvironment,
   upArgs,
 } from '../../../shared/iac/pulumi/commands/arguments.ts';
-import { createdThenDeleted, findDeviations } from '../../../shared/iac/pulumi/commands/deviations.ts';
 import { diagnosticsOf } from '../../../shared/iac/pulumi/commands/diagnostics.ts';
 import { goneUrns, managedUrns, updateProgress } from '../../../shared/iac/pulumi/commands/exported-state.ts';
 import { outputsIn } from '../../../shared/iac/pulumi/commands/outputs.ts';
-import { createUpdateReader, type OnStep, type UpdateOutput } from '../../../shared/iac/pulumi/commands/update.ts';
+import {
+  createdThenDeleted,
+  createUpdateReader,
+  findDeviations,
+  type OnStep,
+  type UpdateOutput,
+} from '../../../shared/iac/pulumi/commands/update.ts';
 import { targetingArgs } from '../../../shared/iac/values/targeting.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';

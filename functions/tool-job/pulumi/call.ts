@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
 import { pulumiEnvironment } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import {
   causeOf,
@@ -7,13 +9,11 @@ import {
 } from '../../../shared/iac/pulumi/commands/diagnostics.ts';
 import type { PulumiMessage } from '../../../shared/iac/pulumi/commands/event.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
-import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
+import type { Diagnostic, ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ProcessOutput, ToolCall, ToolExit } from '../process/run-tool.ts';
-import { isSuccess } from '../process/run-tool.ts';
+import { isSuccess, type ProcessOutput, type ToolCall, type ToolExit } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { endedEarly } from '../stack/ended-early.ts';
-import { sourcePosition } from './source-position.ts';
 
 export interface FailureOptions {
   /** The command, such as `pulumi preview`. */
@@ -97,4 +97,25 @@ export function parseOrFail<T>(what: string, read: () => T): T {
     if (!(thrown instanceof UnreadableError)) throw thrown;
     throw new ToolFailed({ cause: 'not-understood', message: `Cannot parse the output of ${what}: ${thrown.says}.` });
   }
+}
+
+/** `index.ts:3:9` (Node.js, Go, Java), `index.ts(3,9)` (tsc, .NET), `"main.py", line 3`, `Program.cs:line 3`, `Pulumi.yaml line 3`. */
+const position =
+  /(?<![\w./@-])([\w./@-]{1,500}\.(?:[cm]?[jt]sx?|py|go|cs|fs|vb|java|ya?ml|json))(?::\[?|\(|"?[,:]? ?line )(\d{1,7})/g;
+const dependency = /(?:^|\/)(?:node_modules|site-packages|vendor)\//;
+
+/** The innermost position in the repository's own code that an error names, relative to the project. Only a file that exists counts: the text may hold anything. */
+function sourcePosition(
+  { source, root }: Pick<StackContext, 'source' | 'root'>,
+  text: string,
+): Pick<Diagnostic, 'file' | 'line'> {
+  const named = [...text.matchAll(position)].map(([, file = '', line]) => ({
+    path: resolve(root, file),
+    line: Number(line),
+  }));
+  const innermostFirst = text.includes('most recent call last') ? named.toReversed() : named;
+  const found = innermostFirst.find(
+    ({ path }) => path.startsWith(`${source}/`) && !dependency.test(relative(source, path)) && existsSync(path),
+  );
+  return found ? { file: relative(root, found.path), line: found.line } : {};
 }

@@ -8,7 +8,7 @@ import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/
 import { unpackSource } from '../checkout/source.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
-import { checkFetchedModules, dropWorkspaceChoice } from '../terraform/prepare/check-source.ts';
+import { checkFetchedModules, dropWorkspaceChoice } from '../terraform/job.ts';
 import { checkSource, withGapNamed } from './check-source.ts';
 
 /** Files by path; `-> target` is a link. */

@@ -4,13 +4,14 @@ import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { toolCacheVariable } from '../../../shared/iac/jobs/job-environment.ts';
 import { setupFolder } from '../../../shared/iac/usage/setup-folder.ts';
+import type { CommandStep } from '../../../shared/model/iac/tool-work.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import type { JobContext } from '../driver/driver.ts';
 import type { RunTool } from '../process/run-tool.ts';
 import { installers } from './installers.ts';
 import { aliases, corepackScript, managerScript } from './launchers.ts';
 import { selectNode, type ToolchainJob } from './node.ts';
-import { type Pin, pinsOf } from './pins.ts';
+import { filesIn, type Pin, pinsOf } from './pins.ts';
 import { withRuntimes } from './runtimes.ts';
 
 /** The package managers and runtimes that the commit names, for the programs that run its code. */
@@ -110,4 +111,17 @@ function writeLaunchers(pins: readonly Pin[], root: string, path: readonly strin
   }
   if (throughCorepack.size > 0) add('corepack', corepackScript(throughCorepack, binOf('corepack'), corepack));
   return result;
+}
+
+/**
+ * Yarn refuses every command while its settings mention an unset variable. Those that only `setup` has are therefore set, but empty,
+ * for the steps after it.
+ */
+export function emptyRegistryVariables(tree: SourceTree, setup: CommandStep | undefined): Record<string, string> {
+  const names = Object.keys(setup?.environment ?? {});
+  if (names.length === 0) return {};
+  const settings = [...tree.folders.keys()]
+    .flatMap((folder) => ['.npmrc', '.yarnrc', '.yarnrc.yml'].map(filesIn(tree, folder)))
+    .join('');
+  return Object.fromEntries(names.filter((name) => settings.includes(`\${${name}}`)).map((name) => [name, '']));
 }

@@ -67,9 +67,7 @@ function App(): VNode {
         <div role="status">
           {message && (
             <div class={`notice toast ${message.tone}`}>
-              <p>
-                <Prose text={message.text} />
-              </p>
+              <Prose text={message.text} />
               <button type="button" onClick={() => announce(undefined)}>
                 Dismiss
               </button>

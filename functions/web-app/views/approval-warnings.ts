@@ -47,7 +47,7 @@ export async function objectionsTo({ store }: View, run: Run, view: readonly Row
   ];
 }
 
-/** Every other important section. */
+/** The important sections that are neither objections nor shown elsewhere on the page. */
 export const warningsOf = (view: readonly Rows[]): string[] =>
   sentencesOfView(
     view.filter(

@@ -33,21 +33,12 @@ import { capitalize } from '../../../shared/text/quoted.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { diffPlans, showPlan } from '../../queries/plans.ts';
 import { readerOf } from '../../queries/reader.ts';
+import { plainScreen } from '../../queries/result.ts';
 import { loadRunReport } from '../../queries/run-report.ts';
 import type { View } from '../../queries/view.ts';
 import type { ApprovalView, Badge, ChangeView, FieldView, Pair } from '../model/views.ts';
 import { objectionsTo, warningsOf } from './approval-warnings.ts';
-import {
-  changeTone,
-  fieldView,
-  kindText,
-  pairsOf,
-  placeOf,
-  placeOfRun,
-  plainScreen,
-  runBadge,
-  runSummary,
-} from './display.ts';
+import { changeTone, fieldView, kindText, pairsOf, placeOf, placeOfRun, runBadge, runSummary } from './display.ts';
 
 /** @throws LockkeeperError as {@link findPlan} does. */
 export async function approvalView(view: View, wanted: string): Promise<ApprovalView> {

@@ -11,15 +11,11 @@ import type { RunStatus } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runAddress } from '../../../shared/model/run/run-scope.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
-import { painter } from '../../../shared/render/terminal/paint.ts';
 import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import { type ChangeType, isDestructive } from '../../../shared/render/text/planned-changes.ts';
 import { shownValueText } from '../../../shared/render/text/shown-value.ts';
 import { approvalsOf, runKindOf } from '../../queries/approval-list.ts';
-import type { Screen } from '../../queries/result.ts';
 import type { Badge, FieldView, Pair, ProblemView, RunSummary, ScopeView, Tone } from '../model/views.ts';
-
-export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
 
 export const problemView = (problem: Problem, reader: Reader = anyReader): ProblemView => ({
   code: problem.code,

@@ -14,6 +14,7 @@ import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { latestScans } from '../../../shared/store/runs/latest-runs.ts';
 import { readFindings } from '../../../shared/store/scans/store-findings.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
+import { capitalize } from '../../../shared/text/quoted.ts';
 import type { State } from '../../queries/view.ts';
 import type { Badge, DriftBlockView, DriftRecordView, DriftView, FieldView, ScanSummary } from '../model/views.ts';
 import { placeOf } from './display.ts';
@@ -102,7 +103,7 @@ function recordView(record: DriftRecord): DriftRecordView {
   const { address, status, read, attributes = [], unobserved, attributesUnobserved, fellBackFrom, ownership } = record;
   const why = ({ reason, detail }: Unobserved): string => detail ?? reason.replace('-', ' ');
   const notes = [
-    ...causeTexts(record).map((text) => text.charAt(0).toUpperCase() + text.slice(1)),
+    ...causeTexts(record).map(capitalize),
     unobserved && `Not observed: ${why(unobserved)}`,
     attributesUnobserved && `Attributes not observed: ${why(attributesUnobserved)}`,
     ...setApartTexts(record).map((text) => `Not drift, ${text}`),

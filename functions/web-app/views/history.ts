@@ -12,12 +12,14 @@ export async function historyView(view: View, project: Project, limit?: number):
   const { env: _env, ...flags } = view.flags;
   const { all } = await selectEnvironments({ ...view, flags }, (await project.policy?.(view.repository)) ?? policyOf());
   const histories = await readHistories(view, all, project, limit);
-  const warnings = histories.flatMap((one) => (one.warning ? `${historyTitle(one, all)}: ${one.warning}` : []));
+  const warnings = histories.flatMap((history) =>
+    history.warning ? `${historyTitle(history, all)}: ${history.warning}` : [],
+  );
   return {
-    environments: histories.map((one) => ({
-      title: historyTitle(one, all),
-      releases: one.releases.map((release) => releaseView(release, project.remote ?? '')),
-      more: one.more,
+    environments: histories.map((history) => ({
+      title: historyTitle(history, all),
+      releases: history.releases.map((release) => releaseView(release, project.remote ?? '')),
+      more: history.more,
     })),
     notes: [...warnings, ...(project.describe ? missingCommitNotes(histories) : [])],
   };

@@ -2,20 +2,21 @@ import type { Policy } from '../../../shared/model/config/policy.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
 import { remoteAddress } from '../../../shared/platform/git/remote-address.ts';
 import { policyOf } from '../../../shared/policy/policy.ts';
+import { type StatusRow, statusRows, statusTitle } from '../../../shared/render/text/status-rows.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
 import { listWaitingRequests } from '../../../shared/store/approvals/waiting-requests.ts';
 import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
 import { toListedApproval } from '../../queries/approval-list.ts';
-import type { CommitSources } from '../../queries/commit-sources.ts';
+import { type CommitSources, type DescribeCommits, withoutClone } from '../../queries/commit-sources.ts';
+import { describeStatuses, selectEnvironments } from '../../queries/environments.ts';
 import type { CurrentPlans } from '../../queries/former-plans.ts';
 import { listFreezes } from '../../queries/freeze-list.ts';
 import type { State, View } from '../../queries/view.ts';
-import type { OverviewView, PendingView } from '../model/views.ts';
+import type { OverviewView, PendingView, ReleaseView, Tone } from '../model/views.ts';
 import { previewBadge } from './approval.ts';
 import { runSummary } from './display.ts';
 import { listScans } from './drift.ts';
-import { listReleases } from './releases.ts';
 import { listLiveScopes } from './scopes.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
@@ -62,6 +63,36 @@ export async function overview(
     scans,
     runs: runs.map(runSummary),
   };
+}
+
+const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
+  released: 'good',
+  none: 'neutral',
+  running: 'info',
+  waiting: 'warn',
+  stopped: 'bad',
+};
+
+export async function listReleases(
+  view: View,
+  policy: Policy,
+  describe: DescribeCommits = withoutClone,
+  plans?: CurrentPlans,
+): Promise<ReleaseView[]> {
+  const { env: _env, ...flags } = view.flags;
+  const { all } = await selectEnvironments({ ...view, flags }, policy, undefined, plans);
+  const commits = await describeStatuses(all, describe);
+  return all.map((status) => ({
+    title: statusTitle(status, all),
+    rows: statusRows(status).map(({ label, kind, commit, run, digest, text }) => ({
+      badge: { text: label, tone: tones[kind] },
+      commit,
+      subject: commits.get(commit ?? '')?.subject,
+      run,
+      digest,
+      text,
+    })),
+  }));
 }
 
 /** Only for hosts that are named like GitHub, because other hosts use other paths. */

@@ -51,7 +51,7 @@ async function receiptView({ store }: State, receipt: Receipt & { readonly hash:
   const approvers = [...(receipt.stops ?? []).flatMap((stop) => stop.decisions ?? []), ...decisions]
     .filter(({ verdict }) => verdict === 'approve')
     .map(({ person, verification }) => (verification === 'verified' ? person : `${person} (${verification})`));
-  const rules = [...(receipt.stops ?? []), approvalRequest].flatMap((one) => one?.allowedBy ?? []);
+  const rules = [...(receipt.stops ?? []), approvalRequest].flatMap((request) => request?.allowedBy ?? []);
   return {
     run,
     round,

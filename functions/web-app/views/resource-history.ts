@@ -66,7 +66,8 @@ function reportedChanges({ id: line, status, changes }: LineReport, { notUndone 
 function partialStackChanges({ lines, ledger }: Receipt): Change[] {
   const badge: Badge = { text: 'changed in a failed run', tone: 'warn' };
   return lines.flatMap(({ id: line, notes: { done } = {} }) => {
-    const entry = done && ledger.find((one) => one.line === line)?.entries.find((held) => traitsOfKind(held).isWhole);
+    const entry =
+      done && ledger.find((recorded) => recorded.line === line)?.entries.find((held) => traitsOfKind(held).isWhole);
     if (!entry) return [];
     // A quoted instance key can contain the separator.
     const addresses = done.replace(/ and \d+ more$/, '').match(/(?:"(?:\\.|[^"\\])*"|[^,])+/g) ?? [];

@@ -3,12 +3,13 @@ import type { Problem } from '../../errors/error.ts';
 import { isKeep, type Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LiveResource, Outputs, Remembered } from '../../model/op/resource.ts';
+import type { LiveResource, OriginalComparison, Outputs, Previous, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { plainOutput } from '../../plan/params/outputs.ts';
-import { invalidParam, keyText, nothingToKeep } from '../../plan/params/param.ts';
+import { invalidParam, keyText, known, nothingToKeep } from '../../plan/params/param.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { secretOwnership } from '../../secrets/ownership.ts';
+import { fieldStates, withWritten } from '../http-api/unmanaged/written-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { keptHash } from '../params/named-variable.ts';
 import {
@@ -20,7 +21,6 @@ import {
   plannedValue,
   plannedWrite,
 } from './parameter-fields.ts';
-import { compareOriginal, extendOriginal } from './parameter-original.ts';
 import {
   createParameter,
   deleteParameter,
@@ -169,4 +169,30 @@ const resourceOf = (name: string, state: ParameterWrite): LiveResource => ({
 function outputsOf(name: string, { identity: { account, region = '' } }: OpCall): Outputs {
   const partition = ['aws', ...(/^(?:cn|us-gov)/.exec(region) ?? [])].join('-');
   return { name, arn: `arn:${partition}:ssm:${region}:${account}:parameter${fullName(name)}` };
+}
+
+/** Saves an adopted parameter's description and KMS key. The hash in the ledger covers neither. */
+function extendOriginal(original: Previous, current: Previous, params: ResolvedParams): Previous {
+  const wanted = new Map(managedSettings(params).map(({ param, member, value }) => [member, known(value, param)]));
+  const whole = { ...original, form: { ...current.form, ...original.form } };
+  return withWritten(whole, wanted, (member) => current.form?.[member]);
+}
+
+function compareOriginal(original: Previous, live: Readonly<Record<string, unknown>>): OriginalComparison | undefined {
+  const { secret, form = {} } = original;
+  const settings = ['Description', ...(form['Type'] === 'SecureString' ? ['KeyId'] : [])].filter(
+    (member) => member in form,
+  );
+  const states = fieldStates(
+    original,
+    settings,
+    (member) => form[member],
+    (member) => live[member],
+  );
+  if (!states) return undefined;
+  const { ours, edited } = states;
+  const rest = Object.fromEntries(Object.entries(form).filter(([member]) => !edited.includes(member)));
+  // The engine judges the value and the type by the hash.
+  const isSame = live['Value'] === secret && live['Type'] === form['Type'];
+  return { ours, edited: isSame ? edited : [...edited, 'Value'], spared: edited, rest: { secret, form: rest } };
 }

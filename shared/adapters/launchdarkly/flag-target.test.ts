@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isProduction } from './environment.ts';
-import { chooseVariation } from './variation.ts';
+import { chooseVariation } from './flag-target.ts';
 
 it.each([
   [{ environment: 'test' }, false],

@@ -2,19 +2,20 @@ import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { CredentialSpec } from '../../http/credential.ts';
 import { sha256 } from '../../json/sha256.ts';
+import type { Scalar } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, type ShownValue, shownValueOf, type Value } from '../../model/op/value.ts';
 import { plainOutput } from '../../plan/params/outputs.ts';
-import { identityFrom, keyText, known, nothingToKeep } from '../../plan/params/param.ts';
+import { identityFrom, invalid, keyText, known, nothingToKeep } from '../../plan/params/param.ts';
 import { asScalar, collapseTree, valueTree } from '../../plan/params/value-tree.ts';
 import { value } from '../../plan/value-forms.ts';
+import { quoted } from '../../text/quoted.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { keptHash } from '../params/named-variable.ts';
 import { checkCritical, isProduction, provider } from './environment.ts';
 import { type Flag, labelOf, moveTarget, readFlag, servedTo, type Target, type Variation } from './flag.ts';
-import { chooseVariation } from './variation.ts';
 
 type Live = { readonly flag?: Flag };
 
@@ -167,4 +168,21 @@ async function moveIfPresent(call: OpCall, target: Target, to: string | undefine
 function adoptedLine(text: string): AdoptedLine {
   const { flag, kind, key } = parseKey(text);
   return { id: `flag-${flag}`, params: { flag, context_kind: kind, key, variation: { keep: true } }, keys: [text] };
+}
+
+/**
+ * Finds a variation by name or value. Values are compared as text, because an interpolated `true` or `42` arrives as a string.
+ * @throws LockkeeperError PARAM_INVALID unless exactly one matches.
+ */
+export function chooseVariation(flag: string, variations: readonly Variation[], wanted: Scalar): Variation {
+  const text = String(wanted);
+  const number = text.trim() === '' ? Number.NaN : Number(text);
+  const [match, ...others] = variations.filter(
+    ({ name, value }) => (name && name === text) || String(asScalar(value)) === text || value === number,
+  );
+  if (match && others.length === 0) return match;
+  const choices = variations.map(({ name, value }) => quoted(name || String(asScalar(value)))).join(', ');
+  throw invalid(
+    `\`variation\` matches ${match ? 'several variations' : 'no variation'} of flag ${flag}. Use a name or value that identifies one of ${choices}.`,
+  );
 }

@@ -8,7 +8,6 @@ import { readBytes } from '../../input/read-bytes.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { tryParseJson } from '../../json/try-parse.ts';
 import type { AwsWire } from '../../ports/aws-wire.ts';
-import { withLists } from './xml-lists.ts';
 
 /** Most services send 400 for all of these. A missing KMS key does not make the object that it encrypts missing. */
 const statuses: readonly (readonly [code: RegExp, status: number])[] = [
@@ -63,4 +62,37 @@ function errorIn(document: unknown, headers: FetchResponse['headers']): { code: 
     code,
     message: String(fields['message'] ?? fields['Message'] ?? '').replace(/\s*The Canonical String.*/is, ''),
   };
+}
+
+/** XML does not tell one element from a list of one, so the lists in S3's configurations and in SNS are known by name. */
+const repeatedAnywhere = new Set([
+  ...['AllowedHeader', 'AllowedMethod', 'AllowedOrigin', 'CORSRule', 'ExposeHeader'],
+  ...['CloudFunctionConfiguration', 'Event', 'FilterRule', 'QueueConfiguration', 'TopicConfiguration'],
+  ...['Grant', 'NoncurrentVersionTransition', 'RoutingRule', 'Rule', 'Tiering', 'Transition'],
+  ...['entry', 'member'],
+]);
+
+/** By `parent/element`. */
+const exceptions = new Map([
+  ['And/Tag', true],
+  ['BlockedEncryptionTypes/EncryptionType', true],
+  ['ObjectLockConfiguration/Rule', false],
+  ['OptionalFields/Field', true],
+  ['TagSet/Tag', true],
+]);
+
+/** These come back without children when their lists are empty. */
+const containers = new Set(['NotificationConfiguration', 'TagSet']);
+
+/** Gives a parsed document the same shape however long its lists are, and drops the spaces between elements. */
+function withLists(node: unknown, name = ''): unknown {
+  if (Array.isArray(node)) return node.map((item) => withLists(item, name));
+  if (!isPlainMap(node)) return containers.has(name) ? {} : node;
+  const children = Object.entries(node).filter(([key, child]) => key !== '#text' || String(child).trim() !== '');
+  return Object.fromEntries(
+    children.map(([key, child]) => {
+      const isList = exceptions.get(`${name}/${key}`) ?? repeatedAnywhere.has(key);
+      return [key, withLists(isList ? [child].flat() : child, key)];
+    }),
+  );
 }

@@ -7,11 +7,10 @@ import type { Binding } from '../../model/op/bind.ts';
 import { roleRefusal } from '../../policy/authorize/aws-roles.ts';
 import type { AwsWire } from '../../ports/aws-wire.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Roles } from '../../ports/roles.ts';
+import type { Roles, RoleVariables } from '../../ports/roles.ts';
 import { type Endpoint, endpointOf, endpointRule } from './endpoints.ts';
 import { awsCodeOf } from './responses.ts';
 import { keepingS3Headers } from './s3-updates.ts';
-import { roleSessions } from './sessions.ts';
 import { signedFetch } from './signed-fetch.ts';
 
 export interface AwsAccess extends Pick<Roles, 'assume'> {
@@ -97,4 +96,32 @@ function operatorUrl(baseUrl: string, { id }: Endpoint, { baseUrls }: SigningSet
   if (url && /^https?:$/.test(url.protocol) && !/[?#@]/.test(url.href))
     return url.href.replace(/\/+$/, '') + new URL(baseUrl).pathname;
   throw codedError('PROVIDER_INVALID', `${variable} must be an http or https URL without a user, query or fragment.`);
+}
+
+/** A session lasts an hour. */
+const renewAfterMs = 50 * 60_000;
+
+/** One job's role credentials, in memory only. */
+interface Sessions {
+  credentials(role: string, session: string): Promise<RoleVariables>;
+  forget(): void;
+}
+
+/** Assumes each role when it is first needed, and masks its credentials before anything can use them. */
+function roleSessions(assume: Roles['assume'], mask: (value: string) => void, now: () => number): Sessions {
+  const open = new Map<string, { readonly issued: RoleVariables; readonly renewAt: number }>();
+  return {
+    async credentials(role, session) {
+      const key = `${role} ${session}`;
+      const found = open.get(key);
+      if (found && now() < found.renewAt) return found.issued;
+      const renewAt = now() + renewAfterMs;
+      const issued = await assume(role, session);
+      mask(issued.AWS_SECRET_ACCESS_KEY);
+      mask(issued.AWS_SESSION_TOKEN);
+      open.set(key, { issued, renewAt });
+      return issued;
+    },
+    forget: () => open.clear(),
+  };
 }

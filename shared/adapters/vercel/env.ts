@@ -10,7 +10,7 @@ import { value } from '../../plan/value-forms.ts';
 import { path } from '../http/path.ts';
 import { deleteAt } from '../http/requests.ts';
 import { variableMap } from '../params/named-variable.ts';
-import { exposureWarnings, hiddenParams, sensitiveNames } from '../params/sensitive.ts';
+import { exposureWarnings, hiddenParams, marksAny, sensitiveNames } from '../params/sensitive.ts';
 import { fallbackWarnings } from '../params/shared-value.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
@@ -19,7 +19,6 @@ import { checkBranches, checkPromotion } from './preflight.ts';
 import { vercelOp } from './project.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { deploymentOutputs, redeployOp, redeployOutputs } from './redeploy.ts';
-import { checkSensitive, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
 import {
   adoptVariables,
@@ -39,6 +38,19 @@ import {
   type VariableRecord,
 } from './variable.ts';
 import { findVariable, listVariables, updateVariable, withCustomTarget } from './variable-requests.ts';
+
+const sensitiveParam = z
+  .union([z.boolean(), z.array(z.string())])
+  .optional()
+  .describe(
+    'Variables to store as `sensitive` (unreadable in Vercel): `true` for all, or a list of names. Others, and public ones such as `NEXT_PUBLIC_*`, are stored as `encrypted`.',
+  );
+
+/** @throws LockkeeperError PARAM_INVALID for a name that the line does not write, and for target development. */
+function checkSensitive(params: Params, target: string): void {
+  if (marksAny(params) && target === 'development')
+    throw invalid('Vercel has no sensitive variables for target development. Remove `sensitive`.');
+}
 
 /**
  * `vercel.env`: environment variables of one target, for one branch or all. After the run's last write, an existing deployment of the commit

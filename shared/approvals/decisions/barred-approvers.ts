@@ -11,7 +11,7 @@ export const commitAuthorsOf = (ports: Pick<Ports, 'codeHost' | 'mode'>, run: Ru
   modeOf(ports).verifiesPeople ? ports.codeHost.authorsOf(run.repository, run.commit) : Promise.resolve([]);
 
 /**
- * Those whose approval `checkEligibility` would refuse as self-approval.
+ * The logins whose approval `checkEligibility` would refuse as self-approval.
  * @param settings the run's approval settings.
  */
 export function barredApprovers(

@@ -3,6 +3,7 @@ import type { RequiredReview } from '../../model/approval/ruling.ts';
 import type { Unreleased } from '../../model/approval/unreleased.ts';
 import type { EnvironmentPolicy, Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
+import { among } from '../../model/run/status/possible-approvers.ts';
 import { environmentPolicy, loginForPrincipal, loginForSlackMember, quorumOf } from '../../policy/policy.ts';
 import { reviewsOnce } from '../../policy/review-once.ts';
 import { isPlainRollback, soloQuorum } from '../../policy/solo-rollback.ts';
@@ -136,7 +137,7 @@ async function loadApproverList(
 ): Promise<ApproverList | undefined> {
   const people = listed.approvers?.map(({ github }) => github);
   if (people === undefined) return undefined;
-  const unlisted = logins.filter((login) => !people.some((one) => one.toLowerCase() === login.toLowerCase()));
+  const unlisted = logins.filter((login) => !among(people, login));
   const teams: Team[] = [];
   for (const name of listed.teams ?? [])
     teams.push({ name, members: await membersAmong(codeHost, repository, name, unlisted) });

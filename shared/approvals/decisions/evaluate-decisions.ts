@@ -102,7 +102,7 @@ export function checkEligibility(
     approvers ? [{ rule, ...checkApprover(approvers, person.name, eligible) }] : [],
   );
   if (own.allowed || ofRules.some(({ allowed }) => allowed)) return { allowed: true };
-  const others = ofRules.flatMap((one) => (one.allowed ? [] : [` For rule "${one.rule}": ${one.why}`]));
+  const others = ofRules.flatMap((result) => (result.allowed ? [] : [` For rule "${result.rule}": ${result.why}`]));
   return { ...own, why: `${own.why}${others.join('')}` };
 }
 

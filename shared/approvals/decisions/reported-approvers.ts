@@ -6,7 +6,7 @@ import { channelsOf, environmentPolicy } from '../../policy/policy.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import type { EligibleApprovers } from './evaluate-decisions.ts';
 
-/** Who vouches for these people. With PostgreSQL, a laptop decides as well as a CI job. */
+/** Who has verified these people's names. The mode alone does not say, because laptops and CI jobs can share a PostgreSQL state. */
 export function vouchedBy(ports: Pick<BasePorts, 'mode'>, people: readonly Person[]): 'github' | 'ci' | 'nobody' {
   if (modeOf(ports).verifiesPeople) return 'github';
   return people.some(({ ci }) => ci) ? 'ci' : 'nobody';
@@ -27,7 +27,7 @@ export function reportedApprovers(
   return { ...reported, own: starter === undefined ? [] : [starter] };
 }
 
-/** Like {@link reportedApprovers}, apart from any run. */
+/** Like {@link reportedApprovers}, for an action without a run, such as a vote on a hold. */
 export function reportedApproversIn(
   eligible: EligibleApprovers,
   policy: Policy,

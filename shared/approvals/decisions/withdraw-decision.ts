@@ -42,7 +42,7 @@ export async function withdrawDecisionByDigest(
   return withdrawFrom(ports, request, by, at, given);
 }
 
-/** The same for a known approval request. @param at the time of the withdrawal, ISO 8601. */
+/** Like {@link withdrawDecisionByDigest}, for a known approval request. @param at the time of the withdrawal, ISO 8601. */
 export async function withdrawFrom(
   ports: Pick<BasePorts, 'table' | 'queues' | 'ids'>,
   { run, digest, q }: Pick<PendingApproval, 'run' | 'digest' | 'q'>,

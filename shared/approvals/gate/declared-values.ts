@@ -4,6 +4,7 @@
  */
 
 import { type PlanLines, type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { codeFilesIn } from '../../engine/stacks/files/code-files.ts';
 import { hasCode, problemOf } from '../../errors/error.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
@@ -19,8 +20,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
-import { codeAt } from './commit-code.ts';
-import { editedWords, hasEdit, type WordsOfLines } from './file-words.ts';
+import { editedWords, hasEdit, type WordsOfLines, wordsIn } from './file-words.ts';
 import { releasesCommit } from './holds-of-run.ts';
 import { changesIn } from './line-changes.ts';
 import { removalsIn, removedFrom, valuesIn } from './line-values.ts';
@@ -154,4 +154,36 @@ export async function valuesOfRun(
   const { words } = await codeAt(ports, run, run.commit, [...new Set(edits.map(({ line }) => line))], only);
   const edited = edits.filter((one) => hasEdit(words, one)).map(({ value }) => value);
   return new Set([...written, ...valuesIn(declared), ...removalsIn(plan, writing, refused), ...code, ...edited]);
+}
+
+interface Code {
+  /** One for all the files of each line. */
+  readonly digests: readonly string[];
+  readonly words: WordsOfLines;
+}
+
+/** The files that a commit's lines run, in the forms that a hold can refuse. Empty if they cannot be read. Makes no request for lines that run none. */
+async function codeAt(
+  ports: Ports,
+  run: PlanLocation & Partial<Pick<Run, 'request'>>,
+  commit: string | undefined,
+  lines: readonly ActiveLine[],
+  only?: 'committed',
+): Promise<Code> {
+  const running = lines.filter((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
+  const archive =
+    commit === undefined || running.length === 0
+      ? undefined
+      : await ports.codeHost
+          .archive(run.repository, commit, only, run.request?.options.worktree)
+          .catch((error: unknown) => {
+            if (!hasCode(error, 'SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'GIT_FAILED')) throw error;
+          });
+  if (!archive) return { digests: [], words: new Map() };
+  const { digestOf, contentsOf } = codeFilesIn(ports, run, archive);
+  const words = running.flatMap((line) => {
+    const files = contentsOf(line);
+    return files ? [[line.id, wordsIn(files)] as const] : [];
+  });
+  return { digests: running.map(digestOf).flatMap(codeValues), words: new Map(words) };
 }

@@ -2,10 +2,10 @@ import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
 import { type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
 import type { Ruling } from '../../model/approval/ruling.ts';
+import { migrationsNote } from '../../model/ledger/migration-record.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { whyMigrationsNeedReview } from './changed-migrations.ts';
 import { valuesOfRun } from './declared-values.ts';
 import { bindingHolds, holdsOfRun } from './holds-of-run.ts';
 import { whyInDoubt } from './lifted-holds.ts';
@@ -65,4 +65,10 @@ async function isOfRejectedPullRequest(
   );
   if (rejected.length === 0 || !traitsOf(run).isUnmerged) return false;
   return (await codeHost.pullRequestsAt(run.repository, run.commit)).some(({ number }) => rejected.includes(number));
+}
+
+/** The warning about rewritten migrations is for a person, so no rule may allow such a plan. */
+function whyMigrationsNeedReview({ lines }: PlanDocument): string | undefined {
+  const line = lines.find(({ warnings }) => warnings?.includes(migrationsNote));
+  return line && `line ${line.id} has a warning about its migrations`;
 }

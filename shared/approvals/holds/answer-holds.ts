@@ -43,7 +43,7 @@ export async function answerHolds(
   for (const hold of holds) {
     if (hold.scope !== run.scope) continue;
     const lifts = isWhole && (await isAnswered(ports, run, policy, hold, decisions));
-    // Another plan's hold is listed for its values, or stands in for one that this plan has yet to get.
+    // `holds` includes other plans' holds. An active one covers every plan, so this plan's own copy is updated.
     const plan = isActive(hold) ? run.plan.name : hold.plan;
     const after = await updateHold(ports, { ...holdAddress(run, hold.environment), plan }, hold.id, (now) => {
       const refused = now.refused.filter((value) => !approved.has(value));

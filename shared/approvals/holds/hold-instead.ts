@@ -6,7 +6,7 @@ import type { Table } from '../../ports/table.ts';
 import { holdStep } from '../../render/text/approval/hold-commands.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 
-/** A rejection that found no request may be meant for an expired one, or a commit that promotion has yet to bring. Says how to stop that. */
+/** Suggests a hold if a rejection found no request. The user may mean an expired one, or a commit that is still waiting for promotion. */
 export async function withHoldHint(table: Table, repository: string, problem: Problem): Promise<Problem> {
   if (problem.code !== 'QUESTION_UNKNOWN') return problem;
   const releases = (await recentRuns(table, repository)).filter(

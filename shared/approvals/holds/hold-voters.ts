@@ -18,7 +18,7 @@ export interface HeldPlace {
   readonly environment: string;
 }
 
-/** The environment's approvers now. Nobody counts as an author yet. */
+/** The environment's current approvers. `own` is empty: callers add the authors of each hold. */
 export async function loadVoters(
   ports: ApproverPorts,
   { repository, policy, environment }: HeldPlace,
@@ -60,7 +60,7 @@ export interface Tally {
 
 const asApproval = (vote: Hold['votes'][number]): Decision => ({ verdict: 'approve', ...vote });
 
-/** Counts votes as approvals are counted. */
+/** Counts votes by the rules for approvals, so the hold's authors need `allow_self`. */
 export function tallyVotes(votes: Hold['votes'], voters: EligibleApprovers, authors: readonly string[]): Tally {
   // mutation-point: hold.authors
   const { approvals } = evaluateDecisions(votes.map(asApproval), { ...voters, own: authors });

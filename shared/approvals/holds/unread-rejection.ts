@@ -8,7 +8,7 @@ import { evaluateApprovalRequest, whyIgnored } from '../evaluate-request.ts';
 import { holdRejected, ignoreUnreadable } from '../gate/automatic-holds.ts';
 import { holdRejectedPreview } from '../pull-request-holds.ts';
 
-/** For a request that is replaced or cancelled before its run has read a rejection. */
+/** Sets a hold if the run's request has a rejection that the run has not read. Call it before replacing or cancelling the request. */
 export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
   if (!hasRequest(run) || run.approval.consumed?.q === run.approval.request.q) return;
   const unread = (await readDecisions(ports.table, requestKeyOf(run))).filter(
@@ -21,8 +21,8 @@ export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
 }
 
 /**
- * For a rejection that was given while the run's request was open, and is read after a push, a cancel or the expiry has
- * closed it. Safe to repeat.
+ * Sets a hold for a rejection that was given while the run's request was open, but arrives after a push, a cancel or the
+ * expiry has closed it. Safe to repeat.
  * @returns whether it counts, and has set a hold.
  */
 export async function holdLateRejection(ports: Ports, run: Run, decision: Decision): Promise<boolean> {
@@ -30,7 +30,7 @@ export async function holdLateRejection(ports: Ports, run: Run, decision: Decisi
   const { digest, q } = run.approval.request;
   const { state, closedAt = '', takenBy } = (await readApprovalRequest(ports.table, digest, run.id, q)) ?? {};
   if (state !== 'closed' || decision.at >= closedAt) return false;
-  // A plan that has passed the approval check is past rejecting.
+  // It is too late to reject a plan that has passed the approval check.
   const release = takenBy === undefined ? undefined : await readIntactRun(ports.table, takenBy);
   if (run.approval.consumed?.q === q || release?.approval.consumed) return false;
   if (await whyIgnored(ports, run, decision)) return false;

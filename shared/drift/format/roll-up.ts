@@ -25,13 +25,7 @@ export interface Block {
 
 /** Groups records by the block they are instances of, in the order of their first records. */
 export function rollUpByBlock(records: Iterable<DriftRecord>): Block[] {
-  const groups = new Map<string | null, DriftRecord[]>();
-  for (const record of records) {
-    const node = record.instanceOf ?? record.node;
-    const group = groups.get(node);
-    if (group === undefined) groups.set(node, [record]);
-    else group.push(record);
-  }
+  const groups = Map.groupBy(records, ({ instanceOf, node }) => instanceOf ?? node);
   return [...groups].map(([node, group]) => ({
     node,
     status: rollUpStatus(group.map(({ status }) => status)),

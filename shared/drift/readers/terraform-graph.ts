@@ -1,3 +1,4 @@
+import { valueAt } from '../../json/attribute-path.ts';
 import { isMap, type Json, memberOf } from '../../json/json-value.ts';
 import { graphPositionOf } from '../format/address.ts';
 import type { MemberGraph } from '../format/placement.ts';
@@ -18,11 +19,9 @@ export function configuredBlocks(document: Json): ReadonlyMap<string, Json> {
     }
     const calls = memberOf(module, 'module_calls');
     if (isMap(calls))
-      for (const [name, call] of Object.entries(calls))
-        if (isMap(call)) walk(memberOf(call, 'module'), [...above, `module.${name}`]);
+      for (const [name, call] of Object.entries(calls)) walk(valueAt(call, ['module']), [...above, `module.${name}`]);
   };
-  const configuration = isMap(document) ? memberOf(document, 'configuration') : undefined;
-  if (isMap(configuration)) walk(memberOf(configuration, 'root_module'), []);
+  walk(valueAt(document, ['configuration', 'root_module']), []);
   return blocks;
 }
 

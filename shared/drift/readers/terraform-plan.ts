@@ -95,10 +95,8 @@ export function markPlan(root: JsonNode, masking: Pick<Masking, 'mark'>): void {
     markChange(childNode(childNode(row, 'resource_change'), 'change'), masking);
   for (const [, change] of membersIn(childNode(root, 'output_changes'))) markChange(change, masking);
   markVariables(root, masking);
-  for (const name of ['planned_values', 'prior_state']) {
-    const values = name === 'planned_values' ? childNode(root, name) : optionalChild(childNode(root, name), 'values');
-    if (hasValue(values)) markState(values, masking);
-  }
+  markState(childNode(root, 'planned_values'), masking);
+  markState(optionalChild(childNode(root, 'prior_state'), 'values'), masking);
 }
 
 /** In order of precedence: refresh results, planned changes, deferred changes, then the rest of the prior state. */
@@ -114,8 +112,7 @@ function findingsIn(root: JsonNode, results: ReadonlyMap<string, RefreshResult>)
   for (const finding of [...drifted.filter(hasDrifted), ...planned, ...deferred, ...drifted])
     if (!found.has(finding.address)) found.set(finding.address, finding);
   const values = optionalChild(childNode(root, 'prior_state'), 'values');
-  const rest = hasValue(values) ? objectsOfState(values) : [];
-  const unplanned = rest.filter(({ address }) => !found.has(address));
+  const unplanned = objectsOfState(values).filter(({ address }) => !found.has(address));
   return [...found.values(), ...unplanned.map((object) => unplannedFinding(object, root, hasValue(rows)))];
 }
 

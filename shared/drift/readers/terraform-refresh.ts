@@ -1,6 +1,6 @@
 /** Collects from a plan's JSON what is needed to tell edits from the other results of its refresh. */
 import { type AttributePath, differences, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
-import { childNode, hasValue, type JsonNode, mapIn, optionalChild } from '../../json/json-node.ts';
+import { childNode, type JsonNode, mapIn, optionalChild } from '../../json/json-node.ts';
 import { isList, isMap, type Json, jsonEquals } from '../../json/json-value.ts';
 import type { SetApart } from '../format/record.ts';
 import { byKey, type MarkedDifference } from './parsing/disclose.ts';
@@ -126,7 +126,7 @@ function siblingFinder(
   drifted: readonly TerraformObject[],
 ): (parent: Placed) => Refreshed['hasSibling'] {
   const refreshed = optionalChild(childNode(root, 'prior_state'), 'values');
-  const live = withValues(hasValue(refreshed) ? objectsOfState(refreshed) : [], 'values');
+  const live = withValues(objectsOfState(refreshed), 'values');
   const siblings = { live: byPart(live), recorded: byPart(withValues(drifted, 'change', 'before')) };
   const nameOf = ({ type, values }: Placed): string => `${type} ${textsOf(values['id'])}`;
   const namesakes = Map.groupBy(live, nameOf);

@@ -20,14 +20,14 @@ export function readTerraformState(
   if (hasValue(childNode(root, 'resource_changes')) || hasValue(childNode(root, 'planned_values')))
     throw new UnreadableError('expected a state, but found a plan', { pointer: '' });
   const values = childNode(root, 'values');
-  const objects = hasValue(values) ? objectsOfState(values) : [];
-  const engine = engineOf(root, given, providersOf(objects.map(({ at }) => childNode(at, 'provider_name').value)));
+  const objects = objectsOfState(values);
+  const providers = objects
+    .map(({ at }) => childNode(at, 'provider_name').value)
+    .filter((name) => typeof name === 'string');
+  const engine = engineOf(root, given, providers);
   const evidence = evidenceOf(root, engine, 'show -json');
   const masking = createMasking();
-  if (hasValue(values)) markState(values, masking);
+  markState(values, masking);
   const findings = objects.map(({ address, type }): Finding => ({ address, resourceType: type, status: 'recorded' }));
   return buildReading(findings, { engine, read: 'state', evidence, masking }, context);
 }
-
-const providersOf = (names: readonly (Json | undefined)[]): string[] =>
-  names.filter((name) => typeof name === 'string');

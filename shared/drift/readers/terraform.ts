@@ -1,11 +1,13 @@
 /** Parsing shared by the plan and state output of `terraform show -json` and `tofu show -json` (JSON Output Format 1.x). */
 
+import { valueAt } from '../../json/attribute-path.ts';
 import {
   childNode,
   hasValue,
   itemsIn,
   type JsonNode,
   membersIn,
+  optionalChild,
   textIn,
   textOf,
   textOrNone,
@@ -75,14 +77,14 @@ export function objectsIn(list: JsonNode, deposed: 'deposed' | 'deposed_key'): T
   return requireUnique(itemsIn(list).flatMap((at) => objectAt(at, deposed) ?? []));
 }
 
-/** Returns the managed resources of all modules in a state. */
+/** Returns the managed resources of all modules in a state. An empty state has no `values`. */
 export function objectsOfState(values: JsonNode): TerraformObject[] {
   const found: TerraformObject[] = [];
   const walk = (module: JsonNode): void => {
     found.push(...itemsIn(childNode(module, 'resources')).flatMap((at) => objectAt(at, 'deposed_key') ?? []));
     for (const child of itemsIn(childNode(module, 'child_modules'))) walk(child);
   };
-  const root = childNode(values, 'root_module');
+  const root = optionalChild(values, 'root_module');
   if (hasValue(root)) walk(root);
   return requireUnique(found);
 }
@@ -100,11 +102,7 @@ function requireUnique(objects: TerraformObject[]): TerraformObject[] {
 export function markState(values: JsonNode, masking: Pick<Masking, 'mark'>): void {
   for (const { at } of objectsOfState(values))
     markSensitive(masking, childNode(at, 'values').value, childNode(at, 'sensitive_values').value);
-  markOutputs(childNode(values, 'outputs'), masking);
-}
-
-function markOutputs(outputs: JsonNode, masking: Pick<Masking, 'mark'>): void {
-  for (const [, output] of membersIn(outputs))
+  for (const [, output] of membersIn(optionalChild(values, 'outputs')))
     if (childNode(output, 'sensitive').value === true) masking.mark(childNode(output, 'value').value);
 }
 
@@ -117,9 +115,7 @@ export function markChange(change: JsonNode, masking: Pick<Masking, 'mark'>): vo
 
 /** Registers the values and defaults of sensitive variables. */
 export function markVariables(root: JsonNode, masking: Pick<Masking, 'mark'>): void {
-  const module = childNode(root, 'configuration').value;
-  const declared = isMap(module) ? memberOf(module, 'root_module') : undefined;
-  const variables = isMap(declared) ? memberOf(declared, 'variables') : undefined;
+  const variables = valueAt(childNode(root, 'configuration').value, ['root_module', 'variables']);
   if (!isMap(variables)) return;
   for (const [name, variable] of membersIn(childNode(root, 'variables'))) {
     const declaration = memberOf(variables, name);

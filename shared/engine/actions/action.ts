@@ -3,8 +3,7 @@ import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
-import type { ActionEntry } from '../../model/ledger/action-entry.ts';
-import { type ActionRecord, undoRequestsOf } from '../../model/ledger/action-entry.ts';
+import { type ActionEntry, type ActionRecord, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
@@ -20,8 +19,7 @@ import { findOneTimeEntry, oneTimeFields, recordOneTimeEntry } from '../apply/on
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
-import type { ApplyContext, InspectContext } from '../inspect/ownership/context.ts';
-import { emptyReading } from '../inspect/ownership/context.ts';
+import { type ApplyContext, emptyReading, type InspectContext } from '../inspect/ownership/context.ts';
 import { afterEdit, afterRequest, droppedNote, type OwedUndos, withoutUndo } from './owed-undos.ts';
 
 /** The state of a one-time action, taken from the ledger without calling the provider. */
@@ -32,7 +30,7 @@ export interface ActionEvaluation {
   readonly from?: LedgerLine;
   /** Fingerprint of the current trigger. */
   readonly trigger: Fingerprint;
-  /** Undefined if the line has none, or an output that it needs is not recorded. */
+  /** The undo request. Undefined if the line has no `undo`, or an output that it needs is not recorded. */
   readonly undo: StoredRequest | undefined;
   /** The outputs recorded for the current trigger. */
   readonly outputs: Outputs;
@@ -67,7 +65,7 @@ const missingOutputs = ({ op, line }: InspectContext, outputs: Outputs): string[
 const withoutSecrets = ({ ports }: InspectContext, outputs: Outputs): Outputs =>
   Object.fromEntries(Object.entries(outputs).filter(([, value]) => !ports.redactor.contains(String(value))));
 
-/** The outputs of a sent action. One that was not recorded will never arrive, so lines that need it must not wait. */
+/** The outputs of a sent action. An output that was not recorded will never arrive, so lines that need it fail at once. */
 export function actionOutputs(
   job: InspectContext,
   recorded: Outputs,
@@ -142,9 +140,9 @@ interface Attempt {
 }
 
 /**
- * Records the request as one that may have run, in case no outcome is ever recorded. It may replace the effect of the line's last one, even
- * with another method or path, so every trigger is dropped and a revert sends that one again. Its undo request is stored, or that it cannot
- * be built yet. Neither changes the idempotency key.
+ * Records that the request may have run, in case its outcome is never recorded. It may replace the effect of the line's
+ * previous request, even with another method or path. So all stored triggers are dropped, and a revert sends the previous
+ * request again. Also stores the undo request, or that it cannot be built yet. Neither changes the idempotency key.
  */
 async function recordAttempt(job: ApplyContext, action: ActionOp, evaluation: ActionEvaluation): Promise<Attempt> {
   const { from: _moved, ...inThisLine } = evaluation;
@@ -199,7 +197,7 @@ function idempotencyKey({ scope, line, ledger }: ApplyContext, { entry, identity
   return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
 }
 
-/** Idempotency key for one of an action's undo requests. Stable until the entry is removed. A single one has the key that 0.2.0 gave it. */
+/** Idempotency key for one of an action's undo requests. Stable until the entry is removed. An only request keeps the key that 0.2.0 gave it. */
 export function undoIdempotencyKey(scope: string, { key, record }: ActionEntry, request: StoredRequest): string {
   const parts = ['undo', scope, key, record.at ?? '', ...(record.earlier ? [request] : [])];
   return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
@@ -227,7 +225,6 @@ async function save(
   ran: Pick<ActionRecord, 'at' | 'run'>,
   { undos }: OwedUndos,
 ): Promise<LedgerLine> {
-  const { ports, scope, lease, run } = job;
   const { identity, change, trigger, outputs, entry, from } = evaluation;
   const action = {
     ...definedFields({ at: ran.at }),
@@ -238,7 +235,7 @@ async function save(
   const { label } = change;
   const fields = oneTimeFields(job, { identity, label, fingerprint: trigger, before: entry });
   const updated: ActionEntry = { ...fields, kind: 'action', record: action };
-  return recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
+  return recordOneTimeEntry(job, updated, from);
 }
 
 /** The undo request is stored unencrypted, so it must not contain a known secret, even if the op allowed it. */

@@ -7,7 +7,7 @@ import { foreignText } from '../../text/foreign-text.ts';
 
 export interface OwedUndos {
   readonly undos: ActionUndos;
-  /** Those that a removal would have sent before, and no longer sends. */
+  /** Undo requests that a removal would have sent before this change, and no longer sends. */
   readonly dropped: readonly StoredRequest[];
 }
 
@@ -26,12 +26,12 @@ export function afterRequest(
 ): OwedUndos {
   const own = undo === 'unbuilt' ? undefined : undo;
   const unsent = unsentOf(before);
-  // Otherwise a mistake in `undo` could never be corrected.
+  // An undo that the provider refused is dropped, or a mistake in `undo` could never be corrected.
   const wanted = distinct([...(own ? [own] : []), ...unsent.slice(before.removal?.refused ? 1 : 0)]);
   const kept = withinLimits(wanted);
-  const dropped = unsent.filter((one) => !kept.some((other) => isSameRequest(one, other)));
+  const dropped = unsent.filter((request) => !kept.some((other) => isSameRequest(request, other)));
   const isRepeat = before.unbuilt !== undefined && compareFingerprints(before.unbuilt, key) === 'same';
-  // Without a key header, a repeat makes a second object. Until its undo is built, that is not known.
+  // Without an idempotency header, a repeated request makes a second object. Only a built undo shows whether there is one.
   const isOpen = before.unbuilt !== undefined && !(isRepeat && (undo === 'unbuilt' || own?.keyHeader !== undefined));
   const incomplete = before.incomplete || isOpen || dropped.length > 0;
   const undos = { ...stored(kept), ...(undo === 'unbuilt' && { unbuilt: key }), ...(incomplete && { incomplete }) };
@@ -60,20 +60,20 @@ export function afterHandOver(
   { unbuilt, incomplete, ...before }: ActionUndos,
   taken: readonly StoredRequest[],
 ): ActionUndos {
-  const kept = unsentOf(before).filter((one) => !taken.includes(one));
+  const kept = unsentOf(before).filter((request) => !taken.includes(request));
   return { ...stored(kept), ...(unbuilt && { unbuilt }), ...(incomplete && { incomplete }) };
 }
 
 export function droppedNote({ dropped }: OwedUndos): { readonly notes?: Readonly<Record<string, string>> } {
   if (dropped.length === 0) return {};
-  const shown = dropped.map((one) => `\`${foreignText(shownRequest(one))}\``).join(', ');
+  const shown = dropped.map((request) => `\`${foreignText(shownRequest(request))}\``).join(', ');
   return { notes: { undo: `A removal no longer sends ${shown}. Undo by hand anything that still needs it.` } };
 }
 
 const unsentOf = (undos: ActionUndos): StoredRequest[] => undoRequestsOf(undos).slice(undos.removal?.sent ?? 0);
 
 const distinct = (requests: readonly StoredRequest[]): StoredRequest[] =>
-  requests.filter((one, at) => requests.findIndex((other) => isSameRequest(one, other)) === at);
+  requests.filter((request, at) => requests.findIndex((other) => isSameRequest(request, other)) === at);
 
 function withinLimits(requests: readonly StoredRequest[]): readonly StoredRequest[] {
   const fits = requests.length <= maxRequests && Buffer.byteLength(JSON.stringify(requests)) <= maxBytes;

@@ -218,7 +218,7 @@ async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedRe
   let ledger = job.ledger;
   for (const resource of resources) {
     if (resource.ownership.inherited)
-      ledger = await inheritEntry({ ...job, ledger }, resource, resource.ownership.inherited);
+      ledger = await inheritEntry({ ...job, ledger }, resource.identity, resource.ownership.inherited);
   }
   return { ...job, ledger };
 }
@@ -270,22 +270,22 @@ function observedEntry(
 ): ResourceEntry | undefined {
   const { verdict, live, ownership, change } = resource;
   if (!live || ownedElsewhere.has(change.key)) return undefined;
-  if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.lease.fence);
-  if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.lease.fence);
+  if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted');
+  if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper');
   if (verdict.do === 'nothing' && ownership.entry && hasOutdatedSettings(ownership.entry, job.line.spec, live, change))
-    return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
+    return entryFor(job, resource, live, ownership.entry.createdBy);
   if (
     verdict.do === 'nothing' &&
     ownership.entry &&
     (hasFormerLiterals(job, ownership.entry) || isUnready(job, resource))
   )
-    return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
+    return entryFor(job, resource, live, ownership.entry.createdBy);
   const inputs = onceInputs(job);
   if (verdict.do === 'nothing' && ownership.entry && inputs && !hasOnceInputs(ownership.entry, inputs))
     return { ...ownership.entry, onceInputs: inputs, onceValues: onceValues(job, ownership.entry) };
   if (verdict.do !== 'refresh' || !ownership.entry) return undefined;
   const replaced = ownership.entry.id !== undefined && ownership.entry.id !== live.id;
-  return entryFor(job, resource, live, replaced ? 'adopted' : ownership.entry.createdBy, job.lease.fence);
+  return entryFor(job, resource, live, replaced ? 'adopted' : ownership.entry.createdBy);
 }
 
 /** Whether an earlier attempt in this run sent the update and crashed before recording it. */
@@ -389,7 +389,7 @@ async function record(
     if (!now || ownedElsewhere.has(resource.change.key)) return [];
     if (!isWrite(resource)) return observedEntry(job, resource, ownedElsewhere) ?? [];
     // mutation-point: apply.record-entry
-    const written = entryFor(job, resource, now, creatorOf(resource), job.lease.fence);
+    const written = entryFor(job, resource, now, creatorOf(resource));
     const entry = amend?.(job, resource, written) ?? written;
     return [
       resource.verdict.do === 'create'

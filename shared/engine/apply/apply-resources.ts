@@ -1,10 +1,13 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { notRevertedNote } from '../../model/run/report.ts';
 import { pauseProvider } from '../../runtime/provider-pause.ts';
+import { listed } from '../../text/quoted.ts';
 import {
   addressFields,
   type ExternalOutputs,
@@ -15,7 +18,7 @@ import {
 } from '../inspect/await-external.ts';
 import { unselectedNote } from '../inspect/dashboard-selection.ts';
 import { ignoredNote } from '../inspect/ignored-drift.ts';
-import { shownChanges } from '../inspect/inspect.ts';
+import { inspect, shownChanges } from '../inspect/inspect.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
 import { rebuildNote, rebuildSteps } from '../inspect/rebuild/rebuild.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
@@ -30,7 +33,6 @@ import { withheldOutputs } from '../values/secret-in-identity.ts';
 import { unavailableOutputs } from '../values/unavailable-outputs.ts';
 import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
 import { markStale } from './mark-stale.ts';
-import { readBackNotes } from './read-back.ts';
 
 /** Applies a line of resources, and builds its result and outputs. */
 export async function applyResources(job: ApplyContext, secrets: RunSecrets): Promise<JobOutcome> {
@@ -117,3 +119,40 @@ async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outc
 
 /** How long a line polls a provider that is still provisioning, in ms. */
 const defaultLongestPoll = 10 * 60_000;
+
+/**
+ * Notes the overwritten resources that still differ from the plan, or that could not be read.
+ * A provider can accept a write and still keep its value, so a line that overwrote an outside edit is read once more.
+ */
+async function readBackNotes(
+  job: ApplyContext,
+  resources: readonly EvaluatedResource[],
+): Promise<Record<string, string>> {
+  const overwritten = resources.filter(
+    ({ verdict, change }) => verdict.do === 'update' && verdict.drift && !change.unreadable,
+  );
+  if (overwritten.length === 0) return {};
+  const labels = (of: readonly EvaluatedResource[]): string => listed(of.map(({ change }) => change.label));
+  const now = new Map((await readAgain(job)).map(({ change }) => [change.key, change]));
+  const unread = overwritten.filter(({ change }) => !now.has(change.key));
+  const left = overwritten.filter(({ change }) => (now.get(change.key)?.kind ?? 'unchanged') !== 'unchanged');
+  return {
+    ...(left.length > 0 && { [notRevertedNote]: `${labels(left)}, as read after the write` }),
+    ...(unread.length > 0 && { 'not read again': labels(unread) }),
+  };
+}
+
+async function readAgain(job: ApplyContext): Promise<readonly EvaluatedResource[]> {
+  try {
+    // The write is recorded, so the read must not make the job miss its deadline.
+    job.guard.beforeWrite(job.ports.timing.httpTimeout);
+  } catch {
+    return [];
+  }
+  try {
+    return (await inspect(job)).resources;
+  } catch (error) {
+    if (error instanceof LockkeeperError) return [];
+    throw error;
+  }
+}

@@ -2,7 +2,7 @@ import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/le
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { moveClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
+import type { ApplyContext } from '../inspect/ownership/context.ts';
 import type { OwnershipState } from '../inspect/ownership/ownership.ts';
 
 /**
@@ -10,14 +10,7 @@ import type { OwnershipState } from '../inspect/ownership/ownership.ts';
  * destroyed, so a crash at any point leaves one owner, and `takenFrom` lets a retry finish. The old line's written environments carry over.
  * Returns the updated ledger line.
  */
-export const inheritEntry = (
-  job: ApplyContext,
-  resource: EvaluatedResource,
-  inherited: NonNullable<OwnershipState['inherited']>,
-): Promise<LedgerLine> => inheritIdentity(job, resource.identity, inherited);
-
-/** Like {@link inheritEntry}, for any identity. */
-export async function inheritIdentity(
+export async function inheritEntry(
   job: ApplyContext,
   identity: Identity,
   inherited: NonNullable<OwnershipState['inherited']>,

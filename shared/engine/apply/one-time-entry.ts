@@ -1,14 +1,11 @@
 import type { CommonEntry } from '../../model/ledger/common-entry.ts';
-import type { Entry, EntryOf, LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOfKind } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { type Entry, type EntryOf, entryOfKind, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { LineKindName } from '../../model/op/line-kind.ts';
 import { isOutsideSelection } from '../../model/run/purpose/selection.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import type { Writer } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext, InspectContext } from '../inspect/ownership/context.ts';
 
@@ -43,27 +40,18 @@ export function oneTimeFields(
   };
 }
 
-export interface LedgerWriteContext {
-  readonly writer: Writer;
-  readonly scope: string;
-  readonly lease: HeldLease;
-  readonly run: string;
-}
-
 /**
  * Records a manual step or one-time action, replacing any earlier record of it. It belongs to one scope, so it needs no claim. After a rename,
  * the entry is removed from the old line second; `takenFrom` lets a retry finish the move after a crash.
  * @param from the line that held the entry before a rename.
  */
 export async function recordOneTimeEntry(
-  at: LedgerWriteContext,
-  line: LedgerLine,
+  { ports, scope, lease, run, ledger }: ApplyContext,
   updated: Entry,
   from?: LedgerLine,
 ): Promise<LedgerLine> {
-  const save = (to: LedgerLine, entries: Entry[]) =>
-    saveLedgerLine(at.writer, at.scope, at.lease, at.run, to, { entries });
-  const saved = await save(line, upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated));
+  const save = (to: LedgerLine, entries: Entry[]) => saveLedgerLine(ports, scope, lease, run.id, to, { entries });
+  const saved = await save(ledger, upsertEntry(ledger.entries, from ? { ...updated, takenFrom: from.line } : updated));
   const left = from?.entries.filter((entry) => !isSame(entry, updated)) ?? [];
   if (from) await save(from, left);
   return saved;

@@ -21,7 +21,7 @@ export async function recordIntents(
   inspection: Inspection,
   writes: readonly EvaluatedResource[],
 ): Promise<ApplyContext> {
-  const { ports, lease } = job;
+  const { ports } = job;
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): ResourceEntry => {
@@ -47,7 +47,7 @@ export async function recordIntents(
       };
     }
     const placeholder = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
-    const intent = entryFor(job, resource, placeholder, 'intent', lease.fence);
+    const intent = entryFor(job, resource, placeholder, 'intent');
     const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = intent;
     // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
@@ -80,7 +80,7 @@ function adoptionEntry(
   live: LiveResource,
 ): ResourceEntry {
   const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
-  return { ...entryFor(job, resource, live, 'adopted', job.lease.fence), ...by };
+  return { ...entryFor(job, resource, live, 'adopted'), ...by };
 }
 
 /** Space that the id, fingerprint and timestamp add to an intent. */

@@ -85,7 +85,7 @@ export const idleLines =
 /** Copies the handed entry to the ledger, then removes it from the claim. A renamed line first inherits the claim. */
 async function acceptHandover(job: ApplyContext, resource: EvaluatedResource): Promise<LedgerLine> {
   const { entry, inherited } = resource.ownership;
-  if (inherited) return inheritEntry(job, resource, inherited);
+  if (inherited) return inheritEntry(job, resource.identity, inherited);
   const claim = resource.ownership.claim as Claim;
   const { handed, ...rest } = claim;
   const ledger = await saveEntries(job, [(entry ?? handed) as Entry]);

@@ -1,6 +1,6 @@
 /** Runs a command in a tool job, and describes how it ended. */
 
-import { advised } from '../../errors/advice.ts';
+import { type Advice, advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
@@ -13,16 +13,21 @@ import type { FailedMigrations } from '../../model/iac/tool-work.ts';
 import { commandSettingsOf } from '../../model/kinds/command.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
 import type { CommandJobRecord, CommandSettings } from '../../model/run/lines/command-job.ts';
-import { isCancelled } from '../../model/run/run.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { isCancelled, type Run } from '../../model/run/run.ts';
+import { protectedIn } from '../../model/run/run-settings.ts';
+import { alwaysProtected } from '../../policy/policy.ts';
+import { outputEnd } from '../../redact/output-end.ts';
+import { storeShownOutput } from '../../store/runs/lines/shown-output.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { deriveCacheKey } from '../stacks/job/cache-key.ts';
-import type { StackContext, StackRequest } from '../stacks/job/job.ts';
+import { toolOutputStep } from '../stacks/job/diagnostics.ts';
+import { requireToolPorts, type StackContext, type StackRequest } from '../stacks/job/job.ts';
 import { storeToolOutput } from '../stacks/job/result.ts';
 import { assumeRole } from '../stacks/job/role-access.ts';
 import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/job/run.ts';
 import type { CommandValues } from './records/values.ts';
-import { offerOutput } from './shown-output.ts';
 import type { Written } from './teardown/teardowns.ts';
 
 export interface CommandRequest {
@@ -191,3 +196,33 @@ function limitAdvice({ cappedAtMs, roleLimited }: Ended): string {
     ? `Under a role the limit is ${roleTimeLimitMs / 60_000} minutes.`
     : 'The policy’s `commands.time_limit` sets the limit.';
 }
+
+type Offer = Pick<CommandJobRecord, 'shownOutput'> & { readonly advice: Advice };
+
+/**
+ * Decides whether the readers of a job's log or a check may see the end of a failed command's output.
+ * Stores the end of the output if the policy shows it. The advice says where to read it.
+ */
+async function offerOutput({ ports, run, line }: StackContext & LeasedLine, output: string): Promise<Offer> {
+  const read = toolOutputStep(run.id, line.spec.id);
+  if (isAlwaysHidden(run)) return { advice: [read] };
+  const where = 'on the check or in the CI job’s log';
+  if (commandSettingsOf(line.spec)?.failureOutput !== 'shown') {
+    const setting = `\`environments.${run.environment}.commands.failure_output: shown\``;
+    return {
+      advice: [{ ...read, note: `To see its end ${where}, set ${setting} in lockkeeper.yaml on the default branch.` }],
+    };
+  }
+  const rows = outputEnd(output, (text) => ports.redactor.maskOutput(text));
+  const shownOutput = await storeShownOutput(
+    requireToolPorts(ports),
+    `${run.id}/${line.spec.id}/${ports.ids.fresh()}`,
+    rows,
+  );
+  return { advice: [`The end of the output is shown ${where}.`, read], shownOutput };
+}
+
+const isAlwaysHidden = (run: Run): boolean =>
+  [alwaysProtected, ...(run.settings.protectedEnvironments ?? [])].includes(run.environment) ||
+  protectedIn(run.settings).length > 0 ||
+  traitsOf(run).hasReadOnlyAccess;

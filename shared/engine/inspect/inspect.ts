@@ -2,13 +2,14 @@ import { together } from '../../async/together.ts';
 import { detailsOf, withDetails } from '../../errors/details.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { type Entry, entryOf, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
+import type { LiveResource, Reading, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { ShownValue } from '../../model/op/value.ts';
 import { stepScope } from '../../model/run/advice/run-steps.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
@@ -27,13 +28,17 @@ import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts'
 import { nothingToAccept } from './drift-acceptance.ts';
 import { evaluateWithOverrides } from './evaluate-with-overrides.ts';
 import { planHasChanged } from './ignored-drift.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './ownership/context.ts';
-import { emptyReading } from './ownership/context.ts';
+import {
+  type ApplyContext,
+  type EvaluatedResource,
+  emptyReading,
+  type InspectContext,
+  type Inspection,
+} from './ownership/context.ts';
 import { declaredBy, mayDeclareIdentity } from './ownership/declaration.ts';
 import { buildDriftProblem, isDriftProblem } from './ownership/drift-problem.ts';
 import type { Evidence, Verdict } from './ownership/evaluate-resource.ts';
-import type { OwnershipState } from './ownership/ownership.ts';
-import { readOwnership } from './ownership/ownership.ts';
+import { type OwnershipState, readOwnership } from './ownership/ownership.ts';
 import { withRebuild } from './rebuild/rebuild.ts';
 import { reidentifiedByRecipe } from './recipe-identity.ts';
 import { withReplacements } from './replace.ts';
@@ -296,16 +301,15 @@ export const shownChanges = (
 
 /** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */
 export function entryFor(
-  job: InspectContext,
+  job: ApplyContext,
   resource: EvaluatedResource,
   observed: LiveResource,
   createdBy: Entry['createdBy'],
-  fence: number,
 ): ResourceEntry {
-  const { ports, op, line, run, call } = job;
+  const { ports, op, line, run, call, lease } = job;
   const before = resource.ownership.entry;
   const updatedBy = resource.verdict.do === 'update' ? run.id : before?.updatedBy;
-  const known = job.ledger?.entries.find((one) => identityHash(one) === identityHash(resource.identity));
+  const known = entryOf(job.ledger, resource.identity);
   const adoption =
     createdBy === 'adopted'
       ? { ...(known?.original ? { original: known.original } : {}), ...(known?.lift ? { lift: known.lift } : {}) }
@@ -324,13 +328,13 @@ export function entryFor(
     ...observedState(ports, observed, before),
     createdBy,
     run: sameCreation ? before.run : run.id,
-    fence: sameCreation ? before.fence : fence,
+    fence: sameCreation ? before.fence : lease.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
     ...writtenFingerprints(ports, resource.change, observed, before),
     ...sentInputs(ports, resource),
     ...writtenLiterals(job, resource),
     ...(updatedBy === undefined ? {} : { updatedBy }),
-    ...lookupFields(observed.recall ?? resource.change.recall ?? before?.recall, job.parent),
+    ...definedFields({ recall: observed.recall ?? resource.change.recall ?? before?.recall, parent: job.parent }),
     ...redeployMark(job, resource),
     ...(redeployMark(job, resource).redeployDue === undefined || observed.changedAt === undefined
       ? {}
@@ -362,7 +366,7 @@ export function redeployMark(
   { identity, verdict }: EvaluatedResource,
 ): Pick<Entry, 'redeployDue'> {
   const writes = verdict.do === 'create' || verdict.do === 'update';
-  const known = ledger?.entries.find((one) => identityHash(one) === identityHash(identity))?.redeployDue;
+  const known = entryOf(ledger, identity)?.redeployDue;
   const due = writes ? op.redeploy?.group(line.spec.params, call.context) : known;
   return due === undefined ? {} : { redeployDue: due };
 }
@@ -385,16 +389,9 @@ function observedState(
   return {
     fingerprint: written,
     nowKept: true,
-    ...(cleanThen === undefined ? {} : { cleanAt: cleanThen }),
-    ...(expectedFingerprint === undefined ? {} : { expectedFingerprint }),
-    ...(begunAt === undefined ? {} : { begunAt }),
+    ...definedFields({ cleanAt: cleanThen, expectedFingerprint, begunAt }),
   };
 }
-
-const lookupFields = (recall: Recall | undefined, parent: string | undefined): Pick<Entry, 'recall' | 'parent'> => ({
-  ...(recall === undefined ? {} : { recall }),
-  ...(parent === undefined ? {} : { parent }),
-});
 
 /** Adds the keys of the line's unfinished creates to the op call. */
 export function withPendingCreates(call: OpCall, ledger: LedgerLine | undefined): OpCall {

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Problem } from '../../errors/error.ts';
+import { orUndefined } from '../../errors/or-undefined.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { classify } from '../../model/op/line-kind.ts';
@@ -45,7 +46,7 @@ export function sharedSettingWarnings(
     branch: `${context.branch}-2`,
     sha: 'f'.repeat(40),
   };
-  const twins = isPreview ? unlessRefused(() => activateLines(plan, other, ports.registry, ports.variable)) : undefined;
+  const twins = isPreview ? orUndefined(() => activateLines(plan, other, ports.registry, ports.variable)) : undefined;
   if (twins === undefined) return [];
   const byId = new Map(lines.map((line) => [line.id, line]));
   const perPreview = new Set<string>();
@@ -76,7 +77,7 @@ export const imaginedChanges = (
   line: ActiveLine,
   context: ReleaseContext,
 ): readonly ResourceChange[] =>
-  unlessRefused(() =>
+  orUndefined(() =>
     changesOf(
       opOf(ports, line),
       withStandIns(line, () => false),
@@ -92,16 +93,8 @@ function withStandIns({ params }: ActiveLine, varies: (line: string, output: str
 /** Empty for a line that holds no setting, and for one that does not accept the stand-ins. */
 function changesOf(op: Op, params: ResolvedParams, context: ReleaseContext): readonly ResourceChange[] {
   if (classify(op).kind !== 'resource' || op.promotes !== undefined) return [];
-  return unlessRefused(() => op.diff(params, emptyReading(op), context)) ?? [];
-}
-
-/** An op may reject an imaginary value in any way, and that must not fail the run. */
-function unlessRefused<T>(compute: () => T): T | undefined {
-  try {
-    return compute();
-  } catch {
-    return undefined;
-  }
+  // An op may reject an imaginary value in any way, and that must not fail the run.
+  return orUndefined(() => op.diff(params, emptyReading(op), context)) ?? [];
 }
 
 const differingPaths = (change: ResourceChange, twin: ResourceChange): string[] =>

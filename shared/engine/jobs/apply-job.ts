@@ -14,8 +14,8 @@ import { isStale } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
-import { awaitsRelease } from '../apply/awaits-release.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { withPendingCreates } from '../inspect/inspect.ts';
 import type { ApplyContext } from '../inspect/ownership/context.ts';
@@ -27,9 +27,8 @@ import { refuseOverride } from '../kinds/overrides.ts';
 import { withKeptVariables } from '../redeploy/promotions.ts';
 import { hasBegunTool } from '../stacks/job/run.ts';
 import { checkInputsReady } from '../values/check-inputs.ts';
-import { findFailedEvent, readDependencies, resolveLine } from '../values/inputs.ts';
-import type { LineJob } from '../values/job-outcomes.ts';
-import { blockedBy, emptyResult, leaseLost } from '../values/job-outcomes.ts';
+import { type DependencyState, findFailedEvent, readDependencies, resolveLine } from '../values/inputs.ts';
+import { blockedBy, emptyResult, type LineJob, leaseLost } from '../values/job-outcomes.ts';
 import { stateInParams } from '../values/state-database.ts';
 
 /** The start that every kind of line shares when it is applied. Calls the kind under the lease, unless the line has to wait or be skipped. */
@@ -149,4 +148,17 @@ async function ensureLedgerLine(
     ...(isProtected ? { protected: true } : {}),
   });
   return (await readLedgerLine(ports.table, scope, line.spec.id)) as ApplyContext['ledger'];
+}
+
+/** A `verify` line checks the whole release, so it waits while any line does, for example for a deployment (P14). */
+async function awaitsRelease(
+  { table }: Pick<WorkerPorts, 'table'>,
+  run: Run,
+  line: RunLine,
+): Promise<DependencyState | undefined> {
+  if (!line.spec.verifies) return undefined;
+  const waiting = (await readLinesOfRound(table, run)).find(
+    ({ spec, result }) => !spec.verifies && result?.status === 'waiting',
+  );
+  return waiting && { state: 'waiting', on: waiting.spec.id, event: waiting.result?.waitingFor ?? 'its dependency' };
 }

@@ -1,3 +1,4 @@
+import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import { isRechecking } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -8,7 +9,6 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { isUnselectedLine } from '../inspect/dashboard-selection.ts';
 import { lineKindOf } from '../kinds/line-kinds.ts';
 import { plannedAfterMerge } from '../kinds/plan-result.ts';
-import { hasOpenToolJob } from '../stacks/plan.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
 import { findFailedInput, readDependencies, resolveLine } from '../values/inputs.ts';
 import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
@@ -18,7 +18,8 @@ import { stateInParams } from '../values/state-database.ts';
 const readLine =
   (step: 'plan' | 'scan'): LineJob =>
   async (ports, run, line, secrets) => {
-    if (run.progress.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
+    // A stopping run must still end a tool job that may be running.
+    if (run.progress.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
     const { deferred, refusal } = line.spec;
     if (refusal) return blockedBy(refusal);
     if (deferred !== undefined) return plannedAfterMerge(deferred);

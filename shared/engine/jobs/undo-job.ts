@@ -7,13 +7,12 @@ import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
 import { isAppliedWhole, usesToolJob } from '../../model/run/lines/line-spec.ts';
-import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { deadline } from '../../runtime/deadline.ts';
-import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
-import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { isStale } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createdByRun } from '../../store/ledger/created-by-run.ts';
@@ -24,6 +23,7 @@ import { consumeOverride, readOverride } from '../../store/overrides/override.ts
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { entryCalls } from '../apply/entry-call.ts';
 import { previousUndoOutcome, removalWarnings } from '../apply/intents.ts';
+import { markStale } from '../apply/mark-stale.ts';
 import type { UndoJob, Undone } from '../kinds/line-kind.ts';
 import { lineKinds } from '../kinds/line-kinds.ts';
 import { pendingStep } from '../manual/manual-step.ts';
@@ -33,8 +33,7 @@ import type { RestoreContext } from '../restore/restore-line.ts';
 import { type EntryFilter, releasesToRestore, restoredByRollback, restoredByUndo } from '../restore/selection.ts';
 import { hasBegunTool } from '../stacks/job/run.ts';
 import { readDependencies } from '../values/inputs.ts';
-import type { LineJob } from '../values/job-outcomes.ts';
-import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
+import { emptyResult, type LineJob, leaseLost } from '../values/job-outcomes.ts';
 
 /** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
 export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
@@ -72,7 +71,8 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   const limits = { blocked, mayWrite, mayLeave };
   const undone = await undoEachKind({ ...context, ...limits, removes: taken, restores, releases, begun });
   if (!('ledger' in undone)) return undone;
-  if (undone.planStale) return markStale(ports, run, line);
+  if (undone.planStale)
+    return markStale(context, 'drift', `The removal of line ${line.spec.id} no longer matches what was approved.`);
   if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, found);
   // The line has no resources left, so its drift acceptance ends.
   if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(ports, scope, run.id, line.spec.id);
@@ -127,12 +127,6 @@ export const removalFilter = ({ kind, request }: Pick<Run, 'kind' | 'request'>):
 
 /** Removals produce no outputs. */
 const noOutputs: GivenOutputs = new Map();
-
-/** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
-async function markStale(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run, line: RunLine): Promise<JobOutcome> {
-  await recordStale(ports, run, line.spec.id, 'drift');
-  return planStale(`The removal of line ${line.spec.id} no longer matches what was approved.`);
-}
 
 /**
  * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the

@@ -114,7 +114,7 @@ async function save(
   evaluation: StepEvaluation,
   completion: Pick<ManualRecord, 'how' | 'by' | 'at' | 'otherShown'>,
 ): Promise<void> {
-  const { ports, scope, lease, run, guard } = job;
+  const { ports, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
   const { how, at, by, otherShown } = completion;
@@ -122,7 +122,7 @@ async function save(
   const fields = oneTimeFields(job, { identity, label: change.label, fingerprint: shown, before: entry });
   const updated: ManualEntry = { ...fields, kind: 'manual', record: manual };
   guard.beforeWrite(ports.timing.storeTimeout * (from ? 2 : 1));
-  await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
+  await recordOneTimeEntry(job, updated, from);
 }
 
 const undoOf = ({ ports }: ApplyContext, undo: string | undefined): string | undefined =>

@@ -1,3 +1,5 @@
+import { reachable } from '../../model/config/reachable.ts';
+
 /** The parts of a line that matter for scheduling redeploys. */
 export interface RedeployNode {
   readonly id: string;
@@ -84,17 +86,7 @@ function nextGroups(
 }
 
 /** Whether a line depends, directly or not, on the group's deployment outputs. */
-function dependsOnGroup(
-  line: RedeployNode,
-  group: string,
-  byId: ReadonlyMap<string, RedeployNode>,
-  seen: Set<string> = new Set(),
-): boolean {
-  if (seen.has(line.id)) return false;
-  seen.add(line.id);
-  if (line.awaits.some((id) => byId.get(id)?.group === group)) return true;
-  return line.needs.some((id) => {
-    const needed = byId.get(id);
-    return needed !== undefined && dependsOnGroup(needed, group, byId, seen);
-  });
+function dependsOnGroup(line: RedeployNode, group: string, byId: ReadonlyMap<string, RedeployNode>): boolean {
+  const upstream = reachable([line.id], (id) => byId.get(id)?.needs);
+  return [...upstream].flatMap((id) => byId.get(id)?.awaits ?? []).some((id) => byId.get(id)?.group === group);
 }

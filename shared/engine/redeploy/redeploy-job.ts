@@ -1,23 +1,27 @@
 import { together } from '../../async/together.ts';
 import { requestOf } from '../../errors/details.ts';
-import { isOutage, LockkeeperError } from '../../errors/error.ts';
+import { isOutage, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { jsonEquals } from '../../json/json-value.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
+import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { type Deadline, deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { readIntactRun } from '../../store/runs/run-store.ts';
+import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
 import {
   addressFields,
@@ -28,13 +32,14 @@ import {
   pollExternalOutputs,
 } from '../inspect/await-external.ts';
 import { registerOutputs } from '../inspect/inspect.ts';
-import type { LineJob } from '../values/job-outcomes.ts';
-import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
+import { failedLineBehind } from '../values/failed-dependency.ts';
+import { emptyResult, type LineJob, leaseLost } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import { type Due, dueIn, writtenIn } from './due.ts';
-import { findFailedWriter } from './failed-writer.ts';
+import { isPlanLine } from './line-results.ts';
 import { redeployFailed } from './redeploy-failed.ts';
 import { atServedCommit } from './served-commit.ts';
+import { groupOf, sameProvider } from './with-redeploys.ts';
 
 interface RedeployContext {
   readonly ports: WorkerPorts;
@@ -159,3 +164,30 @@ async function afterError(ports: WorkerPorts, line: RunLine, { problem }: Lockke
     return { later: retryDelaySeconds, pollingSince: since };
   return { result: redeployFailed(line.spec, problem) };
 }
+
+/**
+ * Why a run that continues after a failure must not start this redeploy: a line that writes into the deployment is left out, so the build
+ * would get only some of the release's values.
+ */
+async function findFailedWriter(
+  ports: Pick<Ports, 'table' | 'registry'>,
+  run: Run,
+  redeploy: LineSpec,
+): Promise<Problem | undefined> {
+  if (!continuesOnFailure(run) || run.phase !== 'applying') return undefined;
+  const writesInto = (spec: LineSpec): boolean =>
+    isSameProject(spec, redeploy) && groupOf(ports, run, spec) === redeploy.redeploy?.group;
+  const lines = (await readLinesOfRound(ports.table, run)).filter(isPlanLine);
+  // A writer that has not run yet, or that a stale plan skipped, does not show that it depends on a failed line.
+  const needs = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
+  const writers = lines.filter(({ spec }) => writesInto(spec)).map(({ spec }) => spec.id);
+  const needed = reachable(writers, (id) => needs.get(id));
+  const leftOut = lines.find(({ spec, result }) => needed.has(spec.id) && result && isLeftOut(result));
+  if (!leftOut) return undefined;
+  const failed = failedLineBehind(leftOut);
+  const message = `The values are not deployed, because line ${failed} failed. The next run deploys them.`;
+  return { code: 'DEPENDENCY_BLOCKED', message, details: { line: leftOut.spec.id, failed } };
+}
+
+const isSameProject = (a: LineSpec, b: LineSpec): boolean =>
+  sameProvider(a, b) || (a.adapter === b.adapter && a.account !== undefined && jsonEquals(a.account, b.account));

@@ -2,6 +2,7 @@
 
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
@@ -41,7 +42,7 @@ export const restoreOriginalEffect = (entry: Entry, found: Fingerprint): Effect 
   ...(entry.original ? { after: entry.original.of } : {}),
 });
 
-export const entryAddress = ({ adapter, account, key }: Entry): string =>
+export const entryAddress = ({ adapter, account, key }: Identity): string =>
   JSON.stringify([adapter, Object.entries(account).sort(), key]);
 
 export const entryEffect = (entry: Entry, action: Effect['action']): Effect => ({

@@ -1,6 +1,7 @@
 /** A promoted deployment keeps the values it was built with, and the rebuild after a restore is only staged. */
 
 import type { Step } from '../../errors/advice.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -56,9 +57,6 @@ const isPromotedSince = ({ updatedBy, expectedFingerprint, previous }: Entry, cr
 /** The lines that deployed values depend on, directly or not. */
 function buildInputs({ registry }: Pick<Ports, 'registry'>, ledger: readonly LedgerLine[]): ReadonlySet<string> {
   const needsOf = new Map(ledger.map(({ line, needs }) => [line, needs]));
-  const inputs = new Set(
-    ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs),
-  );
-  for (const line of inputs) for (const needed of needsOf.get(line) ?? []) inputs.add(needed);
-  return inputs;
+  const direct = ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs);
+  return reachable(direct, (line) => needsOf.get(line));
 }

@@ -1,4 +1,5 @@
 import type { Step } from '../../errors/advice.ts';
+import { orUndefined } from '../../errors/or-undefined.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -26,13 +27,8 @@ export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: re
 }
 
 /** A report that is not a receipt, or is damaged, must not keep the undo from ending. */
-function ledgerIn(body: string): readonly LedgerLine[] {
-  try {
-    return JSON.parse(body).ledger.filter(isValidLedgerLine).map(ledgerLineCodec.decode);
-  } catch {
-    return [];
-  }
-}
+const ledgerIn = (body: string): readonly LedgerLine[] =>
+  orUndefined(() => JSON.parse(body).ledger.filter(isValidLedgerLine).map(ledgerLineCodec.decode)) ?? [];
 
 /** For `undo --restore`: updates of the undone run that the ledger no longer attributes to it. Only its receipt still names them. */
 export async function supersededUpdates(

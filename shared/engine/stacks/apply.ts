@@ -1,32 +1,42 @@
+import { readStateReport, sendAnswer } from '../../iac/jobs/state-report.ts';
 import { stackTool } from '../../iac/stack-tools.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
-import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import { isStackEntry, stackEntryOf } from '../../model/kinds/stack.ts';
+import type { StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { isTargeted } from '../../model/run/purpose/selection.ts';
 import { notSavedNote } from '../../model/run/report.ts';
+import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import { recordWaitEnded } from '../../store/approvals/stale-plans.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { inheritIdentity } from '../apply/inherit.ts';
+import { inheritEntry } from '../apply/inherit.ts';
+import { markStale } from '../apply/mark-stale.ts';
 import { idleLines } from '../apply/record-uses.ts';
-import { declaredBy } from '../inspect/ownership/declaration.ts';
-import { readOwnership } from '../inspect/ownership/ownership.ts';
-import { emptyResult, planStale } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult, planStale } from '../values/job-outcomes.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { answerJob } from './answer-job.ts';
 import { buildApplyCommand, isApplied, isApproved, isSavedPlanAvailable } from './approval.ts';
 import { savedPlanOf } from './changes/effects.ts';
-import { finishApply, identityFields, markStale, staleMessage, stateLimits } from './finish-apply.ts';
-import { checkStackRunnable, lastSeenOf, stackLabel, stackOwnedByOther, stackRequest } from './job/job.ts';
+import { finishApply, identityFields, staleMessage, stateLimits } from './finish-apply.ts';
+import {
+  checkStackRunnable,
+  lastSeenOf,
+  requireToolPorts,
+  stackLabel,
+  stackOwnedByOther,
+  stackRequest,
+} from './job/job.ts';
 import { wantedOutputs } from './job/outputs.ts';
 import { judgedRecord, runUnderLease, stateToJudge, withholdInput } from './job/run.ts';
 import { keepsDriftOf } from './other-lines-drift.ts';
-import { planStack, resolveStack } from './plan.ts';
-import { recordRelease } from './release.ts';
-import { acceptState, assumeRecordedState } from './state/accept-state.ts';
-import { begunEntry, withEarlierJob } from './state/entry.ts';
+import { planStack, readStackOwnership, resolveStack } from './plan.ts';
+import { acceptState, assumeRecordedState, relistState } from './state/accept-state.ts';
+import { begunEntry, observedState, withEarlierJob } from './state/entry.ts';
+import { encryptFormerSecrets } from './state/former-secrets.ts';
+import { encryptInputs, hasInputs } from './state/inputs.ts';
 import { isRecordedState, isSettled } from './state/judge-state.ts';
 import { withEditsLeft } from './state/known-edits.ts';
 import { lastApplyOf } from './state/last-apply.ts';
@@ -53,7 +63,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const { ports, run, line, scope, op, resolved, guard } = job;
   const { identity } = resolved;
   const problem = secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, resolved);
-  if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
+  if (problem) return blockedBy(problem);
   const { approved } = line.spec;
   if (approved && approved.length > 0 && !isApproved(resolved, approved)) return waitEnded(job);
   if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job)))
@@ -72,31 +82,17 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
     return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
 
-  const { predecessor, coverage } = run.settings;
-  const known = await readOwnership(
-    ports,
-    {
-      scope,
-      run: run.id,
-      line: line.spec.id,
-      ledger: job.ledger,
-      predecessor,
-      coverage,
-      declares: declaredBy(job, identity),
-    },
-    identity,
-  );
-  const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
+  const known = await readStackOwnership(job, identity);
+  const owned = known.inherited ? { ...job, ledger: await inheritEntry(job, identity, known.inherited) } : job;
   guard.beforeWrite(ports.timing.storeTimeout);
   const claim = await takeClaim(ports, identity, scope, line.spec.id, idleLines(job));
   if (!claim.ours) {
     const owner = known.owner.by === 'other' ? known.owner : claim.owner;
     const problem = stackOwnedByOther(op, resolved.stack, identity, owner, { scope, line: line.spec.id });
-    return { result: { ...emptyResult, status: 'blocked', problem } };
+    return blockedBy(problem);
   }
   const users = run.settings.gated ? undefined : await relyingScopes(ports.table, run, claim);
-  if (users)
-    return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(resolved.stack), users) } };
+  if (users) return blockedBy(stackInUse(stackLabel(resolved.stack), users));
   const before =
     known.entry && isStackEntry(known.entry) ? withEarlierJob(ports, known.entry, owned.ledger) : undefined;
   const entry = begunEntry(owned, resolved, before, isSettled(owned.ledger, before));
@@ -172,7 +168,7 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
   try {
     const ran = await runUnderLease(
       job,
-      { ...job, ledger: job.ledger },
+      job,
       stackRequest(job, resolved, {
         ...buildApplyCommand(job),
         ...wantedOutputs(job.op, line.spec),
@@ -199,3 +195,46 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
     return { result: { ...emptyResult, status: 'failed', problem, ...identityFields(job, true) } };
   }
 }
+
+/**
+ * Judges the state that the line's running job has asked about, and lets the job go on if it is accepted. The ledger is written first. If the
+ * state is refused or the answer is lost, the job ends without writing, and its outcome is judged in the same way.
+ */
+async function answerJob(job: StackApplyContext): Promise<void> {
+  const { ports, run, line, ledger } = job;
+  const record = ledger.external;
+  // An earlier run's job, which this line is waiting to stop, gets no answer.
+  if (!isJobOpen(record) || record.run !== run.id || record.round !== line.round) return;
+  const { objects } = requireToolPorts(ports);
+  const found = await readStateReport(objects, record);
+  if (!found) return;
+  const judged = run.progress.stopping ? undefined : await acceptState(job, found);
+  // mutation-point: stack.answer-only-accepted
+  await sendAnswer(objects, record, judged && !judged.problem ? stateLimits(judged.job) : {});
+}
+
+/**
+ * Records a release that runs no tool, because a destroy has to see its commit and variables: `prevent_destroy` plans no change. Repeating a
+ * release writes nothing, so that it does not make other approvals stale.
+ */
+async function recordRelease(job: StackApplyContext): Promise<void> {
+  const { ports, resolved, guard } = job;
+  const entry = stackEntryOf(job.ledger, resolved.identity) as StackEntry;
+  if (isTargeted(job.run, job.line.spec.id) || isReleased(job, entry)) return;
+  const { version: _version, before: _before, secrets: _secrets, baseline, ...stack } = entry.record;
+  const found = resolved.given.observed;
+  const next: StackRecord = {
+    ...stack,
+    ...encryptInputs(ports, resolved),
+    ...encryptFormerSecrets(job, resolved),
+    ...(found && { observed: observedState(job, found) }),
+    ...(found?.values && { values: found.values }),
+    ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
+  };
+  await relistState(job, found);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await saveEntry(job, { ...entry, record: next });
+}
+
+const isReleased = ({ ports, resolved }: StackApplyContext, entry: StackEntry): boolean =>
+  encryptionKeyIdOf(entry.record.sealed) === ports.keys.sealing.id && hasInputs(ports, entry, resolved);

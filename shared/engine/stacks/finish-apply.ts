@@ -14,8 +14,8 @@ import { stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
 import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isTargeted } from '../../model/run/purpose/selection.ts';
-import { recordStale } from '../../store/approvals/stale-plans.ts';
-import { emptyResult, planStale } from '../values/job-outcomes.ts';
+import { markStale } from '../apply/mark-stale.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
 import { appliedNotes, earlierJobSteps } from './applied-notes.ts';
 import { buildApplyCommand } from './approval.ts';
 import { approvedChanges, savedPlanOf, stackChanges } from './changes/effects.ts';
@@ -267,16 +267,6 @@ function wasEmpty(
 
 export const staleMessage = (line: string): string =>
   `The changes to line ${line} no longer match what was approved, so they were not applied.`;
-
-/** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
-export async function markStale(
-  { ports, run, line }: StackApplyContext,
-  cause: 'state' | 'drift',
-  message: string,
-): Promise<JobOutcome> {
-  await recordStale(ports, run, line.spec.id, cause);
-  return planStale(message);
-}
 
 /** Names the stack in every result, for conflict detection and so that its entry is kept whatever the outcome. */
 export const identityFields = (

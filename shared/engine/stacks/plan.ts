@@ -1,9 +1,9 @@
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
-import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import { asStackSpec, stackEntriesIn, stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/lines/line-result.ts';
@@ -16,8 +16,8 @@ import { storeAttributeDigests } from '../../store/approvals/attribute-records.t
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/ownership/context.ts';
 import { declaredBy } from '../inspect/ownership/declaration.ts';
-import { readOwnership } from '../inspect/ownership/ownership.ts';
-import { emptyResult } from '../values/job-outcomes.ts';
+import { type OwnershipState, readOwnership } from '../inspect/ownership/ownership.ts';
+import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './changes/effects.ts';
@@ -52,9 +52,6 @@ import { withPartsOfLedger } from './state/parts.ts';
 import { storeSavedPlan } from './state/saved-plan.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';
-
-/** Whether the line's tool job may still be running. A stopping run must end such a job. */
-export const hasOpenToolJob = ({ tool }: Pick<RunLine, 'tool'>): boolean => isJobOpen(tool);
 
 export interface StackPlanContext extends InspectContext {
   readonly line: RunLine;
@@ -106,7 +103,7 @@ export async function planStack(
   const resolved = await resolveStack(job, stackOp);
   const problem =
     secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved);
-  if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
+  if (problem) return blockedBy(problem);
   const upstream = await pendingUpstream(job);
   const waitingOn = upstream.at(-1);
   if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
@@ -263,24 +260,11 @@ async function plannedResult(
 }
 
 /** Refuses a stack with another owner before approval is requested. A release may not even rely on it unchanged: its owner can destroy it. */
-async function checkOwnership(
-  { ports, run, scope, line, op, ledger }: StackPlanContext,
-  { identity, stack }: ResolvedStack,
-): Promise<Problem | undefined> {
+async function checkOwnership(job: StackPlanContext, { identity, stack }: ResolvedStack): Promise<Problem | undefined> {
+  const { run, scope, line, op } = job;
   if (isScan(run.kind)) return undefined;
   const own = { scope, line: line.spec.id };
-  const { owner } = await readOwnership(
-    ports,
-    {
-      ...own,
-      run: run.id,
-      ledger,
-      predecessor: run.settings.predecessor,
-      coverage: run.settings.coverage,
-      declares: declaredBy({ ports, run }, identity),
-    },
-    identity,
-  );
+  const { owner } = await readStackOwnership(job, identity);
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;
 }
 
@@ -303,4 +287,11 @@ export async function waitingStack(
   const resolved = await resolveStack(job, stackOp);
   const shown = needsEffects(job.run) ? { effects: [waitingHead(resolved.identity, waitsFor)] } : {};
   return { ...emptyResult, status: 'pending', ...shown, names: stackNames(resolved, true, false) };
+}
+
+export function readStackOwnership(job: InspectContext, identity: Identity): Promise<OwnershipState> {
+  const { ports, run, scope, line, ledger } = job;
+  const { predecessor, coverage } = run.settings;
+  const query = { scope, run: run.id, line: line.spec.id, ledger, predecessor, coverage };
+  return readOwnership(ports, { ...query, declares: declaredBy(job, identity) }, identity);
 }

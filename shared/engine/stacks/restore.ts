@@ -1,7 +1,6 @@
 /** `rollback: restore` for a release in a cluster: a job returns it to the revision that it had before the run. */
 
 import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
-import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan, StateVersion } from '../../model/iac/tool-work.ts';
 import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -15,7 +14,7 @@ import { failureProblem, lostProblem } from './job/problem.ts';
 import { keepJobOutput, stackResult } from './job/result.ts';
 import { runUnderLease } from './job/run.ts';
 import { observedState, unknownEntry, unsure } from './state/entry.ts';
-import type { StackApplyContext } from './state/record.ts';
+import { closedRecord, type StackApplyContext } from './state/record.ts';
 import { resolveFromEntry, type StackUndoContext } from './undo.ts';
 
 /** Remembers the revision that the run's first write replaced. @param plan absent if the job applied a saved one. */
@@ -86,7 +85,7 @@ export async function restoreRelease(
     entries: ledger.entries.map((one) =>
       one === entry ? { ...(outcome?.did === 'applied' ? unwritten : entry), record: stack } : one,
     ),
-    ...(isJobOpen(ran.record) && { external: { ...ran.record, ended: ports.clock.now() } }),
+    ...closedRecord(ports, ran.record),
   });
   const why = recorded ? 'changed since the run wrote it' : 'its last revision is not from the interrupted job';
   if (isMoved) return { ledger: saved, left: `${entry.label} (${why})` };

@@ -11,8 +11,7 @@ import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import { isStackEntry, stackEntriesIn } from '../../model/kinds/stack.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { StackEntry } from '../../model/ledger/stack-entry.ts';
-import { knownState, type ObservedState } from '../../model/ledger/stack-entry.ts';
+import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
@@ -46,6 +45,7 @@ import {
   lossText,
   wasThereBefore,
 } from './state/keep-state.ts';
+import { closedRecord } from './state/record.ts';
 import { relyingScopes } from './state/relying-scopes.ts';
 import { forgetStep } from './state/state-problem.ts';
 import { afterLaterJob, awaitsPush, unsavedText } from './state/unsaved.ts';
@@ -394,12 +394,6 @@ async function removeEntry(
     ...closedRecord(ports, record),
   });
 }
-
-const closedRecord = (
-  ports: StackUndoContext['ports'],
-  record: ToolRecord | undefined,
-): Partial<Pick<LedgerLine, 'external'>> =>
-  record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
 
 async function endRecord(
   { ports, scope, lease, run, ledger }: StackUndoContext,

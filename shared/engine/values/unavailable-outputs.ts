@@ -19,23 +19,13 @@ export function unavailableOutputs(
   reasons: OutputReasons = {},
 ): Pick<LineResult, 'unavailable'> {
   if (!hasConsumers(line)) return {};
-  const problems = Object.entries(declaredOutputs(op, line.params)).flatMap(
-    ([name, { available, once }]): [string, Problem][] => {
-      if (available !== 'immediate' || once || Object.hasOwn(outputs, name)) return [];
-      const { message, hint } = { ...unexplained, ...reasons[name] };
-      const reference = `${line.id}.${name}`;
-      return [
-        [
-          name,
-          {
-            code: 'OUTPUT_UNAVAILABLE',
-            message: `Output ${reference} has no value. ${message}`,
-            ...(hint && { hint }),
-            details: { reference },
-          },
-        ],
-      ];
-    },
-  );
+  const problems: [string, Problem][] = [];
+  for (const [name, { available, once }] of Object.entries(declaredOutputs(op, line.params))) {
+    if (available !== 'immediate' || once || Object.hasOwn(outputs, name)) continue;
+    const { message: why, hint } = { ...unexplained, ...reasons[name] };
+    const reference = `${line.id}.${name}`;
+    const message = `Output ${reference} has no value. ${why}`;
+    problems.push([name, { code: 'OUTPUT_UNAVAILABLE', message, ...(hint && { hint }), details: { reference } }]);
+  }
   return problems.length === 0 ? {} : { unavailable: Object.fromEntries(problems) };
 }

@@ -1,6 +1,6 @@
 import type { MemberGraph } from '../../drift/format/placement.ts';
-import type { DriftRecord, Engine, Read } from '../../drift/format/record.ts';
-import type { ReaderContext } from '../../drift/readers/parsing/reading.ts';
+import type { Read } from '../../drift/format/record.ts';
+import type { DriftReading, ReaderContext } from '../../drift/readers/parsing/reading.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import type { CommandOutcome } from '../../ports/command-outcome.ts';
 
@@ -37,11 +37,7 @@ export interface ToolRead {
 }
 
 /** `unread` gives the reason if nothing could be observed. */
-export interface ToolReadResult {
-  readonly engine: Engine;
-  readonly read: Read;
-  readonly records: readonly DriftRecord[];
-  readonly notes: readonly string[];
+export interface ToolReadResult extends Omit<DriftReading, 'failure'> {
   readonly unread?: string;
 }
 

@@ -1,9 +1,9 @@
 /** Follows the references between a checkout's files. */
 import { posix } from 'node:path';
 import type { Gap } from '../checkout/checkout.ts';
+import { matchAcrossFolders } from '../checkout/globs.ts';
 import { foldersUp, matchPaths, namesIn, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import type { Reference } from './mentions.ts';
-import { matchAnywhere, possiblePaths } from './possible-paths.ts';
 import { referencesIn } from './references.ts';
 import { type SourceFile, sourceFile } from './source-file.ts';
 import { referencesInText } from './text-references.ts';
@@ -157,4 +157,28 @@ const listsFolders = /\bfileset\(\s*(?!path\.|"(?:[^$]|\$\{path\.))\S|readdir|li
 export function useListedFolders(walk: WalkState): void {
   if ([...walk.texts.values()].some((text) => listsFolders.test(text)))
     for (const path of walk.named) usePath(walk, path);
+}
+
+/**
+ * What a pattern can name, seen from any of `folders`. If its start is computed, or it climbs to nothing, it may start anywhere.
+ * These wider readings are for a stack's digest. They are too uncertain to block a stack because of a gap.
+ */
+function possiblePaths(tree: SourceTree, folders: readonly string[], pattern: string): string[] {
+  const isComputed = pattern.startsWith('**');
+  const match = isComputed || !pattern.includes('/') ? matchPaths : matchAcrossFolders;
+  const found = folders.flatMap((folder) => match(tree, folder, pattern));
+  const climbsToNothing =
+    pattern.includes('../') && !found.some((path) => tree.files.has(path) || tree.folders.has(path));
+  return isComputed || climbsToNothing ? [...found, ...matchAnywhere(tree, pattern)] : found;
+}
+
+/** Matches the pattern from its first literal name, in every folder that has that name. */
+function matchAnywhere(tree: SourceTree, pattern: string): string[] {
+  const steps = pattern.split('/');
+  const start = steps.findIndex((step) => !/^\.{0,2}$|\*/.test(step));
+  const name = steps[start];
+  if (name === undefined) return [];
+  return [...tree.folders].flatMap(([folder, names]) =>
+    names.has(name) ? matchAcrossFolders(tree, folder, steps.slice(start).join('/')) : [],
+  );
 }

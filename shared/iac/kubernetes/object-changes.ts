@@ -1,9 +1,8 @@
+import { fingerprintJson } from '../../drift/readers/parsing/disclose.ts';
 import type { ShowPattern } from '../../drift/readers/parsing/show.ts';
 import { formatAttributePath } from '../../json/attribute-path.ts';
-import { canonicalJson } from '../../json/canonical-json.ts';
-import { type Json, jsonEquals, toPlainJson } from '../../json/json-value.ts';
+import { jsonEquals } from '../../json/json-value.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
 import type { Mask, ResourceValues } from '../diff/attributes.ts';
 import { publicValues } from '../diff/public-values.ts';
@@ -31,14 +30,18 @@ export const valuesOf = ({ before, after, live, previous, desired, validated }: 
  */
 export function changeOf(object: Comparison, { key, show, mask, maskPath }: ChangeContext): StackChange {
   const { address, kind, actions, changed, overwritten = [], before, desired, validated } = object;
-  const print = (value: Json): Fingerprint => fingerprint(key, canonicalJson(toPlainJson(value)));
   const change = {
     address,
     type: kind,
     actions,
     paths: [...new Set(changed.map(({ segments }) => maskPath(formatAttributePath(segments))))].sort(),
-    ...(before && { before: print(overwritten.map((one) => [one.segments, one.before ?? null])) }),
-    ...(desired && { after: print(contentOf(desired)) }),
+    ...(before && {
+      before: fingerprintJson(
+        key,
+        overwritten.map((one) => [one.segments, one.before ?? null]),
+      ),
+    }),
+    ...(desired && { after: fingerprintJson(key, contentOf(desired)) }),
     ...(onlyRevertsDrift(object) && ({ putsBack: true } as const)),
     ...(desired && !validated && ({ unvalidated: true } as const)),
   };

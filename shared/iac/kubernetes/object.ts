@@ -1,6 +1,6 @@
 import { type AttributePath, valueAt } from '../../json/attribute-path.ts';
-import { rawNumber } from '../../json/exact-json.ts';
-import { ExactNumber, isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { exactJson } from '../values/output-value.ts';
 
 /** What identifies an object. `namespace` is absent for a cluster-scoped one. */
 export interface ObjectRef {
@@ -74,11 +74,12 @@ export const withoutKeys = (map: JsonMap, ...keys: readonly string[]): JsonMap =
 
 /** One line of JSON per object, which `kubectl -f -` and `parseObjects` read. Large integers keep their digits. */
 export const serializeObjects = (objects: readonly ObjectRef[]): string =>
-  objects.map((object) => `${JSON.stringify(object, exactNumbers)}\n`).join('');
-
-function exactNumbers(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  const original = this[key];
-  return original instanceof ExactNumber ? rawNumber(original.digits) : value;
-}
+  objects.map((object) => `${exactJson(object)}\n`).join('');
 
 export const namespaceRef = (name: string): KubeObject => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+
+/** A custom resource can hold anything, so a value of another type counts as absent. */
+export function numberAt(value: Json | undefined, ...path: AttributePath): number | undefined {
+  const found = valueAt(value, path);
+  return typeof found === 'number' ? found : undefined;
+}

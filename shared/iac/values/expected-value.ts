@@ -2,19 +2,11 @@
 
 import { isSameSet } from '../../drift/readers/refresh/equivalence.ts';
 import { type AttributePath, parseAttributePath, valueAt } from '../../json/attribute-path.ts';
-import { ExactNumber, isList, isMap, type Json } from '../../json/json-value.ts';
+import type { Json } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import type { KnownEdit } from '../../model/iac/known-edit.ts';
 
 export const segmentsOf = (path: string): AttributePath => parseAttributePath(path) ?? [];
-
-/** Unlike `JSON.stringify`, keeps a large number a number. */
-export function exactJson(value: Json): string {
-  if (value instanceof ExactNumber) return value.digits;
-  if (isList(value)) return `[${value.map(exactJson)}]`;
-  if (!isMap(value)) return JSON.stringify(value);
-  return `{${Object.entries(value).map(([key, member]) => `${JSON.stringify(key)}:${exactJson(member)}`)}}`;
-}
 
 const parsed = (text: string | undefined): Json | undefined =>
   text === undefined ? undefined : parseJson(new TextEncoder().encode(text));

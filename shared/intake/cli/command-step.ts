@@ -7,7 +7,7 @@ import { readerAt, type Topic } from '../../advice/reader.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/decisions/authorize.ts';
 import { authorizeHold } from '../../approvals/holds/hold-voters.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
-import { codedError, hasOwnAdvice, LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { codedError, hasOwnAdvice, LockkeeperError, type Problem, problemOf, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
@@ -19,6 +19,7 @@ import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
+import { testNotifications } from '../../reporting/publish/notifications/test-notifications.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { assertNotMoved } from '../../store/moves/move-mark.ts';
@@ -30,14 +31,14 @@ import { buildUndoRun, undoRun } from '../../store/runs/undo.ts';
 import { commandKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
+import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
+import { answerOf } from '../requests/hold-command.ts';
 import { recordHotfix } from '../requests/record-hotfix.ts';
 import { authorizeLineCommand, startLineCommand } from '../requests/record-line-command.ts';
 import { startRollback } from '../requests/start-rollback.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { startCommandExec } from './command-exec.ts';
-import { answerHoldCommand } from './command-hold.ts';
-import { answerNotifyTest } from './command-notify-test.ts';
 import { buildCommandRun } from './command-run.ts';
 import { startCommandScan } from './command-scan.ts';
 import { retireRepository, stillReachable } from './retire.ts';
@@ -57,6 +58,12 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
   if (command.status !== 'recorded') return;
   const result = await tryCommand(ports, command);
   await storeCommandResult(ports, command.id, 'done', result, command.intent === 'retire' ? {} : topicOf(command));
+}
+
+interface Caller {
+  readonly repository: Repository;
+  readonly policy: Policy;
+  readonly by: Actor;
 }
 
 type CommandResult =
@@ -108,25 +115,23 @@ async function start(
   const policy = await loadPolicy(ports, repository);
   const command = { ...recorded, person: identifyCaller(policy, recorded) };
   const { intent, lineCommand } = command;
-  if (intent === 'exec') return startCommandExec(ports, { repository, policy, by: actorOf(command.person) }, command);
+  const by = actorOf(command.person);
+  if (intent === 'exec') return startCommandExec(ports, { repository, policy, by }, command);
   if (lineCommand?.verb === 'confirm') return confirmManualStep(ports, repository, policy, command, lineCommand.line);
   if (intent === 'freeze' || intent === 'unfreeze') return changeFreeze(ports, repository, policy, command);
-  if (intent === 'hold' || intent === 'unhold')
-    return answerHoldCommand(ports, { repository, policy, by: actorOf(command.person) }, command);
+  if (intent === 'hold' || intent === 'unhold') return answerHoldCommand(ports, { repository, policy, by }, command);
   if (intent === 'rollback') {
-    const { id, environment, person, rollback = {} } = command;
-    const origin = { person: actorOf(person), start: id };
+    const { id, environment, rollback = {} } = command;
+    const origin = { person: by, start: id };
     return (await startRollback(ports, { repository, policy, environment }, origin, rollback)).id;
   }
-  if (intent === 'notify-test')
-    return answerNotifyTest(ports, { repository, policy, by: actorOf(command.person) }, command);
+  if (intent === 'notify-test') return answerNotifyTest(ports, { repository, policy, by }, command);
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo' && intent !== 'hotfix') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
-    if (isRemoval(purposeTraits[run.purpose.name].intent))
-      await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
+    if (isRemoval(purposeTraits[run.purpose.name].intent)) await authorizeRunRemoval(ports, policy, run, by);
     if (!lineCommand) return createRun(ports, command.id, run);
-    const origin = { by: actorOf(command.person), start: command.id, at: command.receivedAt };
+    const origin = { by, start: command.id, at: command.receivedAt };
     await authorizeLineCommand(ports, run, lineCommand, origin);
     return startLineCommand(ports, run, lineCommand, origin);
   }
@@ -211,3 +216,30 @@ const retryableCodes: ReadonlySet<string> = new Set([
   'STORE_UNREACHABLE',
   'INTERNAL',
 ]);
+
+/** Carries out `hold` or `unhold` for the CLI. */
+async function answerHoldCommand(
+  ports: Ports,
+  { repository, policy, by: person }: Caller,
+  { id, intent, environment, receivedAt: at, hold: { plan, commit, reason = '' } = {} }: CommandRecord,
+): Promise<HoldAnswer> {
+  const place = { repository, policy, environment };
+  return answerOf(
+    intent === 'hold'
+      ? await holdAndAnnounce(ports, place, { person, start: id, plan, commit, reason })
+      : await voteAndAnnounce(ports, place, { person, at, plan, covers: (hold) => hold.at <= at }),
+    readerAt(ports, 'terminal', { environment }),
+  );
+}
+
+/** Carries out `doctor --send-test`, for a caller with write access. Only the controller shows that its role and network reach the receivers. */
+async function answerNotifyTest(
+  ports: Ports,
+  { repository, policy, by }: Caller,
+  command: CommandRecord,
+): Promise<TestedReceiver[]> {
+  const { receivers } = ports;
+  if (!receivers) throw usageError('A simulated installation sends no notifications.');
+  await authorizeActor(ports, by, { repository, policy, environments: [] });
+  return testNotifications({ ...ports, receivers }, { repository, policy, ...command.notifyTest, start: command.id });
+}

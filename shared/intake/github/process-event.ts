@@ -9,15 +9,16 @@ import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { recordRepository } from '../../store/repositories/known-repository.ts';
+import { prefetchForStep, type StepReads } from '../../store/repositories/prefetch.ts';
 import { issueKey, runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isServed } from '../requests/is-served.ts';
 import { triggerOf } from '../requests/trigger.ts';
 import { type CheckButtonEvent, handleCheckButton } from './check-button.ts';
 import { handleComment } from './comments/comment.ts';
-import { portsForEvent } from './prefetch-event.ts';
 import { handleDeployment } from './triggers/deployment.ts';
 import { checkMergeGroup } from './triggers/merge-group.ts';
+import { changesEligibility } from './triggers/preview-events.ts';
 import { handlePullRequest } from './triggers/pull-request.ts';
 import { handlePush } from './triggers/push.ts';
 import { handleCheckRerun, handleSuiteRerun } from './triggers/rerun.ts';
@@ -113,4 +114,19 @@ async function handleDashboardEvent(
   if (item?.number !== event.issue.number)
     return ports.log.info('ignored an issue that is not the dashboard', { intake: event.id });
   await markDashboardDirty(ports, repository);
+}
+
+/** The ports for processing an event. The frequent events read everything at their start, in one request. */
+async function portsForEvent(ports: Ports, event: InboundEvent): Promise<Ports> {
+  const reads = readsOf(event);
+  return reads ? (await prefetchForStep(ports, { repository: event.repository, ...reads })).state : ports;
+}
+
+function readsOf(event: InboundEvent): Omit<StepReads, 'repository'> | undefined {
+  if (event.event === 'push') return { commit: event.push.sha };
+  if (event.event === 'deployment_status') return {};
+  if (event.event !== 'pull_request') return undefined;
+  const { number, headSha, fork } = event.pullRequest;
+  const needsPlans = event.action !== 'closed' && !changesEligibility(event);
+  return fork ? {} : { pullRequest: number, commit: needsPlans ? headSha : undefined };
 }

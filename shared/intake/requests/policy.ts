@@ -1,5 +1,6 @@
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { policyOf } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { renderInvalidPolicy, renderValidPolicy } from '../../render/github/policy-check.ts';
 import type { OutboxPorts } from '../../reporting/publish/outbox/outbox.ts';
@@ -28,18 +29,18 @@ export async function findPolicy(
 }
 
 /**
- * Returns undefined if the policy is invalid or unreadable. Used for work that must continue regardless: cleanup of closed pull requests and
+ * Returns the defaults if the policy is invalid or unreadable. Used for work that must continue regardless: cleanup of closed pull requests and
  * deployment events.
  */
-export async function policyIfAny(
+export async function policyOrDefaults(
   ports: Pick<Ports, 'codeHost' | 'timing'>,
   repository: Repository,
-): Promise<Policy | undefined> {
+): Promise<Policy> {
   try {
     return await loadPolicy(ports, repository);
   } catch (error) {
     if (!['POLICY_INVALID', 'CODE_HOST'].includes(problemOf(error).code)) throw error;
-    return undefined;
+    return policyOf();
   }
 }
 

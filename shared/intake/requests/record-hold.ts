@@ -3,10 +3,11 @@ import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { distinctLogins, searchAuthors } from '../../approvals/holds/hold-authors.ts';
 import { authorizeHold, type HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import type { Advice } from '../../errors/advice.ts';
-import { codedError, usageError } from '../../errors/error.ts';
+import { codedError, unlessUnreadable, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
 import { hasRequest, type Run } from '../../model/run/run.ts';
@@ -14,6 +15,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
+import type { Repository } from '../../ports/code-host.ts';
 import {
   barredAuthors,
   holdEffectText,
@@ -21,15 +23,17 @@ import {
   voteAdvice,
   votersText,
 } from '../../render/text/approval/hold-commands.ts';
+import { liveRelease, readCurrentRelease } from '../../reporting/status/current-release.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
-import { listHeads } from '../../store/ledger/head.ts';
+import { listHeads, readIntactHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { checkSide, sideRefusal } from '../../store/sides/environment-side.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { type HoldCommandPorts, type HoldOrigin, type HoldResult, placeName, useOf } from './hold-command.ts';
-import { findLiveCommit } from './live-commit.ts';
 
 export interface NewHold extends HoldOrigin {
   /** As the user typed it. */
@@ -69,7 +73,9 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     for (const plan of plans) {
       const unreleased = tip === undefined ? [] : await search.unreleased(plan, held, tip);
       const at = { repository: repository.id, plan: plan.name, environment: held, scope: mainScope };
-      const live = commit === undefined ? undefined : await findLiveCommit(ports, repository, at, commit);
+      // A damaged record must not prevent a hold.
+      const live =
+        commit === undefined ? undefined : await unlessUnreadable(() => findLiveCommit(ports, repository, at, commit));
       const created: Hold = {
         id,
         plan: plan.name,
@@ -182,3 +188,30 @@ const underWayAdvice = ({ id, commit, environment }: Run): Advice => [
   `Commit ${commit.slice(0, 7)} is already being applied to ${environment}.`,
   { verb: 'cancel', run: id, to: 'stop that' },
 ];
+
+interface LiveCommit {
+  /** The run that an undo would have to name. */
+  readonly run?: string;
+}
+
+/** Undefined unless the scope's release contains the commit. */
+async function findLiveCommit(
+  ports: HoldCommandPorts,
+  repository: Repository,
+  at: ScopeAddress,
+  commit: string,
+): Promise<LiveCommit | undefined> {
+  const head = await readIntactHead(ports.table, scopeKey(at));
+  const last = head?.settled && (await readIntactRun(ports.table, head.settled.run));
+  const release = liveRelease(await readCurrentRelease(ports.objects, at, head, last ? [last] : []));
+  if (!release) return undefined;
+  if (release.commit !== commit)
+    return (await ports.codeHost.ancestry(repository, commit, release.commit)) === 'behind' ? {} : undefined;
+  // Undoing the first release would delete everything.
+  if (last?.id !== release.run || (head?.history.length ?? 0) < 2) return {};
+  const written = (await readLedger(ports.table, scopeKey(at)))
+    .flatMap(({ entries }) => entries)
+    .filter(({ run, updatedBy }) => run === release.run || updatedBy === release.run);
+  const canBeUndone = written.length > 0 && written.every((entry) => traitsOfKind(entry).hasObjects);
+  return canBeUndone ? { run: release.run } : {};
+}

@@ -1,5 +1,5 @@
 import type { InboundEvent } from '../../../events/inbound-event.ts';
-import { scopeName } from '../../plan/scope.ts';
+import { mainScope } from '../../plan/scope.ts';
 import type { EventRun } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
@@ -23,15 +23,14 @@ export function buildDefaultBranchRun(
   { plan, path, environment }: EventRun,
   commit: string,
 ): NewRun {
-  const branch = repository.defaultBranch;
   return {
     purpose: { name: 'release' },
     repository,
     plan: { name: plan, path },
     environment,
-    scope: scopeName({ pullRequest: undefined, branch, defaultBranch: branch }),
+    scope: mainScope,
     commit,
-    branch,
+    branch: repository.defaultBranch,
     triggeredBy: by,
     options: { busy: 'wait' },
   };

@@ -2,7 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
+import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import { isSkippedForPaths, type SkippedPreview } from '../../model/run/preview-state.ts';
+import { needsNoApprover, type Run } from '../../model/run/run.ts';
 import {
   exclusionOf,
   exclusionRules,
@@ -11,6 +13,7 @@ import {
   previewLimits,
   warningMs,
 } from '../../policy/previews.ts';
+import { nextOpening } from '../../policy/windows.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Head } from '../../store/ledger/head.ts';
@@ -23,7 +26,7 @@ import {
   type StoredPreview,
 } from '../../store/previews/preview-record.ts';
 import { unconcerned } from '../../store/previews/unconcerned.ts';
-import { startOfWaitingRun } from '../../store/previews/waiting-apply.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 
 type ReviewPorts = Pick<Ports, 'table' | 'clock' | 'codeHost'>;
 
@@ -113,4 +116,23 @@ function nextRecord(
     }),
     ...(isSoon && { warned: true }),
   };
+}
+
+/** When the scope's run that waits only for a release window can start, in epoch ms. Undefined if none waits. */
+async function startOfWaitingRun(
+  { table, clock }: Pick<Ports, 'table' | 'clock'>,
+  head: Head | undefined,
+): Promise<number | undefined> {
+  for (const id of head?.openRuns ?? []) {
+    const run = await readIntactRun(table, id);
+    const windows = run && waitsOnlyForWindow(run, clock.now()) ? run.settings.windows : undefined;
+    if (windows) return nextOpening(Object.values(windows), clock.now());
+  }
+  return undefined;
+}
+
+function waitsOnlyForWindow(run: Run, now: number): boolean {
+  if (!isAwaitingApproval(run) || run.approval.request.expiresAt <= now) return false;
+  const { partial, request } = run.approval;
+  return needsNoApprover(run) || (partial?.q === request.q && partial.by.length >= partial.required);
 }

@@ -3,6 +3,9 @@ import type { CleanUpMessage } from '../../../events/control/control-message.ts'
 import { commandOf } from '../../advice/command.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
+import { findLostResources, previewPlaces } from '../../lifecycle/lost/lost-previews.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHeads } from '../../store/ledger/head.ts';
@@ -10,10 +13,11 @@ import { hasMoved } from '../../store/moves/move-mark.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { occupiedScopes } from '../../store/repositories/repository-scopes.ts';
+import { createRun } from '../../store/runs/create-run.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { type CleanUpOutcome, destroyIfAbandoned } from './abandoned-scope.ts';
-import { tendLostPreviews } from './lost-previews.ts';
 
 const maxScopesPerMessage = 50;
 /** The clean-up's saved position when it has finished a repository. It sorts after every `scope#` key. */
@@ -116,5 +120,24 @@ export async function logFailure<T>(
     const code: Code = problemOf(error).code;
     ports.log.warn('clean-up check failed', { ...about, code });
     return undefined;
+  }
+}
+
+/**
+ * Logs the previews that the table lacks, and starts a run for each one that is provably a closed pull request's. If its
+ * receipt survived, that run recovers the whole ledger, which the next night's clean-up destroys.
+ */
+async function tendLostPreviews(ports: Ports, repository: Repository, policy: Policy): Promise<void> {
+  const lost = await findLostResources(ports, previewPlaces(repository, policy), ({ plan, environment }, error) => {
+    const about = { repository: repository.id, plan: plan.name, environment, code: problemOf(error).code };
+    ports.log.warn('clean-up could not look for lost previews', about);
+  });
+  for (const { place, pullRequest, reason, message, closed } of lost) {
+    const about = { repository: repository.id, plan: place.plan.name, environment: place.environment, pullRequest };
+    ports.log.warn('preview is not in the state', { ...about, reason, why: message });
+    if (!closed) continue;
+    const name = reason === 'recoverable' ? 'recover' : 'clean-up';
+    const key = `lost#${runScope(closed)}#${isoNow(ports.clock).slice(0, 10)}`;
+    await createRun(ports, key, { ...closed, purpose: { name }, options: { busy: 'wait' } });
   }
 }

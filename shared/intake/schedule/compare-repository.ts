@@ -1,9 +1,12 @@
+import { controlFormat } from '../../../events/control/control-format.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope, scopeName, scopeOwner } from '../../plan/scope.ts';
-import type { Repository, RepositoryState } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { PullRequest, Repository, RepositoryState } from '../../ports/code-host.ts';
+import { absent } from '../../ports/condition.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { livePreviews } from '../../store/ledger/head.ts';
 import {
   branchState,
@@ -15,11 +18,12 @@ import {
   updateHandledRef,
 } from '../../store/repositories/handled-refs.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
+import { runKey, type ScopeAddress } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { epochSeconds, isoTime } from '../../time/timestamps.ts';
 import { effectiveRuns, hasDestroy, hasRun } from '../requests/existing-runs.ts';
-import { pullRequestRules } from '../requests/handled-state.ts';
+import { pullRequestRules, recoveredPrefix } from '../requests/handled-state.ts';
 import { findPolicy } from '../requests/policy.ts';
-import { type MissedEvent, missedPullRequest, missedPush, recordMissedEvent } from './record-missed.ts';
 import { tendPreviews } from './tend-previews.ts';
 
 /** Older pull requests are ignored, so that a new installation does not apply all of them. */
@@ -168,4 +172,47 @@ async function comparePreview(
   if (!pull || pull.open) return false;
   await recordMissedEvent(ports, repository, missedPullRequest(pull), pull.openedBy?.login ?? 'ghost');
   return true;
+}
+
+const ninetyDays = 90 * 24 * 3600;
+
+/** The push or pull request event that GitHub would have sent. */
+const missedPush = ({ defaultBranch }: Repository, sha: string) =>
+  ({ format: 2, event: 'push', push: { branch: defaultBranch, sha } }) as const;
+const missedPullRequest = ({ number, open, head }: PullRequest) =>
+  ({
+    format: 1,
+    event: 'pull_request',
+    action: open ? 'synchronize' : 'closed',
+    pullRequest: { number, headSha: head.sha, headBranch: head.branch, fork: head.fork },
+  }) as const;
+
+type MissedEvent = ReturnType<typeof missedPush> | ReturnType<typeof missedPullRequest>;
+
+/**
+ * Stores and queues an event in place of a lost webhook. Duplicates of one sweep record it once, and a later sweep records it again if it had
+ * no effect. After a crash before queuing, the next sweep queues it.
+ */
+async function recordMissedEvent(
+  ports: BasePorts,
+  repository: Repository,
+  event: MissedEvent,
+  login: string,
+): Promise<void> {
+  const now = ports.clock.now();
+  const deliveryId = `${recoveredPrefix}${repository.id}:${sha256(JSON.stringify(event)).slice(0, 16)}:${Math.floor(now / 60_000)}`;
+  const id = sha256(deliveryId).slice(0, 32);
+  const receivedAt = isoTime(now);
+  const sender = { login, type: login.endsWith('[bot]') ? 'Bot' : 'User' };
+  const recorded = { status: 'recorded', receivedAt, since: receivedAt, ttl: epochSeconds(now) + ninetyDays };
+  const item = { kind: 'intake', id, source: 'github', deliveryId, repository, sender, ...event, ...recorded };
+  await write(ports, runKey(id), { put: item }, absent);
+  const pullRequest = 'pullRequest' in event ? { pullRequest: event.pullRequest.number } : {};
+  ports.log.info('recorded an event in place of a missed webhook', {
+    intake: id,
+    repository: repository.id,
+    event: event.event,
+    ...pullRequest,
+  });
+  await ports.queues.control({ format: controlFormat.wake, run: id, group: repository.id });
 }

@@ -1,9 +1,12 @@
 import type { ScanMessage } from '../../../events/control/control-message.ts';
+import type { Problem } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
+import { countScan } from '../../reporting/drift/notify-failing-scans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { hasHead } from '../../store/ledger/head.ts';
 import { forgetHandledRef } from '../../store/repositories/handled-refs.ts';
@@ -15,7 +18,6 @@ import { isoTime } from '../../time/timestamps.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { isServed } from '../requests/is-served.ts';
 import { findPolicy } from '../requests/policy.ts';
-import { countScanStart, missingPlanFile, unreadableRepository } from './unstarted-scans.ts';
 
 /**
  * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
@@ -95,3 +97,33 @@ export async function plansReleasedIn(
   const has = await Promise.all(policy.plans.map(isReleased));
   return policy.plans.filter((_, at) => has[at]);
 }
+
+/**
+ * Counts a time slot once. A scan for which no run could be created counts towards `drift.notify_after_failures` like a failed one.
+ * @param problem why nothing started, or undefined if the environment's scans could start.
+ * @param plan the only plan that the problem concerns.
+ */
+async function countScanStart(
+  ports: Ports,
+  { repository, environment, failureNotice }: ScanSchedule,
+  slot: string,
+  problem?: Problem,
+  plan?: string,
+): Promise<void> {
+  if (!failureNotice) return;
+  const id = sha256(JSON.stringify(['scan start', repository.id, environment, plan, slot, problem?.code])).slice(0, 32);
+  const scan = { id, startedAt: slot, repository, environment, ...(plan !== undefined && { plan }), commands: {} };
+  await countScan(ports, scan, { failures: problem ? [{ problem }] : [], skipped: () => true }, failureNotice);
+}
+
+const unreadableRepository: Problem = {
+  code: 'CODE_HOST',
+  message: 'The GitHub App cannot read the repository.',
+  hint: 'Check the GitHub App’s installation and permissions.',
+};
+
+const missingPlanFile = (path: string, branch: string): Problem => ({
+  code: 'PLAN_MISSING',
+  message: `The plan file ${path} is not on ${branch}.`,
+  hint: 'Restore the file, or correct `plans` in `lockkeeper.yaml`.',
+});

@@ -1,31 +1,36 @@
-/** What the buttons that act on an environment share: Hold, Lift hold and Roll back. */
+/** The buttons that act on an environment: Hold, Lift hold and Roll back. */
 
 import type { HoldClick, RollbackClick } from '../../../events/slack-click.ts';
 import { problemSentences } from '../../advice/problem.ts';
 import { type Reader, readerAt } from '../../advice/reader.ts';
+import { say } from '../../advice/sentences.ts';
 import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';
 import { holdRecordedText, refusalText } from '../../render/slack/replies.ts';
+import { showHoldNotice } from '../../reporting/publish/slack/slack-hold.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { assertNotMoved } from '../../store/moves/move-mark.ts';
 import { recordedNames } from '../../store/repositories/known-repository.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
+import { answerOf, type HoldResult } from '../requests/hold-command.ts';
 import { isServed } from '../requests/is-served.ts';
+import { rollbackStartedTexts, startRollback } from '../requests/start-rollback.ts';
 import { unlessTransient } from '../requests/transient.ts';
 import { otherWorkspace, replyToClick, unlinkedAccount } from './click-reply.ts';
 
 type Click = HoldClick | RollbackClick;
 
-export interface ClickOrigin extends Omit<HeldPlace, 'environment'> {
+interface ClickOrigin extends Omit<HeldPlace, 'environment'> {
   readonly person: Person;
 }
 
-export interface ClickResult {
+interface ClickResult {
   /** Plain sentences. */
   readonly texts: readonly string[];
   /** The run that the click started. */
@@ -33,7 +38,7 @@ export interface ClickResult {
 }
 
 /** Identifies the user, acts, and answers with the result or the refusal. */
-export async function answerClick(
+async function answerClick(
   ports: Ports,
   chat: Chat,
   click: Click,
@@ -67,4 +72,46 @@ async function identify(ports: Ports, chat: Chat, click: Click): Promise<ClickOr
   const name = loginForSlackMember(policy, user);
   if (name === undefined) throw new LockkeeperError(unlinkedAccount(user, repository));
   return { repository, policy, person: { name, through: 'slack', principal: user } };
+}
+
+/** Sets a hold or records a vote, and answers the user. Safe to repeat, although the answer may be sent twice. */
+export const handleHoldClick = (ports: Ports, chat: Chat, click: HoldClick): Promise<void> =>
+  answerClick(ports, chat, click, async (origin, reader) => ({
+    texts: answerOf(await changeHolds(ports, origin, click), reader).texts,
+  }));
+
+async function changeHolds(
+  ports: Ports,
+  { repository, policy, person }: ClickOrigin,
+  click: HoldClick,
+): Promise<HoldResult> {
+  const { id, hold: asked, receivedAt: at } = click;
+  const { environment } = asked;
+  const place = { repository, policy, environment };
+  if (asked.verb === 'hold')
+    return holdAndAnnounce(ports, place, {
+      person,
+      start: id,
+      plan: asked.plan,
+      commit: asked.commit,
+      reason: 'held from Slack',
+    });
+  const result = await voteAndAnnounce(ports, place, { person, at, covers: (one) => one.id === asked.hold });
+  // The message may have missed its last edit.
+  if (result.holds.length === 0) await showHoldNotice(ports, repository, { environment, id: asked.hold });
+  return result;
+}
+
+/** Starts a rollback and answers the user. The click is not an approval. Safe to repeat, although the answer may be sent twice. */
+export function handleRollbackClick(ports: Ports, chat: Chat, click: RollbackClick): Promise<void> {
+  const { environment, ...flags } = click.rollback;
+  return answerClick(ports, chat, click, async ({ repository, policy, person }, reader) => {
+    const place = { repository, policy, environment };
+    const { id, run } = await startRollback(ports, place, { person, start: click.id }, flags);
+    const texts = [
+      ...rollbackStartedTexts(place, flags.plan, run.commit),
+      say(reader, { verb: 'log', run: id, to: 'follow it' }),
+    ];
+    return { texts, run: id };
+  });
 }

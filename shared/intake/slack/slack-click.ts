@@ -22,8 +22,7 @@ import { submitChannelDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
 import { otherWorkspace, replyToClick, unlinkedAccount } from './click-reply.ts';
 import { closeClick } from './close-click.ts';
-import { handleHoldClick } from './hold-click.ts';
-import { handleRollbackClick } from './rollback-click.ts';
+import { handleHoldClick, handleRollbackClick } from './environment-click.ts';
 
 /**
  * Processes a Slack click (P6): identifies the user, records the decision and sends an ephemeral reply. The run updates the card itself.

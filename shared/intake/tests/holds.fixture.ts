@@ -1,8 +1,7 @@
 /** A repository whose production has three approvers, each with an AWS principal and a Slack account. */
 
 import type { HoldAnswer, HoldRequest } from '../../../events/hold-command.ts';
-import { sendCommand } from '../../../functions/cli/backends/remote/command.ts';
-import { holdCommandRequest, waitForHoldAnswer } from '../../../functions/cli/backends/remote/hold.ts';
+import { holdCommandRequest, sendCommand, waitForHoldAnswer } from '../../../functions/cli/backends/remote/command.ts';
 import { principalOf, putPolicy } from '../../../test/support/harness/approvals.ts';
 import { stackAs } from '../../../test/support/harness/cli-api.ts';
 import { type Harness, repository } from '../../../test/support/harness/harness.ts';

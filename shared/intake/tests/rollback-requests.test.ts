@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { parseComment } from '../../../events/comments/comment-commands.ts';
 import { exported } from '../../../functions/cli/audit/export.fixture.ts';
 import type { CommandRequest } from '../../../functions/cli/backends/remote/command.ts';
-import { history } from '../../../functions/cli/commands/inspection/history.ts';
+import { history } from '../../../functions/cli/commands/inspection/status.ts';
 import { pressed, signed } from '../../../infra/simulator/slack/press.ts';
 import { answer, throughAws } from '../../../test/support/harness/approvals.ts';
 import {

@@ -3,8 +3,7 @@ import { codedError, type LockkeeperError, usageError } from '../../errors/error
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import { checkWaitOf } from '../../model/run/check-wait.ts';
-import type { Purpose, Selected } from '../../model/run/purpose/purpose.ts';
-import { hasPurpose, selectedBy } from '../../model/run/purpose/purpose.ts';
+import { hasPurpose, type Purpose, type Selected, selectedBy } from '../../model/run/purpose/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { checkWaitText } from '../../render/text/approval/check-wait.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -33,7 +32,11 @@ export async function retryRun(
   // Whoever retries an expired preview wants it back, even if its removal failed.
   const hasExpired = hasEnded(run) && run.settings.previewState?.state === 'expired';
   if (!hasExpired && (await resumeRun(ports, run))) return run.id;
-  if (isDashboardRun(run)) throw dashboardRunNotRetryable();
+  if (isDashboardRun(run))
+    throw usageError(
+      'A run started from the dashboard cannot be retried.',
+      'Select the checkbox on the dashboard again.',
+    );
   if (!hasEnded(run)) throw runNotOver(run);
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   // `--recreate` is destructive, so a retry never repeats it.
@@ -74,13 +77,6 @@ export async function selectionToRepeat(
   // A line that was interrupted has no result, but its tool may have gone on.
   const isSpent = line && (mayHaveApplied(line) || (line.phase === 'applying' && !line.result));
   return { selection: isSpent ? rest : selection, ...definedFields({ replyTo }) };
-}
-
-function dashboardRunNotRetryable(): LockkeeperError {
-  return usageError(
-    'A run started from the dashboard cannot be retried.',
-    'Select the checkbox on the dashboard again.',
-  );
 }
 
 function runNotOver(run: Run): LockkeeperError {

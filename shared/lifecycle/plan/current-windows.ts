@@ -27,7 +27,7 @@ export async function currentWindows(
   return { windows: hotfix || (await hasStartedWriting(ports, run)) ? {} : windows };
 }
 
-/** The ledger alone does not tell, because a run takes over the lines of another plan before it asks for approval. */
+/** Also requires that the run passed the gate. Ledger writes prove nothing, because a run takes over the lines of another plan before it asks for approval. */
 async function hasStartedWriting(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
   const wasLetThrough = run.approval.consumed !== undefined || run.progress.appliedUnder !== undefined;
   return run.round > 1 && wasLetThrough && hasWritten(ports, run);

@@ -2,6 +2,7 @@
 
 import { together } from '../../async/together.ts';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { sameProvider } from '../../engine/redeploy/with-redeploys.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
@@ -13,6 +14,7 @@ import type { Outputs } from '../../model/op/resource.ts';
 import { rollbackStep } from '../../model/run/advice/run-steps.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import {
+  isStaying,
   type LineRollback,
   type RollbackRequest,
   type StayingLine,
@@ -20,7 +22,7 @@ import {
 } from '../../model/run/purpose/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { isStack, opOf } from '../../runtime/line-call.ts';
+import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
@@ -29,7 +31,6 @@ import type { Receipt } from '../../store/receipts/receipt.ts';
 import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
 import { scopePath } from '../../table/keys.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-import { codeKeptBy } from './kept-code.ts';
 import type { PastPlan } from './past-lines.ts';
 import { readRoles } from './rollback-roles.ts';
 
@@ -55,9 +56,9 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
   const ids = plan.lines.map(({ id }) => id);
   const roleOf = await readRoles(ports, run, request, { ids, released, ledger });
   const added = addedSince(released, ledger, ids, request.include);
-  const newer = ledger.filter(({ line }) => added.some((one) => one.line === line));
+  const newer = ledger.filter(({ line }) => added.some((staying) => staying.line === line));
   const specs = plan.lines.map((line) => {
-    const outputs = releasedOutputs(released.find((one) => one.line === line.id));
+    const outputs = releasedOutputs(released.find((held) => held.line === line.id));
     const current = request.include && isStack(ports, line) && { current: outputsAfter(replaced, line.id) };
     const rollback = {
       role: roleOf(line),
@@ -99,7 +100,7 @@ async function releasedLedger({ objects }: Ports, run: Run, { to }: RollbackRequ
   throw codedError('RECEIPT_CORRUPT', `The receipt ${key} is missing or damaged.`, 'Name another release with --to.');
 }
 
-/** A cluster knows the owner of each object, so its lines need none. */
+/** Newer lines that may have taken this line's place. A line in a cluster needs none: the cluster knows each object's owner. */
 function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLine[]): Pick<LineRollback, 'heirs'> {
   const op = opOf({ registry }, line);
   const stack = stackOpOf(op);
@@ -107,7 +108,7 @@ function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLi
     stack
       ? !stack.inCluster && other.adapter === line.adapter
       : op.databases && registry.find(other.adapter, other.op)?.databases;
-  const heirs = newer.filter(isAlike).map((one) => one.line);
+  const heirs = newer.filter(isAlike).map((heir) => heir.line);
   return heirs.length > 0 ? { heirs } : {};
 }
 
@@ -127,7 +128,7 @@ function withoutUpstream(ports: Ports, line: ActiveLine): ActiveLine {
   return stackOpOf(opOf(ports, line))?.inCluster ? { ...line, dependsOn: [] } : line;
 }
 
-/** The list is stored in the run's item. */
+/** Limited, because the list is stored in the run's item. */
 const maxAddedLines = 50;
 
 /** A stack or command of both plans is reported by its own line, unless that is included and leaves its newer stack behind. */
@@ -137,15 +138,50 @@ function addedSince(
   ids: readonly string[],
   included: readonly string[] = [],
 ): StayingLine[] {
-  const known = new Set(released.flatMap(({ entries }) => entries.filter((one) => !isOrphan(one)).map(identityHash)));
+  const known = new Set(
+    released.flatMap(({ entries }) => entries.filter((entry) => !isOrphan(entry)).map(identityHash)),
+  );
   const lines = ledger.flatMap(({ line, entries }) => {
     const isLeftBehind = (entry: Entry): boolean =>
       included.includes(line) && traitsOfKind(entry).isWhole && !describeEntry(entry).continues;
     const added = entries
-      .filter((one) => !isOrphan(one) && !known.has(identityHash(one)))
-      .filter((one) => !ids.includes(line) || isLeftBehind(one) || traitsOfKind(one).hasObjects)
+      .filter((entry) => !isOrphan(entry) && !known.has(identityHash(entry)))
+      .filter((entry) => !ids.includes(line) || isLeftBehind(entry) || traitsOfKind(entry).hasObjects)
       .flatMap((entry) => [entry.label, ...(describeEntry(entry).files ?? []).map(foreignText).sort().reverse()]);
     return added.length === 0 ? [] : [{ line, ...stayFor('added', added) }];
   });
   return lines.slice(0, maxAddedLines);
+}
+
+interface Lines {
+  readonly earlier: readonly ActiveLine[];
+  readonly roleOf: (line: ActiveLine) => LineRollback['role'];
+  /** The lines with resources that were added since the earlier commit. */
+  readonly newer: readonly LedgerLine[];
+}
+
+/**
+ * Decides which code a rollback builds when variables go back. The request and the redeploy both follow it.
+ * The staying line that promotes or deploys what `writer` sets variables for. Undefined if the earlier commit is built,
+ * as it is whenever a promotion goes back.
+ */
+function codeKeptBy(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  writer: ActiveLine,
+  { earlier, roleOf, newer }: Lines,
+): string | undefined {
+  if (!opOf(ports, writer).redeploy?.servedCommit) return undefined;
+  const targetOf = (line: ActiveLine): string | undefined =>
+    opOf(ports, line).writesEnvironment(line.params, line.provider, contextOf(run));
+  const stays = (line: ActiveLine): boolean => isStaying({ role: roleOf(line) });
+  const target = targetOf(writer);
+  const peers = earlier.filter((line) => sameProvider(writer, line) && targetOf(line) === target);
+  const deployers = peers.filter((line) => !opOf(ports, line).redeploy);
+  if (deployers.some((line) => opOf(ports, line).promotes && !stays(line))) return undefined;
+  // Compares ops, because an id can be renamed or reused.
+  const isNewDeployer = (entry: Entry): boolean =>
+    !isOrphan(entry) && sameProvider(writer, { ...entry, params: {} }) && !peers.some(({ op }) => op === entry.op);
+  const added = newer.find(({ writes, entries }) => writes === target && entries.some(isNewDeployer));
+  return deployers.find(stays)?.id ?? added?.line;
 }

@@ -46,11 +46,11 @@ export async function readRoles(
   };
 }
 
-/** A command has no claim. If it has left the plan, another one may run it now, and would not learn that the old one ran. */
+/** A command has no claim. If its line has left the plan, another line may run it now, and would not learn of the rollback's run. */
 const isStillHere = (id: string, lines: Lines): boolean =>
   lines.ledger.some(
     ({ line, entries }) =>
-      entries.some((one) => !isOrphan(one)) && (line === id || formerLines(line, lines).includes(id)),
+      entries.some((entry) => !isOrphan(entry)) && (line === id || formerLines(line, lines).includes(id)),
   );
 
 /** The earlier commit's lines whose resources this line has now, as after a rename. */
@@ -62,7 +62,7 @@ function formerLines(id: string, { ids, released, ledger }: Lines): string[] {
   return released
     .filter(
       ({ line, entries }) =>
-        ids.includes(line) && entries.some((one) => known.has(identityHash(one)) || known.has(one.sequence)),
+        ids.includes(line) && entries.some((entry) => known.has(identityHash(entry)) || known.has(entry.sequence)),
     )
     .map(({ line }) => line);
 }

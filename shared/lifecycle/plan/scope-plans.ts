@@ -44,7 +44,7 @@ export function scopePlans(
   const listed: readonly PlanSource[] = run.request.options.plans ?? policy.plans;
   const [files, accounts] = [new Map<string, Promise<Declared>>(), new Map<string, Promise<string | undefined>>()];
   async function read(name: string): Promise<Declared> {
-    const plan = listed.find((one) => one.name === name);
+    const plan = listed.find((source) => source.name === name);
     const lines = own && name === run.plan.name ? own : await linesOfPlan(ports, run, plan, commit);
     return lines === 'unreadable' ? lines : declarationsOf(ports, run, lines);
   }

@@ -16,8 +16,7 @@ import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { appliesPlan, isScan, type RunKind } from '../../model/run/purpose/run-kind.ts';
-import type { Run, RunScan } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, type Run, type RunScan } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
@@ -275,8 +274,8 @@ function specOf(
 ): LineSpec {
   const { id, adapter, op, params, provider, needs, recipe, fieldParams, defaultName } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
-  const spec = {
-    kind: 'inline' as const,
+  return {
+    kind: 'inline',
     id,
     order,
     adapter,
@@ -288,12 +287,8 @@ function specOf(
     ...(recipe && { recipe }),
     ...(line.override && { override: line.override }),
     ...(defaultName && { defaultName }),
-  };
-  return {
-    ...spec,
     ...(fieldParams && { fieldParams }),
-    ...(account === undefined ? {} : { account }),
-    ...(writes === undefined ? {} : { writes }),
+    ...definedFields({ account, writes }),
   };
 }
 

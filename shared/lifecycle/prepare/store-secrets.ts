@@ -75,13 +75,7 @@ export async function storeReadCredentials(
   });
   const names = used.map(({ name }) => name);
   const addresses = standIns.map(({ standIn }) => standIn);
-  const { credentials, ...read } = await resolveSecretSet(
-    ports.secretsFor?.(run) ?? ports.secrets,
-    run.environment,
-    addresses,
-    names,
-    ports.redactor,
-  );
+  const { credentials, ...read } = await resolveFor(ports, run, addresses, names);
   const byAddress = (found: SecretSet['references'], prefix = ''): SecretSet['references'] =>
     Object.fromEntries(
       standIns.flatMap(({ address, standIn }) => (standIn in found ? [[address, prefix + found[standIn]]] : [])),
@@ -111,13 +105,7 @@ export async function storeScanSecrets(
     (Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined) ?? variable;
   const variables = [...new Set(credentialVariables(ports, lines))];
   const references = [...lines.flatMap((line) => line.secrets), ...tools];
-  const { credentials, ...set } = await resolveSecretSet(
-    ports.secretsFor?.(run) ?? ports.secrets,
-    run.environment,
-    references,
-    variables.map(nameOf),
-    ports.redactor,
-  );
+  const { credentials, ...set } = await resolveFor(ports, run, references, variables.map(nameOf));
   const given = variables.flatMap((variable) => {
     const value = credentials[nameOf(variable)];
     return value === undefined ? [] : [[variable, value]];
@@ -143,13 +131,7 @@ async function resolveAndStore(
   references: readonly string[],
   users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[],
 ): Promise<SecretSet> {
-  const set = await resolveSecretSet(
-    ports.secretsFor?.(run) ?? ports.secrets,
-    run.environment,
-    references,
-    credentialVariables(ports, users),
-    ports.redactor,
-  );
+  const set = await resolveFor(ports, run, references, credentialVariables(ports, users));
   await store(ports, run, set);
   return set;
 }
@@ -188,3 +170,11 @@ async function deleteIfRunStopped(ports: Pick<Ports, 'table' | 'ids'>, { id }: R
   await deleteRunSecrets(ports, now, after);
   throw new RetryLater(`run ${id} paused or ended during this step`, 0);
 }
+
+const resolveFor = (
+  ports: Ports,
+  run: Run,
+  references: readonly string[],
+  variables: readonly string[],
+): Promise<SecretSet> =>
+  resolveSecretSet(ports.secretsFor?.(run) ?? ports.secrets, run.environment, references, variables, ports.redactor);

@@ -26,13 +26,8 @@ export async function validateRecreate(
   const excluded = leftOut.filter(({ id, needs }) => [id, ...needs].some((one) => recreate.includes(one)));
   if (excluded.length > 0) return leftOutProblem(excluded.map(({ id }) => id));
   const lines = [...selected, ...leftOut];
-  const unknown = recreate.flatMap(
-    (line) =>
-      unknownLine(
-        line,
-        lines.map(({ id }) => id),
-      ) ?? [],
-  )[0];
+  const ids = lines.map(({ id }) => id);
+  const [unknown] = recreate.flatMap((line) => unknownLine(line, ids) ?? []);
   if (unknown) return unknown;
   const ledger = new Map((await readLedger(ports.table, runScope(run))).map((line) => [line.line, line]));
   const recorded = recreate.flatMap((id) => ledger.get(id) ?? []);

@@ -19,11 +19,12 @@ export async function mayUseCommitAlone(ports: Ports, run: Run): Promise<boolean
   const { gated, ruled, files, protects = [] } = run.settings;
   const { adopt, accept } = run.request.options;
   if (!modeOf(ports).readsCheckout || !gated || !ruled || files !== undefined || run.approval.consumed) return false;
-  // These two hold only in the first round, and a change of files starts another.
+  // `adopt` and `accept` hold only in the first round, and a change of files starts another.
   if ((adopt ?? accept) !== undefined || isDashboardRun(run) || traitsOf(run).appliesReleased) return false;
   const policy = await policyIfValid(ports, run.repository);
   const allows = (environment: string): boolean =>
-    policy !== undefined && (environmentPolicy(policy, environment).rules ?? []).some((one) => one.verdict === 'allow');
+    policy !== undefined &&
+    (environmentPolicy(policy, environment).rules ?? []).some((rule) => rule.verdict === 'allow');
   return protects.some(allows) && (isRemoval(run.kind) || !(await hasEditedPlan(ports, run)));
 }
 

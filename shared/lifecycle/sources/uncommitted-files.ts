@@ -48,12 +48,12 @@ export async function withUncommittedFiles(
       how: 'without uncommitted changes',
     };
     const found = [
-      ...differencesIn(archivesOf(line.spec)).map((one) =>
-        run.settings.files === 'committed' ? leftOutWarning(one) : usedWarning(one, 'the working tree'),
+      ...differencesIn(archivesOf(line.spec)).map((difference) =>
+        run.settings.files === 'committed' ? leftOutWarning(difference) : usedWarning(difference, 'the working tree'),
       ),
-      ...differencesIn(keptOf(line.spec)).map((one) =>
+      ...differencesIn(keptOf(line.spec)).map((difference) =>
         withAdvice(
-          usedWarning(one, 'the kept working tree of an earlier run'),
+          usedWarning(difference, 'the kept working tree of an earlier run'),
           'Approve only if you mean to run these files.',
           recreate,
         ),
@@ -76,10 +76,10 @@ export function linesWithUncommitted(ports: Ports, lines: readonly LineSpec[], a
 /** The uncommitted files that one line would use. */
 interface Difference {
   readonly line: string;
-  /** Abbreviated. */
+  /** The abbreviated hash. */
   readonly commit: string;
   readonly digest: string;
-  /** The first of them, masked. */
+  /** The first few files, with masked paths. */
   readonly files: readonly UncommittedFile[];
   readonly list: string;
 }
@@ -113,7 +113,7 @@ function differenceFor(ports: Ports, spec: LineSpec, { tree, commit, changed }: 
   // A deleted file always counts, because the line's files are found in a tree that no longer has it.
   const files = changed.filter(
     ({ path, change }) =>
-      !used || change === 'deleted' || used.has(path) || expand(tree, path).some((one) => used.has(one)),
+      !used || change === 'deleted' || used.has(path) || expand(tree, path).some((file) => used.has(file)),
   );
   if (files.length === 0) return undefined;
   const contents = digestFiles(

@@ -196,7 +196,7 @@ export async function checkScopeHistory(
   return undefined;
 }
 
-/** A hold does not stop the later rounds of a run that needed no approval. */
+/** Ends an ungated run that a rollback has overtaken. The rollback's hold does not stop such a run's later rounds. */
 async function checkRolledBack(_ports: Ports, { round, settings, request }: Run, head: Head): Promise<CommitVerdict> {
   const live = liveCommitsOf(head);
   return live && round > 1 && !settings.gated && live.at > request.startedAt
@@ -245,7 +245,7 @@ async function checkJobOrder(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run,
   const { commit, branch, pullRequest } = run;
   if (!ports.codeHost.newerCommit) return { is: 'apply' };
   const open = (await otherOpenRuns(ports, run, head.openRuns)).filter(
-    (one) => !isRemoval(one.kind) && !traitsOf(one).appliesReleased,
+    (other) => !isRemoval(other.kind) && !traitsOf(other).appliesReleased,
   );
   const known = [...head.history.slice(-1).map(({ sha }) => sha), ...open.map((other) => other.commit)];
   const others = [...new Set(known)].filter((sha) => sha !== commit);

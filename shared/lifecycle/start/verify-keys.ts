@@ -43,7 +43,7 @@ async function verifyOtherScopes({ table, keys }: Pick<Ports, 'table' | 'keys'>,
   const scopes = await listScopes(table, [run.repository.id, ...(await everyRepository(table)).map(({ id }) => id)]);
   const found = await inBatches(scopes.slice(0, maxSampledScopes), (at) => keysOfScope(table, at));
   for (const use of keyUses) {
-    const ids = found.flatMap((one) => one[use]);
+    const ids = found.flatMap((ofScope) => ofScope[use]);
     if (ids[0] !== undefined && !ids.some((id) => isAccountedFor(keys[use], id)))
       throw keyChanged(use, ids[0], keys[use].id);
   }

@@ -43,7 +43,7 @@ export async function verifyLedgerComplete(ports: Pick<Ports, 'objects' | 'table
 
 /** The lines that have resources in the receipt, but have lost some in the ledger. `now` must be read after the receipt. */
 export function lostLines({ ledger }: LatestReceipt, now: readonly LedgerLine[]): LedgerLine[] {
-  const stored = new Map(now.map((one) => [one.line, one]));
+  const stored = new Map(now.map((held) => [held.line, held]));
   return ledger.filter((recorded) => {
     const found = stored.get(recorded.line);
     return found ? hasLostEntries(found, recorded) : recorded.entries.length > 0;

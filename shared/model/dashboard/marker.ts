@@ -1,4 +1,5 @@
 /** The hidden HTML comments in the dashboard issue. Their format must stay stable. Only markers and checkbox states are parsed, never the visible text. */
+import { orUndefined } from '../../errors/or-undefined.ts';
 import type { CheckboxKind, CheckboxMarker } from './checkbox.ts';
 
 /** Increment when older code could misread the body. Older code leaves a newer body untouched. */
@@ -61,7 +62,10 @@ function parseMarker(text: string): CheckboxMarker | undefined {
   const [, box, attributes] = marked.exec(text) ?? [];
   if (box === undefined || attributes === undefined) return undefined;
   const values = new Map(
-    [...attributes.matchAll(/([a-z]+)="([^"]*)"/g)].map(([, key, value]) => [key, decoded(value ?? '')]),
+    [...attributes.matchAll(/([a-z]+)="([^"]*)"/g)].map(([, key, value]) => [
+      key,
+      orUndefined(() => decodeURIComponent(value ?? '')),
+    ]),
   );
   const [plan, environment, run, digest, no] = keys.map((key) => values.get(key));
   if (plan === undefined || environment === undefined || run === undefined || digest === undefined || no === undefined)
@@ -78,12 +82,4 @@ function parseMarker(text: string): CheckboxMarker | undefined {
     digest,
     no: Number(no),
   };
-}
-
-function decoded(value: string): string | undefined {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return undefined;
-  }
 }

@@ -43,9 +43,9 @@ export function needsAfterApply(
   const recorded = new Map(ledger.map(({ line, needs }) => [line, needs]));
   const moves = movesBetween(before, ledger);
   const [deployed, possible] = [new Map<string, readonly string[]>(), new Map<string, readonly string[]>()];
-  for (const one of ledger) {
-    const { line, needs } = one;
-    if (applied.has(line) && !lags(one)) {
+  for (const held of ledger) {
+    const { line, needs } = held;
+    if (applied.has(line) && !lags(held)) {
       possible.set(
         line,
         needs.filter((id) => !isDeclared(id)),
@@ -94,7 +94,7 @@ function merged(deployed: Needs, planned: Needs, possible: Needs): Needs {
   for (const [line, needs] of [...planned, ...possible]) {
     const own = graph.get(line) ?? new Set<string>();
     graph.set(line, own);
-    for (const id of needs) if (!own.has(id) && !reachable([id], (one) => graph.get(one)).has(line)) own.add(id);
+    for (const id of needs) if (!own.has(id) && !reachable([id], (next) => graph.get(next)).has(line)) own.add(id);
   }
   return new Map(
     [...graph].map(([line, own]) => [

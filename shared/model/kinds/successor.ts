@@ -34,7 +34,7 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
     const op = registry.find(entry.adapter, entry.op);
     // The entry's own job reports data that its op cannot read.
     const all = requests.flatMap((undo) => orUndefined(() => op?.aliases?.(entry, undo)) ?? []);
-    const joined = (kind: keyof Aliases): string[] => all.flatMap((one) => one[kind]);
+    const joined = (kind: keyof Aliases): string[] => all.flatMap((aliases) => aliases[kind]);
     return { entry, aliases: all[0] && { exact: joined('exact'), likely: joined('likely'), ids: joined('ids') } };
   };
   const declared = ledger.flatMap(({ line, entries }) =>
@@ -67,7 +67,7 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
   };
 }
 
-const overlap = (a: readonly string[] = [], b: readonly string[] = []): boolean => a.some((one) => b.includes(one));
+const overlap = (a: readonly string[] = [], b: readonly string[] = []): boolean => a.some((alias) => b.includes(alias));
 
 const isSame = (a: Named, b: Named): boolean =>
   overlap(a.aliases?.exact, b.aliases?.exact) && jsonEquals(a.entry.account, b.entry.account);

@@ -1,19 +1,22 @@
 import type { Problem } from '../../errors/error.ts';
-import type { Plan, PlanLine } from '../../model/config/plan.ts';
+import { isPlainMap } from '../../json/json-value.ts';
+import type { Params, Plan, PlanLine, PlanPath } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op, OpRegistry } from '../../model/op/op.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { type AddProblem, collectProblems } from '../../yaml/problem-collector.ts';
+import { valueAt } from '../../yaml/shape-problems.ts';
 import { shapeProblems } from '../form-rules.ts';
 import { formatCycle, orderLines } from '../order.ts';
+import type { Violation } from '../placeholder-rules.ts';
 import { builtinRecipes } from '../recipes/builtin/index.ts';
 import { needsOf, referencesIn } from '../references.ts';
 import { lineKeys } from '../schema.ts';
+import { validateValues } from '../value-rules.ts';
 import { overrideProblems, sharedBlockProblems } from './check-providers.ts';
 import { usesRecipe } from './plan-lines.ts';
 import { isReservedAdapter, isReservedOp } from './reserved-ops.ts';
-import { literalVariableSecret } from './variable-secrets.ts';
 
 /** Validates a plan's ops, parameters, provider blocks, output references and dependencies against the registry. Returns all errors in file order. */
 export function checkPlan(plan: Plan, registry: OpRegistry): readonly Problem[] {
@@ -156,4 +159,34 @@ function detectCycles(plan: Plan, add: AddProblem): void {
     const details = { circle: circle.slice(0, 100) };
     add(() => ({ code: 'REF_CYCLE', message, ...(first && { at: first.at }), details }));
   }
+}
+
+const membersAt = (params: Params, path: string): [string, unknown][] => {
+  const found = valueAt(params, path.split('.'));
+  return isPlainMap(found) ? Object.entries(found) : [];
+};
+
+/** An HTTP line that sets a variable has its name among the identifying values, and its value in a field such as `value`. Checks them as a pair. */
+function literalVariableSecret(params: Params, path: PlanPath): Violation | undefined {
+  const inPaths = ['read.path', 'read.graphql.data_path'].map((at) =>
+    String(valueAt(params, at.split('.')))
+      .split('/')
+      .at(-1),
+  );
+  const item = isPlainMap(params['item']) ? valueAt(params, ['item', String(params['key_field'])]) : params['item'];
+  const identifying = ['vars', 'find.match', 'read.graphql.variables'].flatMap((at) =>
+    membersAt(params, at).map(([, value]) => value),
+  );
+  const names = [...identifying, ...inPaths, item].filter(
+    (name): name is string => typeof name === 'string' && /^\w+$/.test(name),
+  );
+  const members = [
+    ...Object.entries(params),
+    ...['fields', 'item', 'create.body', 'create.graphql.variables'].flatMap((at) => membersAt(params, at)),
+  ];
+  const values = members.filter(
+    ([field, value]) => /value$/i.test(field) && typeof value !== 'object' && !String(value).startsWith('{fields.'),
+  );
+  const pairs = names.flatMap((name) => values.flatMap(([, value]) => validateValues({ [name]: value }, path, 'line')));
+  return pairs.find(({ code }) => code === 'SECRET_LITERAL');
 }

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { approvalChannels } from '../../model/config/policy.ts';
 import { after } from './after.ts';
 import { person, slack, team } from './approvers.ts';
-import { aws } from './aws.ts';
 import { commands } from './commands.ts';
 import { conftest } from './conftest.ts';
 import { drift } from './drift.ts';
@@ -11,9 +10,16 @@ import { durationHint, patternString, variable } from './fields.ts';
 import { previews } from './previews.ts';
 import { privateHosts } from './private-hosts.ts';
 import { maxRequired, rules } from './rules.ts';
-import { secretAddress, stacks } from './stacks.ts';
+import { role, secretAddress, stacks } from './stacks.ts';
 import { waitFor, waitForTimeout } from './wait-for.ts';
 import { windows } from './windows.ts';
+
+const aws = z
+  .strictObject({
+    plan_role: role.describe('IAM role that signs every read. Grant it no write.'),
+    apply_role: role.describe('IAM role that signs every write.'),
+  })
+  .meta({ id: 'aws' });
 
 /** Default lifetime of an approval request. */
 export const defaultExpires = '24h';

@@ -21,7 +21,9 @@ export const hasDestructiveChanges = ({ pending }: Pick<Row, 'pending'>): boolea
   (pending?.counts.delete ?? 0) + (pending?.counts.replace ?? 0) > 0;
 
 /** The status banner's states, in order of precedence. */
-export type HeaderState = 'first-run' | 'failing' | 'deploying' | 'pending' | 'drift' | 'in-sync';
+export const headerStates = ['first-run', 'failing', 'deploying', 'pending', 'drift', 'in-sync'] as const;
+
+export type HeaderState = (typeof headerStates)[number];
 
 export function headerStateOf({ rows, states, failed }: Tally): HeaderState {
   if (rows === 0 || states.unknown === rows) return 'first-run';
@@ -30,12 +32,3 @@ export function headerStateOf({ rows, states, failed }: Tally): HeaderState {
   if (states.pending > 0) return 'pending';
   return states.drift > 0 ? 'drift' : 'in-sync';
 }
-
-export const headerStates: readonly HeaderState[] = [
-  'first-run',
-  'failing',
-  'deploying',
-  'pending',
-  'drift',
-  'in-sync',
-];

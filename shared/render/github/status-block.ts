@@ -89,9 +89,10 @@ function mostUrgent(report: RunReport, lines: readonly LineReport[]): readonly L
   return lines.filter((line) => fitting.has(line));
 }
 
+const short = (text: string): string => text.slice(0, 200);
+
 function blockOf(report: RunReport, lines: readonly LineReport[], hints: boolean): StatusBlock {
   const { run, kind, status, plan, environment, scope, commit, managed, problem } = report;
-  const short = (text: string) => text.slice(0, 200);
   return {
     format: 1,
     run: short(run),
@@ -104,16 +105,18 @@ function blockOf(report: RunReport, lines: readonly LineReport[], hints: boolean
     managed,
     ...(report.selection && { only: report.selection.only.slice(0, 10).map((line) => line.slice(0, 64)) }),
     ...(problem ? { code: problem.code, hint: short(hintOf(problem)) } : {}),
-    ...approvalFields(report, short),
+    ...approvalFields(report),
     lines: lines.map((line) => stateOf(line, hints)),
     omitted: report.lines.length - lines.length,
   };
 }
 
-function approvalFields(
-  { approvalRequest, decisions, stops, frozen }: RunReport,
-  short: (text: string) => string,
-): Pick<StatusBlock, 'approvalRequest' | 'frozenUntil' | 'decisions' | 'stale'> {
+function approvalFields({
+  approvalRequest,
+  decisions,
+  stops,
+  frozen,
+}: RunReport): Pick<StatusBlock, 'approvalRequest' | 'frozenUntil' | 'decisions' | 'stale'> {
   const stop = stops?.at(-1);
   return {
     ...(approvalRequest
@@ -135,7 +138,7 @@ function approvalFields(
           })),
         }
       : {}),
-    ...(stop ? { stale: staleOf(stop, short) } : {}),
+    ...(stop ? { stale: staleOf(stop) } : {}),
   };
 }
 
@@ -143,10 +146,12 @@ const quorumOf = ({ required = 1, approvedBy = [] }: NonNullable<RunReport['appr
   required > 1 ? { approved: approvedBy.length, required } : {};
 
 /** Omits the lists, which can be long. */
-function staleOf(
-  { different: _different, changedValues: _changedValues, decisions: _decisions, ...stop }: PlanStale,
-  short: (text: string) => string,
-): NonNullable<StatusBlock['stale']> {
+function staleOf({
+  different: _different,
+  changedValues: _changedValues,
+  decisions: _decisions,
+  ...stop
+}: PlanStale): NonNullable<StatusBlock['stale']> {
   return { ...stop, step: short(stop.step) };
 }
 

@@ -3,23 +3,35 @@ import { offersFor } from '../../advice/offers.ts';
 import { anyReader, type Reader } from '../../advice/reader.ts';
 import { sentencesOf } from '../../advice/sentences.ts';
 import { topicOfReport } from '../../advice/topic.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { capitalize } from '../../text/quoted.ts';
 import { shortDigest } from '../text/approval/approval-text.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
 import { plain } from '../text/escape.ts';
-import { lineStyle, lineType } from '../text/labels.ts';
+import { equalChanges } from '../text/group-changes.ts';
+import {
+  changeLabel,
+  fieldName,
+  forcesText,
+  lineStyle,
+  lineType,
+  replaceSymbol,
+  statusStyles,
+} from '../text/labels.ts';
+import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/run/outcome.ts';
 import { managedCount } from '../text/run/progress-summary.ts';
 import { type ReadReport, readIn } from '../text/shown-report.ts';
+import { pairText } from '../text/shown-value.ts';
+import { isToolLine } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';
 import { howToDecide } from '../view/decide.ts';
 import { plainText } from '../view/plain-view.ts';
 import { viewOf } from '../view/run-view.ts';
 import { itemText, layOut, type Section, type SectionName, type SectionOf } from '../view/section.ts';
 import { countFrom } from '../view/shorten.ts';
-import { allChangeRows, summaryChangeRows } from './change-rows.ts';
 import { type Painter, painter } from './paint.ts';
 import { verdictRows } from './ruling.ts';
 import { problemRows, problemText, sentenceRows } from './terminal-problem.ts';
@@ -211,3 +223,33 @@ const noteTexts = ({ notes }: LineReport, width: number): string[] =>
   Object.entries(notes ?? {}).flatMap(([name, text]) =>
     wrap(`${plain(name)}: ${plain(text)}`, '      ', width, '    '),
   );
+
+/** Entries of one stack, besides its deletions and replacements. */
+const maxEntries = 200;
+
+const allChangeRows = ({ changes }: LineReport): string[] =>
+  changes.filter(({ kind }) => kind !== 'unchanged').flatMap(rowsOf);
+
+/** Groups a wide stack's changes and counts the rest, but leaves out no deletion or replacement. */
+function summaryChangeRows(line: LineReport): string[] {
+  if (!isToolLine(line)) return allChangeRows(line);
+  const entries = groupedChanges(line);
+  const end = entries.findLastIndex(equalChanges.isDestructive) + 1 + maxEntries;
+  const rest = entries.length > end ? [`    … and ${omittedChanges(line, entries.slice(end))}`] : [];
+  return [...entries.slice(0, end).flatMap(rowsOf), ...rest];
+}
+
+function rowsOf(change: ShownChange): string[] {
+  const symbol = change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol;
+  const verb = change.adopts || change.as ? `${changeLabel(change)} ` : '';
+  const fields = change.fields.map((field) => {
+    const values = pairText(field.before, field.after);
+    return `        ${plain(fieldName(field))}: ${values}${forcesText(field)}`;
+  });
+  return [`    ${symbol} ${verb}${plain(change.label)}${replacedText(change)}`, ...fields];
+}
+
+function replacedText({ replaces, createsFirst }: ShownChange): string {
+  if (!replaces) return '';
+  return createsFirst ? ': create replacement, then delete' : ': delete, then create replacement';
+}

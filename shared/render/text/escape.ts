@@ -71,8 +71,7 @@ export function code(text: string, longest = MAX_CODE_LENGTH): string {
 }
 
 /** Formats inline code inside HTML, where Markdown is not parsed. */
-export const htmlCode = (text: string, longest = MAX_CODE_LENGTH): string =>
-  `<code>${markup(plain(text, longest))}</code>`;
+export const htmlCode = (text: string): string => `<code>${markup(plain(text, MAX_CODE_LENGTH))}</code>`;
 
 /** Renders escaped lines in a `<pre>` block. GitHub links nothing there, so no zero-width spaces are needed and commands stay copyable. */
 export const preformatted = (rows: readonly string[]): string =>
@@ -92,8 +91,8 @@ function entity(character: string): string {
 }
 
 /** Serializes to ASCII JSON, escaping characters that could form a fence, HTML comment or mention. */
-export function asciiJson(value: unknown, indent?: number): string {
-  return JSON.stringify(value, undefined, indent).replace(
+export function asciiJson(value: unknown): string {
+  return JSON.stringify(value).replace(
     /[`<>&@\u007f-\uffff]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

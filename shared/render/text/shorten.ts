@@ -55,6 +55,6 @@ export function shorten(
 }
 
 /** A list that counts its omitted items as `noun`. */
-export function listBlock(items: readonly string[], noun: string, rank = 0, head = '\n'): Block {
-  return { head, items, tail: '', left: (n) => count(n, noun), rank };
+export function listBlock(items: readonly string[], noun: string): Block {
+  return { head: '\n', items, tail: '', left: (n) => count(n, noun), rank: 0 };
 }

@@ -35,11 +35,11 @@ export function shownValueText(shown: ShownValue, other?: ShownValue, longest = 
 
 /** Whether both sides would show the same placeholder. All that is known then is that the value changes. */
 export function isHiddenPair(before: ShownValue, after: ShownValue): boolean {
-  const [one, other] = [displayOf(before), displayOf(after)];
-  return 'mark' in one && 'mark' in other && one.mark === other.mark;
+  const [left, right] = [displayOf(before), displayOf(after)];
+  return 'mark' in left && 'mark' in right && left.mark === right.mark;
 }
 
-/** For example `"a" → "b"`, `changed (not shown)` or `"a" (unchanged)`. @param show formats one shown for the channel. */
+/** For example `"a" → "b"`, `changed (not shown)` or `"a" (unchanged)`. @param show formats one value for the channel. */
 export function pairText(
   before: ShownValue,
   after: ShownValue,

@@ -1,10 +1,13 @@
 import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { readerAt } from '../../advice/reader.ts';
 import { topicOfRun } from '../../advice/topic.ts';
-import type { Problem } from '../../errors/error.ts';
+import type { Step } from '../../errors/advice.ts';
+import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
+import { findEffects } from '../../model/approval/effects-document.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import type { Objects } from '../../ports/objects.ts';
 import { problemText } from '../../render/github/markdown-view.ts';
 import { prose } from '../../render/text/escape.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
@@ -13,7 +16,6 @@ import type { DashboardRequest } from '../../store/dashboard/dashboard-request.t
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { readIntactLinesOfRound, readIntactRun } from '../../store/runs/run-store.ts';
 import { firstFailure } from '../report/build-report.ts';
-import { withRepairComment } from './repair-hint.ts';
 import { readRequesters } from './requesters.ts';
 import { rescanRow } from './rescan-after-run.ts';
 
@@ -118,4 +120,22 @@ export async function wakeDashboardRequests(
   if (!isDashboardRun(run) && !run.scan.onDashboard) return;
   for (const { requestKey } of await readRequesters(ports.table, run))
     await ports.queues.control(dashboardMessage(run.repository.id, requestKey));
+}
+
+const maxCommands = 3;
+
+/** A checkbox acts on the row's commit. A line comment acts on the environment's own, so it can repair while that one soaks. */
+async function withRepairComment(objects: Objects, run: Run, problem: Problem): Promise<Problem> {
+  const { purpose } = run.request;
+  if (purpose.name !== 'dashboard-repair' || problem.code !== 'PROMOTION_PENDING') return problem;
+  const lines = await findEffects(objects, purpose.request.digest);
+  const steps = lines.slice(0, maxCommands).map(
+    ({ id }): Step => ({
+      verb: 'reconcile',
+      line: id,
+      to: `repair ${id} from the commit that ${run.environment} has now`,
+    }),
+  );
+  const more = lines.length > maxCommands && 'The other lines can be repaired like these.';
+  return withAdvice(problem, ...adviceOf(problem), more, ...steps);
 }

@@ -11,20 +11,13 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { overwriteText } from '../../render/text/approval/overwrite-text.ts';
 import { isOutput } from '../../render/text/planned-changes.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import {
-  type Drift,
-  type FailedPreview,
-  isOlder,
-  type Pending,
-  type Row,
-  type Source,
-} from '../../store/dashboard/row.ts';
+import { type FailedPreview, isOlder, type Pending, type Row, type Source } from '../../store/dashboard/row.ts';
 import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { afterNewPlan } from './drift-after-run.ts';
 import { migrationWarning } from './migration-warning.ts';
 import { isNewerOpen, isShownOnDashboard, recordOpenRun, rowAddressOf, toOpenRun } from './record-run.ts';
-import { countByKind, countedAs, groupPending, stableSource, truncateChanges } from './row-changes.ts';
+import { countByKind, countedAs, groupPending, stableSource, truncateChanges, withoutCheckbox } from './row-changes.ts';
 import { rowProblem } from './row-problem.ts';
 
 /** Shows a plan that awaits approval as pending changes. For a run started from the dashboard, the row already has them. `lines` must be masked. */
@@ -62,7 +55,8 @@ async function putPlanned(
     const pending =
       digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
     const row = { ...before, ...afterNewPlan(before, pending, source) };
-    const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(row.drift) };
+    // A stack has only one checkbox, because applying its pending changes also repairs its drift.
+    const drift = at.line === undefined || !pending ? {} : { drift: row.drift && withoutCheckbox(row.drift) };
     return withoutUndefined({
       ...row,
       open,
@@ -90,13 +84,6 @@ function failureIn(lines: readonly RunLine[], source: Source): FailedPreview | u
   const { spec, result } = firstCause(leftOut, (line) => line.result?.problem) ?? {};
   if (!spec || !result?.problem) return undefined;
   return { ...source, ...rowProblem(result.problem), line: spec.id };
-}
-
-/** A stack has only one checkbox, because applying its pending changes also repairs its drift. */
-function withoutCheckbox(drift: Drift | undefined): Drift | undefined {
-  if (!drift) return undefined;
-  const { digest: _digest, ...rest } = drift;
-  return rest;
 }
 
 const effectsOf = (lines: readonly RunLine[]) =>

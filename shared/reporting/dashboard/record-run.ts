@@ -10,11 +10,10 @@ import { isPartialRun } from '../../model/run/purpose/selection.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import type { AsOf } from '../../model/scan/scan-options.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type DashboardPorts, markDashboardDirty, markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
-import { isOlder, type OpenRun, type Row } from '../../store/dashboard/row.ts';
+import { isOlder, type OpenRun, type Source } from '../../store/dashboard/row.ts';
 import {
   type RowAddress,
   type RowContent,
@@ -107,9 +106,11 @@ export async function recordRunEndOnDashboard(
       const kept = open === undefined || open.run === run.id ? rest : { ...rest, open };
       if (isOlder(asOf, before.lastRead?.asOf)) return kept;
       const source = { run: run.id, commit: run.commit, asOf };
-      return at.line === undefined
-        ? applyRunResult(kept, run, report, asOf)
-        : withoutUndefined({ ...kept, ...stackResultPatch(kept, run, report, source, stacks.get(at.line)) });
+      const patch =
+        at.line === undefined
+          ? runResultPatch(kept, run, report, source)
+          : stackResultPatch(kept, run, report, source, stacks.get(at.line));
+      return withoutUndefined({ ...kept, ...patch });
     });
   }
 }
@@ -148,13 +149,8 @@ export async function affectsDashboard(
   return (await table.get(issueKey(repository.id))) !== undefined;
 }
 
-function applyRunResult(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowContent {
-  return withoutUndefined({ ...before, ...runResultPatch(before, run, report, asOf) });
-}
-
-function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowPatch {
+function runResultPatch(before: RowContent, run: Run, report: RunReport, source: Source): RowPatch {
   const { status, kind } = report;
-  const source = { run: run.id, commit: run.commit, asOf };
   if (status === 'complete' && appliesPlan(kind))
     return { ...applied(before, run, report, source), lastFailed: undefined };
   if (status === 'complete' && invalidatesRow(report)) return { ...resetRow(kind), lastRead: source };
@@ -172,12 +168,7 @@ function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: A
 }
 
 /** Updates a row after a successful apply. Its drift stays until a scan. A repair does not change the deployed commit. */
-function applied(
-  before: RowContent,
-  { id, commit, request }: Run,
-  report: RunReport,
-  source: NonNullable<Row['lastRead']>,
-): RowPatch {
+function applied(before: RowContent, { id, commit, request }: Run, report: RunReport, source: Source): RowPatch {
   const dashboardRequest = dashboardRequestOf({ request });
   const { finishedAt, drift } = report;
   const by = dashboardRequest?.by ?? request.triggeredBy;

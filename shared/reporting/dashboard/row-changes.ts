@@ -2,6 +2,7 @@ import { leadingItems } from '../../json/leading-items.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { equalChanges, groupEqual } from '../../render/text/group-changes.ts';
 import {
+  type Drift,
   type DriftedResource,
   isDestructiveChange,
   type Pending,
@@ -21,6 +22,8 @@ export const stableSource = (
   before !== undefined && digest !== undefined && before.digest === digest
     ? { run: before.run, commit: now.commit, asOf: now.asOf }
     : now;
+
+export const withoutCheckbox = ({ digest: _digest, ...drift }: Drift): Drift => drift;
 
 export function countByKind<Kind extends string>(kinds: readonly Kind[]): Partial<Record<Kind, number>> {
   const counts: Partial<Record<Kind, number>> = {};

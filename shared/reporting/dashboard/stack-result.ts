@@ -12,6 +12,7 @@ import type { Source } from '../../store/dashboard/row.ts';
 import { type RowContent, type RowPatch, resetRow } from '../../store/dashboard/row-store.ts';
 import { invalidatesRow } from '../../store/dashboard/run-outcome.ts';
 import { afterPendingApplied } from './drift-after-run.ts';
+import { withoutCheckbox } from './row-changes.ts';
 import { rowProblem } from './row-problem.ts';
 
 /** A run's result for one stack. `live`: the tool refreshed the live state. */
@@ -30,9 +31,14 @@ export function stackResultPatch(
 ): RowPatch {
   if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow(report.kind), lastRead: source };
   if (!end || !appliesPlan(report.kind)) return {};
-  // Nothing was read, and a checkbox could apply nothing.
+  // An excluded stack keeps its known drift. Nothing was read, and a checkbox could apply nothing.
   if (end.line.notes?.[excludedStackNote] !== undefined)
-    return { ...keepDriftWithoutCheckbox(before), failed: undefined, lastFailed: undefined, pending: undefined };
+    return {
+      drift: before.drift && withoutCheckbox(before.drift),
+      failed: undefined,
+      lastFailed: undefined,
+      pending: undefined,
+    };
   // What a scan found stays until the tool runs again.
   if (isSkippedStack(end.line))
     return { failed: undefined, lastFailed: undefined, lastRead: before.lastRead ?? source };
@@ -76,11 +82,4 @@ function done({ id, commit, request }: Run, { finishedAt }: RunReport, source: S
     unsure: line.notes?.[notRevertedNote] === undefined ? undefined : true,
     lastRead: source,
   };
-}
-
-/** An excluded stack keeps its known drift, but no apply would repair it. */
-function keepDriftWithoutCheckbox({ drift }: RowContent): RowPatch {
-  if (!drift) return {};
-  const { digest: _digest, ...stands } = drift;
-  return { drift: stands };
 }

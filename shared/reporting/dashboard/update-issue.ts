@@ -2,7 +2,6 @@ import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import type { Policy } from '../../model/config/policy.ts';
 import { markerVersion, parseDashboardVersion } from '../../model/dashboard/marker.ts';
 import { hasDashboard } from '../../policy/policy.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
@@ -13,7 +12,7 @@ import { isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
 import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { debounceSeconds, markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { closeDashboardRequests, readDashboardRequests } from '../../store/dashboard/request-store.ts';
-import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { policyIfValid } from '../../store/repositories/load-policy.ts';
 import { claimMargin } from '../../store/runs/run-store.ts';
 import { issueKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -90,8 +89,13 @@ async function publish(
   const repository = await ports.codeHost.repository(item.repository);
   if (!issues) return {};
   if (repository?.id !== item.repository.id) return whileAccessIsLost(ports, item);
-  const policy = await policyOrNone(ports, repository);
-  if (!policy) return {};
+  const policy = await policyIfValid(ports, repository);
+  if (!policy) {
+    // The run for the commit that fixes the policy marks the dashboard dirty again.
+    const fields = { repository: repository.id, code: 'POLICY_INVALID' };
+    ports.log.warn('skipping the dashboard update: lockkeeper.yaml is invalid', fields);
+    return {};
+  }
   const isOn = hasDashboard(policy);
   if (!isOn && (item.number === undefined || item.off !== undefined)) return {};
   try {
@@ -133,22 +137,6 @@ async function publish(
   } catch (error) {
     return handleIssuesDisabled(ports, item, error);
   }
-}
-
-/** Returns undefined if the policy is invalid. The run for the commit that fixes it marks the dashboard dirty again. */
-async function policyOrNone(
-  ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>,
-  repository: Repository,
-): Promise<Policy | undefined> {
-  try {
-    const policy = await loadPolicy(ports, repository);
-    return policy;
-  } catch (error) {
-    const { code } = problemOf(error);
-    if (code !== 'POLICY_INVALID') throw error;
-    ports.log.warn('skipping the dashboard update: lockkeeper.yaml is invalid', { repository: repository.id, code });
-  }
-  return undefined;
 }
 
 /** Whether a newer Lockkeeper version wrote the issue. Users can edit the marker, so only the App's own last edit is trusted. */

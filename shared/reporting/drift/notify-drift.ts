@@ -2,17 +2,22 @@ import { readerAt } from '../../advice/reader.ts';
 import { topicOfRun } from '../../advice/topic.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { leadingItems } from '../../json/leading-items.ts';
+import { type Effect, isWrite } from '../../model/approval/effect.ts';
+import { findEffects } from '../../model/approval/effects-document.ts';
+import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import type { Remedy } from '../../render/drift-advice.ts';
 import { type DriftNotice, renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
 import { driftNotice } from '../../render/notice.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { offeredChanges } from '../../store/dashboard/offered-checkboxes.ts';
+import type { Row } from '../../store/dashboard/row.ts';
 import { readRowsOfPlan } from '../../store/dashboard/row-store.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { aboutRun } from '../publish/notifications/announce.ts';
+import { aboutRun, tryPublishEvent } from '../publish/notifications/announce.ts';
 import { type PublishedEvent, queueNotification, wantsNotification } from '../publish/notifications/notification.ts';
-import { findRemedies } from './remedies.ts';
-import { announceScanEvent, findDashboardIssue, postScanMessage } from './scan-channel.ts';
+import { findDashboardIssue, postScanMessage } from './scan-channel.ts';
 
 /** The share of an event's 256 KB that the resources of all stacks may take. */
 const maxStackBytes = 200 * 1024;
@@ -35,7 +40,7 @@ export async function notifyNewDrift(
   const at = { reader, dashboardUrl };
   const drift = { findings, lines: newDrift, remedies: await findRemedies(ports, newDrift, rows), at };
   const event = driftEvent(ports, run, drift);
-  const published = await announceScanEvent(ports, run.id, event);
+  const published = await tryPublishEvent(ports, run.id, event);
   if (wantsNotification(ports, run, 'drift')) {
     const notice = driftNotice(drift);
     await queueNotification(ports, run, { topic: 'drift', event, notice, once: identityOf(run, newDrift) });
@@ -83,3 +88,29 @@ function driftEvent(
   const detail = { ...about, ...definedFields({ url, dashboardUrl: at.dashboardUrl }), lines };
   return { type: 'drift.found', detail };
 }
+
+/**
+ * How each drifted resource can be reverted, by fingerprint: with the checkbox whose stored effects write it, or else with a command.
+ * @param rows those of the scan's plan and environment, after the scan has updated them. Empty without a dashboard.
+ */
+async function findRemedies(
+  { objects }: Pick<Ports, 'objects'>,
+  lines: readonly LineFinding[],
+  rows: readonly Row[],
+): Promise<ReadonlyMap<string, Remedy>> {
+  const checkboxes = new Map<string, RowCheckboxKind>();
+  for (const row of rows.filter(({ line }) => line === undefined || lines.some(({ id }) => id === line)))
+    for (const box of ['apply', 'repair'] as const) {
+      const digest = offeredChanges(row, box)?.digest;
+      for (const { id, effects } of digest === undefined ? [] : await findEffects(objects, digest))
+        for (const effect of effects) checkboxes.set(keyOf(id, effect), box);
+    }
+  const remedies = new Map<string, Remedy>();
+  for (const { id, resources } of lines)
+    for (const { fingerprint, effect, stays } of resources)
+      if (fingerprint && effect && isWrite(effect) && stays !== 'all')
+        remedies.set(fingerprint, checkboxes.get(keyOf(id, effect)) ?? 'reconcile');
+  return remedies;
+}
+
+const keyOf = (line: string, { address }: Effect): string => JSON.stringify([line, address]);

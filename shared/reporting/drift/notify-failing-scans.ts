@@ -15,9 +15,9 @@ import type { Ports } from '../../runtime/ports.ts';
 import { updateFailingScans } from '../../store/scans/failing-scans.ts';
 import { failingScansKey } from '../../table/keys.ts';
 import { notificationOutboxKey } from '../../table/outbox-keys.ts';
-import { eventIdOf } from '../publish/notifications/announce.ts';
+import { eventIdOf, tryPublishEvent } from '../publish/notifications/announce.ts';
 import { deferWith } from '../publish/outbox/outbox.ts';
-import { announceScanEvent, findDashboardIssue, postScanMessage } from './scan-channel.ts';
+import { findDashboardIssue, postScanMessage } from './scan-channel.ts';
 
 /** A scan, or an attempt to start one. */
 export interface AttemptedScan {
@@ -95,7 +95,7 @@ async function notify(
     .map(({ line, times, since, problem }) => definedFields({ line, code: problem.code, times, since }));
   const truncated = listed.length < failures.length && { truncated: true };
   const detail = { id: eventId, ...about, failures: listed, ...truncated };
-  const published = await announceScanEvent(ports, id, { type, detail });
+  const published = await tryPublishEvent(ports, id, { type, detail });
   if (hasReceivers && ports.receivers) {
     const item = {
       type: 'notification' as const,

@@ -1,5 +1,4 @@
-/** Where users hear about scans: on the bus, and in the environment's Slack channel or, without one, on the dashboard issue. */
-import { problemOf } from '../../errors/error.ts';
+/** Where users hear about scans: in the environment's Slack channel or, without one, on the dashboard issue. */
 import type { Run } from '../../model/run/run.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -11,7 +10,6 @@ import type { Ports } from '../../runtime/ports.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
 import { issueKey } from '../../table/keys.ts';
-import type { PublishedEvent } from '../publish/notifications/notification.ts';
 import { postComment } from '../publish/outbox/outbox-comment.ts';
 import { tryPublish } from '../publish/outbox/published.ts';
 
@@ -60,19 +58,4 @@ export async function postScanMessage(ports: Ports, message: ScanMessage): Promi
   if (!issue) return undefined;
   await postComment(ports, scan.repository, issue.number, message.comment(), run);
   return true;
-}
-
-/** Returns whether the bus took the event. */
-export async function announceScanEvent(
-  ports: Pick<Ports, 'bus' | 'log'>,
-  run: string,
-  { type, detail }: PublishedEvent,
-): Promise<boolean> {
-  try {
-    await ports.bus.publish(type, detail);
-    return true;
-  } catch (error) {
-    ports.log.warn(`could not publish the ${type} event`, { run, code: problemOf(error).code });
-    return false;
-  }
 }

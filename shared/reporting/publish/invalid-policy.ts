@@ -32,9 +32,7 @@ export async function reportInvalidPolicy(
   if (!ports.codeHost.channels) return;
   const request = { type: 'policy' as const, repository, invalid: { commit, problem: maskProblem(ports, problem) } };
   const requestFor = async (known: PolicyItem | undefined) => (known ? undefined : request);
-  await submit<PolicyItem>(ports, policyOutboxKey(repository.id, commit), requestFor, (item) =>
-    sendInvalidPolicy(ports, item),
-  );
+  await submit(ports, policyOutboxKey(repository.id, commit), requestFor, sendInvalidPolicy);
 }
 
 export async function sendInvalidPolicy(ports: PolicyPorts, item: PolicyItem): Promise<Partial<PolicyItem>> {

@@ -16,23 +16,23 @@ export async function outboxStep(ports: Ports, key: Key): Promise<void> {
   const item = (await ports.table.get(key)) as OutboxItem | undefined;
   switch (item?.type) {
     case 'check':
-      return sendPending(ports, item as CheckItem, (claimed) => resendCheck(ports, claimed));
+      return sendPending(ports, item as CheckItem, resendCheck);
     case 'comment':
-      return sendPending(ports, item as CommentItem, (claimed) => sendComment(ports, claimed));
+      return sendPending(ports, item as CommentItem, sendComment);
     case 'deployments':
-      return sendPending(ports, item as DeploymentsItem, (claimed) => sendDeployments(ports, claimed));
+      return sendPending(ports, item as DeploymentsItem, sendDeployments);
     case 'plans':
-      return sendPending(ports, item as PlansItem, (claimed) => sendPlansComment(ports, claimed));
+      return sendPending(ports, item as PlansItem, sendPlansComment);
     case 'policy':
-      return sendPending(ports, item as PolicyItem, (claimed) => sendInvalidPolicy(ports, claimed));
+      return sendPending(ports, item as PolicyItem, sendInvalidPolicy);
     case 'event':
-      return sendPending(ports, item as EventItem, (claimed) => sendEvent(ports, claimed));
+      return sendPending(ports, item as EventItem, sendEvent);
     case 'hold':
-      return sendPending(ports, item as HoldItem, (claimed) => sendHoldNotice(ports, claimed));
+      return sendPending(ports, item as HoldItem, sendHoldNotice);
     case 'soak':
-      return sendPending(ports, item as SoakItem, (claimed) => sendSoakNotice(ports, claimed));
+      return sendPending(ports, item as SoakItem, sendSoakNotice);
     case 'notification':
-      return sendPending(ports, item as NotificationItem, (claimed) => sendNotification(ports, claimed));
+      return sendPending(ports, item as NotificationItem, sendNotification);
     case undefined:
       return;
   }

@@ -12,6 +12,7 @@ import { readActiveHolds } from '../../store/holds/holds.ts';
 import { candidatesBefore, type Link, positionOf, wasReplaced } from '../../store/promotion/position.ts';
 import { readStage } from '../../store/promotion/stage.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
+import { capitalize } from '../../text/quoted.ts';
 import { chainWaitsOf, upcomingCommit } from './chain-waits.ts';
 import { isWholeRelease, promotedCommit } from './current-release.ts';
 import { readUpstream } from './read-link.ts';
@@ -99,6 +100,5 @@ const nextRun = async (ports: StatusPorts, link: Link, run: Run): Promise<NextRu
 function labelOf(run: Run): string {
   if (hasEnded(run)) return 'Stopped';
   if (isWholeRelease(run)) return 'Next';
-  const command = run.kind === 'destroy' ? run.kind : traitsOf(run).word;
-  return `${command[0]?.toUpperCase()}${command.slice(1)}`;
+  return capitalize(run.kind === 'destroy' ? run.kind : traitsOf(run).word);
 }

@@ -1,4 +1,4 @@
-/** Whether a command ran in a rollback before one of its dependencies went back. The ledger tells across stages and runs. */
+/** Finds commands that ran in a rollback before one of their dependencies went back. Uses the ledger, so it works across stages and runs. */
 
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -16,7 +16,7 @@ export const isWrittenSince = ({ inRollback }: CommandAttempt, dependency: Ledge
   Object.hasOwn(inRollback.after, dependency.line) &&
   inRollback.after[dependency.line] !== writersOf(dependency);
 
-/** The ids of those command lines. */
+/** The ids of the command lines that have a dependency which was written after they ran in a rollback. */
 export function commandsRunFirst(ledger: readonly LedgerLine[]): string[] {
   const ranFirst = ({ orphan, record: { last } }: CommandEntry): boolean =>
     !orphan && last?.outcome === 'succeeded' && ledger.some((other) => isWrittenSince(last, other));

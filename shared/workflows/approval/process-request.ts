@@ -43,11 +43,11 @@ import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-sn
 import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
-import { freedStep, freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { approvalRequestKey } from '../../table/keys.ts';
-import { isoNow } from '../../time/timestamps.ts';
 import { ignoreHostErrors } from './host-errors.ts';
 import { publishApprovalRequest, reopenForDecisions, startExecution } from './open-request.ts';
+import { enterApprovalCheck } from './recheck.ts';
 import { reloadWindows, saveWindows, waitForWindow } from './wait-for-window.ts';
 
 /**
@@ -121,7 +121,7 @@ export async function processApprovalRequest(
     });
   if (task || !waits) await refreshRunStatus(ports, run);
   // mutation-point: request.continue-without-token
-  if (!waits && !(await signalApproved(ports, run, request))) return startCheckWithoutToken(ports, run);
+  if (!waits && !(await signalApproved(ports, run, request))) return enterApprovalCheck(ports, run);
   // A restarted local emulator has lost its executions. Starting an existing one does nothing.
   if (waits && !task) await startExecution(ports, run);
   if (!waits) return freeStep(ports, run);
@@ -217,13 +217,4 @@ async function signalApproved(
 ): Promise<boolean> {
   if (token === undefined) return (await startExecution(ports, run)) === 'started';
   return (await ports.machine.succeed(token, { next: 'guard' })) === 'done';
-}
-
-async function startCheckWithoutToken(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  run: RunWithRequest,
-): Promise<void> {
-  const since = isoNow(ports.clock);
-  await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, progress: { step: freedStep(run) } });
-  await queueStep(ports, run);
 }

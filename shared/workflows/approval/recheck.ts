@@ -73,7 +73,7 @@ export async function beginRecheck(
 export async function resumeRecheck(ports: Ports, run: RunWithRequest): Promise<void> {
   const held = await takeLease(ports, run);
   if (!held) return;
-  if (held.lease.fence !== run.approval.recheck?.fence) return returnToApprovalCheck(ports, run, {});
+  if (held.lease.fence !== run.approval.recheck?.fence) return enterApprovalCheck(ports, run);
   const approvedWork = await loadApprovedWork(ports, run);
   if (approvedWork) await inspectAgain(ports, run, approvedWork);
 }
@@ -88,10 +88,11 @@ async function inspectAgain(
   await approvedWork.plan(run, run.settings.protects ?? [run.environment]);
 }
 
-async function returnToApprovalCheck(
+/** Moves the run to `guarding` without the state machine, and queues the step that checks the approval. */
+export async function enterApprovalCheck(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   run: RunWithRequest,
-  change: Pick<RunUpdate, 'approval'>,
+  change: Pick<RunUpdate, 'approval'> = {},
 ): Promise<void> {
   const since = isoNow(ports.clock);
   await saveRunOrRetry(ports, run, {
@@ -147,7 +148,7 @@ export async function evaluateRecheck(
   const isBlocked = recheck.afterScan && leavesOutMore(approved.document, document);
   const isUnseen = await hasUnseenEdits(ports, run, lines);
   if (!found.differs && !isBlocked && !isUnseen && !haveStackValuesChanged(ports, approved.document, document)) {
-    await returnToApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });
+    await enterApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });
     return undefined;
   }
   // The stale record belongs to the approved round, not the recheck round.

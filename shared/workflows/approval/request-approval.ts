@@ -1,7 +1,10 @@
 import { assessPlan } from '../../approvals/assess-plan.ts';
 import { carryDecisions, carryNothing } from '../../approvals/carry-decisions.ts';
 import { compareWithRequested, staleRequestProblem } from '../../approvals/compare-requested.ts';
+import type { DecisionOutcome } from '../../approvals/decisions/evaluate-decisions.ts';
+import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import { withScannedDrift } from '../../approvals/scanned-drift.ts';
+import { emptyResult } from '../../engine/values/job-outcomes.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -9,10 +12,14 @@ import { closeEarly, finalizeAs, hasApplied } from '../../lifecycle/finish/close
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
+import { kindPartOf } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { runLineCodec } from '../../model/run/lines/run-line-codec.ts';
+import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
-import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
+import { isDashboardRun, isRechecking, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
+import { all, equal } from '../../ports/condition.ts';
 import { showUnseenWarning } from '../../reporting/dashboard/migration-warning.ts';
 import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -30,17 +37,20 @@ import {
   completeStale,
   readStaleRecords,
 } from '../../store/approvals/stale-plans.ts';
+import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { closedWindow } from '../../store/freezes/closed-window.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { recordPlanDiffs } from '../../store/runs/lines/plan-diffs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { lineKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
-import { evaluateNewRequest, isDecidedAlready } from './decided-already.ts';
 import { whyNothingGoesBack } from './empty-rollback.ts';
+import { ignoreHostErrors } from './host-errors.ts';
 import { enterApprovalState, publishApprovalRequest } from './open-request.ts';
-import { goesOnWithout, saveBlockedLines } from './plannable-lines.ts';
 import { evaluateRecheck } from './recheck.ts';
 import { switchFiles } from './switch-files.ts';
 
@@ -187,4 +197,49 @@ async function recordReplanResult(
   if (!approved.document) return approved.problem;
   await completeStale(ports, run, compareReplanned(approved.document, document, digest));
   return undefined;
+}
+
+/** Evaluates a request before it is published, if it can have a verdict already. Undefined if not, or if GitHub is unavailable. */
+async function evaluateNewRequest(ports: Ports, run: RunWithRequest): Promise<DecisionOutcome | undefined> {
+  if (!run.settings.ruled && !run.approval.carried && !needsNoApprover(run)) return undefined;
+  return ignoreHostErrors(ports, run, () => evaluateApprovalRequest(ports, run));
+}
+
+/**
+ * Whether a new request can go straight to the approval check, so that nobody is asked for what is already decided. This only saves
+ * a notification: the check evaluates the request again, and parks the run if it has to wait after all.
+ */
+async function isDecidedAlready(
+  ports: Ports,
+  run: RunWithRequest,
+  outcome: DecisionOutcome | undefined,
+): Promise<boolean> {
+  if (outcome?.verdict === 'reject') return true;
+  // A dashboard run records its requesters' approvals once the request is open.
+  return outcome?.verdict === 'approve' && !isDashboardRun(run) && !(await findActiveFreeze(ports, run));
+}
+
+/** Whether a plan with failed lines goes on with the others. */
+const goesOnWithout = (run: Run, lines: readonly RunLine[]): boolean =>
+  continuesOnFailure(run) && !run.progress.stopping && lines.some(({ result }) => result && !isLeftOut(result));
+
+/** Stores the results of lines that only the controller found to conflict, so that the apply leaves them out too. */
+async function saveBlockedLines(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  planned: readonly RunLine[],
+  checked: readonly RunLine[],
+): Promise<void> {
+  const blocked = checked.filter(({ result }, at) => result?.status !== planned[at]?.result?.status);
+  await inBatches(blocked, ({ run, spec, round, phase, result: found }) => {
+    const { problem, names } = found ?? {};
+    // Without its changes, which may be too many for the item.
+    const result = {
+      ...emptyResult,
+      status: 'blocked',
+      ...definedFields({ problem, names }),
+      ...kindPartOf(found ?? {}),
+    } as const;
+    const set = runLineCodec.encode({ result });
+    return write(ports, lineKey(run, spec.id), { set }, all(equal('round', round), equal('phase', phase)));
+  });
 }

@@ -1,23 +1,26 @@
+import { authorizeRequester } from '../../approvals/decisions/authorize-requester.ts';
 import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
 import type { Problem } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import { isDashboardRun, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, hasBegun, wasApproved } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
+import { readRequesters } from '../../reporting/dashboard/requesters.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readCurrentDecisions } from '../../store/approvals/carried-decisions.ts';
-import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
+import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
-import { recheckDashboardRequest } from './recheck-request.ts';
 import { replan } from './replan.ts';
 
 /** Removed when a run goes back to waiting for approval. */
@@ -48,12 +51,12 @@ export async function consumeApproval(
   }
   if (consumed && !begun && isDashboardRun(run) && !wasApproved(consumed)) {
     // The environment became protected after the dashboard request, so approval is now required.
-    if (protects.length > 0 && (run.settings.protects ?? []).length === 0) return replanForApproval(ports, run);
+    if (protects.length > 0 && (run.settings.protects ?? []).length === 0) return void (await replan(ports, run));
     if (protects.length === 0 && !(await recheckDashboardRequest(ports, current, policy))) return undefined;
   }
   // The environment became protected while the run waited for its window.
-  if (!consumed && needsNoApprover(run) && protects.length > 0) return replanForApproval(ports, run);
-  if (!consumed && run.settings.heldOnly && protectedNow.length > 0) return replanForApproval(ports, run);
+  if (!consumed && needsNoApprover(run) && protects.length > 0) return void (await replan(ports, run));
+  if (!consumed && run.settings.heldOnly && protectedNow.length > 0) return void (await replan(ports, run));
   // mutation-point: approval.expiry
   const stillValid = consumed && (consumed.round === run.round || !wasApproved(consumed) || consumed.expiresAt > now);
   if (stillValid) return { ...consumed, fence: lease.fence, round: run.round, ...(begun && { begun }) };
@@ -126,11 +129,6 @@ export async function endIfRejectedMeanwhile(
   return true;
 }
 
-async function replanForApproval(ports: BasePorts & Pick<Ports, 'machine'>, run: Run): Promise<undefined> {
-  await replan(ports, run);
-  return undefined;
-}
-
 async function end(
   ports: Ports,
   run: RunWithRequest,
@@ -166,4 +164,45 @@ async function returnToAwaiting(
   if (checkTask) await ports.machine.succeed(checkTask.token, requestApprovalOutput(ports, awaitingRun));
   await queueStep(ports, awaitingRun);
   return undefined;
+}
+
+/**
+ * The final check for a dashboard run that needs no approval: the request has not expired, there is no freeze, and a requester is still
+ * authorized. Otherwise ends the run and returns false.
+ */
+async function recheckDashboardRequest(ports: Ports, run: Run, policy: Policy): Promise<boolean> {
+  const found = await whyRequestFails(ports, run, policy);
+  if (!found) return true;
+  await closeEarly(ports, run, found.code === 'EXPIRED' ? 'expired' : 'failed', found.message, found);
+  return false;
+}
+
+async function whyRequestFails(
+  ports: Pick<Ports, 'codeHost' | 'mode' | 'table' | 'clock'>,
+  run: Run,
+  policy: Policy,
+): Promise<Problem | undefined> {
+  const dashboardRequest = dashboardRequestOf(run);
+  if (dashboardRequest && dashboardRequest.expiresAt <= ports.clock.now())
+    return {
+      code: 'EXPIRED',
+      message: 'The dashboard request expired. Nothing was applied.',
+      hint: 'Select the checkbox again.',
+    };
+  const freeze = await findActiveFreeze(ports, run);
+  if (freeze) return frozenProblem(freeze);
+  if (ports.codeHost.unverified)
+    return {
+      code: 'TICK_UNVERIFIED',
+      message: 'GitHub is unavailable, so the requester’s permissions could not be verified.',
+    };
+  const place = { repository: run.repository, environment: run.environment, commit: run.commit, protects: [] };
+  let why: Problem = { code: 'TICK_UNVERIFIED', message: 'No requester is recorded for this run.' };
+  for (const { login } of await readRequesters(ports.table, run)) {
+    const refused = await authorizeRequester(ports, policy, place, login);
+    // mutation-point: dashboard.reauthorize
+    if (!refused) return undefined;
+    why = refused;
+  }
+  return why;
 }

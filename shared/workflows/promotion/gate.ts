@@ -1,11 +1,14 @@
 /** The promotion gate (P14). An apply passes it before it plans, and again under the lease. */
 
 import { findHotfix } from '../../approvals/decisions/find-hotfix.ts';
+import { wasTip } from '../../approvals/gate/was-tip.ts';
 import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { type Concern, distinctConcerns } from '../../model/promotion/concern.ts';
 import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/promotion.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
@@ -18,7 +21,6 @@ import { mayTrailTip } from '../../store/repositories/branch-order.ts';
 import { freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { upstreamRefusal } from '../../store/sides/environment-side.ts';
 import { awaitEvidence, findEvidence, isReleasedHere } from './evidence.ts';
-import { findConcerns } from './find-concerns.ts';
 import { checkOrder, isCurrentCommit, type Refusal, superseded, takeTurn, takeTurnNow } from './take-turn.ts';
 import { verifyProblems } from './verify-lines.ts';
 
@@ -170,4 +172,41 @@ async function planSoak(ports: Ports, run: Run, { policy, lines, hash }: LoadedP
     lines: asked.verify.filter((id) => lines.some((line) => line.id === id)),
     ...(continues && { continues }),
   };
+}
+
+/** What is known against the commit of a run that has passed the promotion gate. Undefined if nothing is. */
+async function findConcerns(
+  ports: Ports,
+  run: Run,
+  policy: Policy,
+  from: Evidence | undefined,
+): Promise<readonly Concern[] | undefined> {
+  const { environment, settings } = run;
+  const skipped = from ? undefined : environmentPolicy(policy, environment).after?.environment;
+  const hotfix = (await findHotfix(ports, run, policy, 'order')) ?? (await findHotfix(ports, run, policy, 'window'));
+  const own = hotfix && ({ is: 'hotfix', environment, by: hotfix.person.name, reason: hotfix.reason } as const);
+  // The branch may have moved on since the run first passed the gate.
+  const isKnown = from !== undefined || settings.promotion !== undefined;
+  const concerns = distinctConcerns([
+    // mutation-point: gate.concerns-travel
+    ...(from?.concerns ?? (await skippedConcerns(ports, run, policy, skipped))),
+    ...(settings.promotion?.concerns ?? []),
+    ...(own ? [{ ...own, ...definedFields({ skipped }) }] : []),
+    ...(isKnown || (await wasTip(ports, run)) ? [] : [{ is: 'never-tip' } as const]),
+  ]);
+  return concerns.length > 0 ? concerns : undefined;
+}
+
+/** A commit without evidence brings what the environments before still know of it. */
+async function skippedConcerns(
+  ports: Ports,
+  run: Run,
+  policy: Policy,
+  environment: string | undefined,
+): Promise<Concern[]> {
+  if (environment === undefined) return [];
+  const { candidate, soaked } = await readStage(ports.table, { ...run, environment });
+  const known = [...soaked, ...(candidate ? [candidate] : [])].filter(({ commit }) => commit === run.commit);
+  const before = await skippedConcerns(ports, run, policy, environmentPolicy(policy, environment).after?.environment);
+  return [...before, ...known.flatMap(({ concerns = [] }) => concerns)];
 }

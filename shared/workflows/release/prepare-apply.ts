@@ -7,6 +7,7 @@ import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOlderRuns, supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
+import { effectsByLine, loadRequestedPlan } from '../../lifecycle/plan/load-requested-plan.ts';
 import { scopePlans } from '../../lifecycle/plan/scope-plans.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { checkBranchState, checkScopeHistory } from '../../lifecycle/start/check-commit.ts';
@@ -19,11 +20,13 @@ import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isPartialRun } from '../../model/run/purpose/selection.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { announceHotfixes } from '../../reporting/publish/notifications/promotion-events.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
+import { grantLease, readLease } from '../../store/lease/lease.ts';
+import { dropNotes, ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freeStep, readRun, setRunKind } from '../../store/runs/run-store.ts';
@@ -34,11 +37,9 @@ import { passWriteGate } from '../gate/write-gate.ts';
 import { passPromotionGate } from '../promotion/gate.ts';
 import { prepareVerification } from '../promotion/prepare-verification.ts';
 import { type AdmittedRun, admitPreview } from './admit-preview.ts';
-import { takeLeaseEarly } from './early-lease.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
 import { acceptsOptions } from './prepare-plan.ts';
-import { prepareRequestedRun } from './prepare-requested-run.ts';
 import { asLiveRepair, prepareRollback } from './prepare-rollback.ts';
 
 /** Decides how to apply a commit: directly, after approval, or limited to a dashboard request. A closed pull request is destroyed instead. */
@@ -177,4 +178,36 @@ async function takeScope(ports: Ports, run: Run, lease: HeldLease, head: Head): 
   await (isPartialRun(run) ? supersedeOlderRuns(ports, run) : supersedeOpenRuns(ports, run, head.openRuns));
   await dropNotes(ports, scope, head.notes);
   if (head.tombstone) await saveHead(ports, scope, lease, head, {}, ['tombstone']);
+}
+
+/**
+ * A run normally reads its pull request twice: before it loads the plan, and again under the lease. When one event starts several runs that
+ * need no approval, each takes a free lease and creates the scope's head first, so that one read serves as both (P6).
+ * @returns the fence, or undefined if the run must check its commit first.
+ */
+async function takeLeaseEarly(ports: Ports, run: Run): Promise<number | undefined> {
+  if (!run.request.leaseFirst || run.round > 1 || run.kind !== undefined) return undefined;
+  const lease = await readLease(ports, runScope(run));
+  // Only a run whose commit is known to be current may take over an expired lease.
+  if (lease && !lease.released && lease.holder !== run.id) return undefined;
+  const grant = await grantLease(ports, runScope(run), run.id);
+  if (!grant.granted) return undefined;
+  await ensureHead(ports, runAddress(run), grant.lease);
+  return grant.lease.fence;
+}
+
+/** Prepares a run started from the dashboard. It is planned first even in unprotected environments, because it may apply only the requested changes. */
+async function prepareRequestedRun(ports: Ports, initial: Run): Promise<void> {
+  const requested = await loadRequestedPlan(ports, initial);
+  const promoted = requested && (await passPromotionGate(ports, initial, requested.loaded));
+  const run = promoted && (await passChecksGate(ports, promoted, requested.loaded));
+  if (!requested || !run) return;
+  const { loaded, effects } = requested;
+  const guard = await guardOf(ports.table, run, protectedEnvironments(ports, run, loaded));
+  const { protects } = guard;
+  const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, settings: { protects } }) : undefined;
+  if (freeze) return closeEarly(ports, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
+  const past = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
+  if (past) return closeEarly(ports, run, past.is, past.why, past.problem);
+  await prepareForApproval(ports, run, loaded, guard, effectsByLine(effects));
 }

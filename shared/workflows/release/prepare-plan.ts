@@ -12,23 +12,28 @@ import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { type Hold, holdText, isActive } from '../../model/approval/hold.ts';
+import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import { plannedBranch } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import type { RunSettings } from '../../model/run/run-settings.ts';
+import { reviewsOnce } from '../../policy/review-once.ts';
 import { windowsOf } from '../../policy/windows.ts';
 import { voteAdvice } from '../../render/text/approval/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
+import { planStateKey } from '../../store/runs/plan-state.ts';
 import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
 import { scopeKey } from '../../table/keys.ts';
+import { quoted } from '../../text/quoted.ts';
 import { promotionWarnings } from '../promotion/plan-warning.ts';
 import { verifyProblems } from '../promotion/verify-lines.ts';
-import { branchPlanNotes } from './branch-plan-notes.ts';
 import { atMergeResult } from './merge-result.ts';
-import { reviewSettings } from './review-settings.ts';
+import { approvalSettings } from './plan-for-approval.ts';
 
 /** A plan takes no lease. An outdated commit is planned with a warning. */
 export async function preparePlan(base: Ports, run: Run): Promise<void> {
@@ -100,4 +105,45 @@ export async function acceptsOptions(ports: Ports, run: Run, loaded: LoadedPlan)
   const problem = await validateRecreate(ports, run, loaded);
   if (problem) await closeEarly(ports, run, 'failed', problem.message, problem);
   return problem === undefined;
+}
+
+/**
+ * Tells the reader of a plan from a branch what it shows.
+ * @param isMerged the files come from the merge result, not from the branch's commit.
+ */
+async function branchPlanNotes(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  { repository, commit, environment, request }: Run,
+  branch: string,
+  isMerged: boolean,
+): Promise<Problem[]> {
+  const base = repository.defaultBranch;
+  const limits = traitsOf({ request }).hasReadOnlyAccess ? ', planned with read-only access' : '';
+  const preview: Problem = {
+    code: 'MERGE_PREVIEW',
+    message: `This is what merging ${quoted(branch)} into ${base} would change in ${environment}${limits}.`,
+  };
+  const tip = isMerged ? undefined : await codeHost.defaultTip(repository);
+  const relation = tip === undefined ? 'same' : await codeHost.ancestry(repository, commit, tip);
+  if (relation !== 'behind' && relation !== 'diverged') return [preview];
+  const message = `${quoted(branch)} lacks commits of ${base}, so this plan may appear to revert them.`;
+  return [preview, { code: 'BRANCH_BEHIND', message, hint: `Merge ${base} into the branch and plan again.` }];
+}
+
+/**
+ * Prepares a merge preview for being approved, if the policy allows that. The run stays a read-only plan.
+ * @param ports reading the merge result's files.
+ */
+async function reviewSettings(
+  ports: Ports,
+  run: Run,
+  { policy, onFailure }: LoadedPlan,
+  protects: readonly string[],
+): Promise<RunSettings> {
+  if (!traitsOf(run).hasReadOnlyAccess || !reviewsOnce(policy, protects)) return {};
+  const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
+  await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
+  const { expiresMs, approvers, required, allowSelf, channels } = await approvalSettings(ports, policy, protects, run);
+  const previewed = definedFields({ tree: await ports.codeHost.treeId?.(run.repository, run.commit), onFailure });
+  return { reviewsOnce: true, previewed, ...definedFields({ expiresMs, approvers, required, allowSelf, channels }) };
 }

@@ -1,15 +1,21 @@
-import type { Problem } from '../../errors/error.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { loadMaskedLines } from '../../lifecycle/finish/finalize.ts';
 import { sortEffects } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
+import { planFileKey } from '../../model/approval/plan-document.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { wholeKeyOf } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { uncommittedDigest } from '../../model/run/lines/uncommitted.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { scanOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { rulesWithResources, unmatchedResourceNames } from '../../model/scan/ignored.ts';
+import { planFileAt } from '../../plan/plan-path.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { buildLineFinding } from '../../reporting/drift/line-finding.ts';
 import { publishFindings } from '../../reporting/drift/publish-findings.ts';
 import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
@@ -19,14 +25,16 @@ import { planInputs } from '../../reporting/report/plan-inputs.ts';
 import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { readHead, readIntactHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
+import { otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { storeReport } from '../../store/runs/reports.ts';
+import { readIntactLinesOfRound } from '../../store/runs/run-store.ts';
 import { readDriftStates } from '../../store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { readFindings, storeFindings } from '../../store/scans/store-findings.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { findDraftLines } from './draft-lines.ts';
 
 /**
  * Stores and publishes a scan's report and findings. Takes no lease and changes neither the ledger nor the receipt chain (I4). Safe to repeat:
@@ -161,4 +169,39 @@ async function withStackCheckbox({ objects }: Pick<Ports, 'objects'>, line: Line
   const lines = [{ id, effects: sortEffects([head, ...resources.flatMap(({ effect }) => effect ?? [])]) }];
   const digest = await storeEffects(objects, lines);
   return digest === undefined ? line : { ...line, stack: { ...stack, box: { digest, lines } } };
+}
+
+type DraftPorts = Pick<Ports, 'table' | 'codeHost' | 'mode'>;
+
+/**
+ * The ids of the lines that were scanned with code that is neither merged nor that of an open release. A local scan runs whatever is checked
+ * out, and what it finds with other code must not decide about a release.
+ */
+async function findDraftLines(ports: DraftPorts, run: Run, lines: readonly RunLine[]): Promise<Set<string>> {
+  if (!modeOf(ports).readsCheckout) return new Set();
+  const isMerged = await scansMergedPlan(ports, run);
+  const drafts = new Map(lines.map(({ spec }) => [spec.id, uncommittedDigest(spec)]));
+  for (const [id, files] of drafts) if (isMerged && files === undefined) drafts.delete(id);
+  const head = drafts.size > 0 ? await readIntactHead(ports.table, runScope(run)) : undefined;
+  for (const release of await otherOpenRuns(ports, run, head?.openRuns ?? [])) {
+    if (release.commit !== run.commit || release.plan.hash !== run.plan.hash) continue;
+    for (const { spec } of await readIntactLinesOfRound(ports.table, release))
+      if (drafts.get(spec.id) === uncommittedDigest(spec)) drafts.delete(spec.id);
+  }
+  return new Set(drafts.keys());
+}
+
+/** False too if git cannot tell. */
+async function scansMergedPlan(ports: DraftPorts, run: Run): Promise<boolean> {
+  const { repository, plan, commit, scope } = run;
+  try {
+    const tip = scope === mainScope ? await ports.codeHost.defaultTip(repository) : undefined;
+    if (tip === undefined || !(await isOnBranch(ports, run, commit, tip))) return false;
+    if (plan.object === undefined) return true;
+    const committed = await planFileAt(ports.codeHost, repository, plan.path, commit);
+    return committed instanceof Uint8Array && planFileKey(sha256(committed)) === plan.object;
+  } catch (error) {
+    if (error instanceof LockkeeperError) return false;
+    throw error;
+  }
 }

@@ -16,8 +16,10 @@ import {
 import {
   anyCheckout,
   type CommandRequest,
+  holdCommandRequest,
   sendCommand,
   waitForCommand,
+  waitForHoldAnswer,
   waitForRunId,
 } from '../../../functions/cli/backends/remote/command.ts';
 import {
@@ -25,7 +27,6 @@ import {
   sendWithdrawal,
   waitUntilEvaluated,
 } from '../../../functions/cli/backends/remote/decisions.ts';
-import { holdCommandRequest, waitForHoldAnswer } from '../../../functions/cli/backends/remote/hold.ts';
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
 import { findLedgerName } from '../../../functions/cli/backends/remote/ledger-name.ts';

@@ -1,11 +1,9 @@
-import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Reader } from '../../../../shared/advice/reader.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { startLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
-import { lineTraitsOf } from '../../../../shared/model/op/line-kind.ts';
 import { scopeOfPlan } from '../../../../shared/model/run/advice/run-steps.ts';
 import { purposeOfCommand } from '../../../../shared/model/run/purpose/command-purpose.ts';
 import type { PlanSource } from '../../../../shared/model/run/purpose/plan-source.ts';
@@ -31,7 +29,7 @@ import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import { ciFacts, inCi } from '../../checkout/git/ci-variables.ts';
 import { worktreesOf } from '../../checkout/git/worktrees.ts';
 import { configuredInstallation } from '../../checkout/project/configured-installation.ts';
-import { ignoredFileWarnings, noteIgnoredFiles } from '../../checkout/project/ignored-files.ts';
+import { ignoredFileWarnings, noteIgnoredFiles, runsFiles } from '../../checkout/project/ignored-files.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/project/plan-file.ts';
 import { selectForJob } from '../../checkout/pull-requests/job-checkout.ts';
 import { type Checkout, locateScope, type Release, releaseContext, resolveRelease } from '../../checkout/release.ts';
@@ -190,11 +188,6 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
 /** Worktrees share a state folder, and so the workers of whichever command holds it. */
 const worktreeOption = ({ folder }: Checkout, { stored }: LocalContext['target']): Pick<RunOptions, 'worktree'> =>
   !stored && worktreesOf(folder).length > 1 ? { worktree: folder } : {};
-
-function runsFiles({ adapter, op }: ActiveLine): boolean {
-  const found = registry.find(adapter, op);
-  return found !== undefined && lineTraitsOf(found).runsFiles;
-}
 
 /** A destroy without `--plan` covers only the default plan. */
 function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, reader: Reader): string[] {

@@ -73,7 +73,7 @@ export const actingUser = (
   sessions.current().runner && inCi(environment) ? { ...jobUser(environment), through: 'machine' } : localUser();
 
 /** Records who made a change and when, under a fresh idempotency key. */
-export const attribution = ({ ids, clock }: Store, by: Actor = localUser()) => ({
+export const attribution = ({ ids, clock }: Store, by: Actor) => ({
   by,
   start: ids.fresh(),
   at: isoNow(clock),

@@ -1,7 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { createInstallationApi } from './api.ts';
-import { installationFromOutputs } from './installation.ts';
-import { signedPost } from './signed-post.ts';
+import { installationFromOutputs, signedPost } from './installation.ts';
 
 const environment = {
   AWS_REGION: 'eu-west-1',

@@ -3,6 +3,9 @@ import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
+import { repeatKey } from '../../../../shared/store/previews/in-the-way.ts';
+import { runIdOf } from '../../../../shared/store/runs/create-run.ts';
+import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import type { State } from '../../../queries/view.ts';
 import { assertPushed, pathInRepository } from '../../checkout/git/pushed.ts';
@@ -14,13 +17,19 @@ import { expandSha, locateScope, type Release, resolveRelease, resolveScope } fr
 import type { Context } from '../../model/context.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
 import { leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
-import { type Backend, needsCommit, type Writer } from '../backend.ts';
+import { type Backend, needsCommit, type StartRequest, type Writer } from '../backend.ts';
 import { noteIfMoved } from '../moved-state.ts';
 import { withAwsErrors } from './aws-problem.ts';
-import { anyCheckout, type CommandRequest, sendCommand, waitForCommand, waitForRunId } from './command.ts';
+import {
+  anyCheckout,
+  type CommandRequest,
+  holdCommandRequest,
+  sendCommand,
+  waitForCommand,
+  waitForHoldAnswer,
+  waitForRunId,
+} from './command.ts';
 import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions.ts';
-import { followRepeats } from './follow-repeats.ts';
-import { holdCommandRequest, waitForHoldAnswer } from './hold.ts';
 import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
 import {
   findRepository,
@@ -125,6 +134,24 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         return { run, findings: await readFindings(installation.store, run) };
       }),
   };
+}
+
+/** Follows the runs that repeat one which a closed preview has blocked (P13). They are plain applies, so any other command keeps its own result. */
+async function followRepeats(
+  { installation, run }: { readonly installation: Installation; readonly run: Run },
+  request: Pick<StartRequest, 'options' | 'lineCommand'>,
+  polling: PollOptions,
+  note: (text: string) => void,
+): Promise<Run> {
+  if (run.outcome !== 'failed' || run.pullRequest === undefined) return run;
+  const next = await readIntactRun(installation.store.table, runIdOf(repeatKey(run.id), run));
+  if (!next) return run;
+  note(
+    `A closed pull request’s preview blocked run ${run.id.slice(0, 12)}. Run ${next.id.slice(0, 12)} applies again after its removal.`,
+  );
+  if (request.lineCommand || request.options.recreate || request.options.reconcile) return run;
+  const repeated = await waitForRemoteRun(installation, next.id, polling);
+  return followRepeats({ installation, run: repeated }, request, polling, note);
 }
 
 interface Connection extends State {

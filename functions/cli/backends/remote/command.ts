@@ -2,13 +2,16 @@ import { setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
 import type { OutputsRequest, RunRequest } from '../../../../events/cli-request.ts';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
+import type { HoldAnswer, HoldRequest } from '../../../../events/hold-command.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
 import type { Store } from '../../../queries/view.ts';
+import type { Remote } from '../../checkout/git/remote.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
+import type { HoldChange } from '../backend.ts';
 import { installationError } from './api.ts';
 import type { Installation } from './installation.ts';
 
@@ -61,4 +64,22 @@ async function readCommand(table: Store['table'], id: string): Promise<unknown> 
   if (!item) throw codedError('NOT_FOUND', `The installation no longer has a record of command ${id}.`);
   const { pk: _pk, sk: _sk, ...attributes } = item;
   return attributes;
+}
+
+export const holdCommandRequest = (
+  { owner, name }: Pick<Remote, 'owner' | 'name'>,
+  intent: HoldChange['verb'],
+  environment: string,
+  hold: HoldRequest,
+): CommandRequest => ({ ...anyCheckout, owner, name, intent, environment, hold });
+
+/** @throws LockkeeperError if the installation refused the command. */
+export async function waitForHoldAnswer(
+  store: Pick<Store, 'table'>,
+  id: string,
+  polling: PollOptions,
+): Promise<HoldAnswer> {
+  const { held } = await waitForCommand(store, id, polling);
+  if (!held) throw codedError('INTERNAL', `The installation processed command ${id} but gave no answer.`);
+  return held;
 }

@@ -1,19 +1,19 @@
 import { codedError, type LockkeeperError } from '../../../../shared/errors/error.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { type Environment, withCredentials } from '../../../../shared/platform/aws/aws-clients.ts';
+import { type Environment, sts, withCredentials } from '../../../../shared/platform/aws/aws-clients.ts';
 import type { Repository } from '../../../../shared/ports/code-host.ts';
 import { knownRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
 import type { Store } from '../../../queries/view.ts';
+import { createBasePorts, createObjects } from '../../../runtime/ports.ts';
 import type { Remote } from '../../checkout/git/remote.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { type PollOptions, pollRun } from '../../runs/poll-run.ts';
 import { callerCredentials } from '../credentials.ts';
-import { createStore } from '../store.ts';
-import { createInstallationApi, type InstallationApi } from './api.ts';
+import { createInstallationApi, type InstallationApi, type Post } from './api.ts';
 import { outputsOf, variableOfOutput } from './outputs.ts';
 import { remediesFor } from './remedies.ts';
-import { signedPost } from './signed-post.ts';
+import { webhookAddress } from './webhook-address.ts';
 
 /** A deployed Lockkeeper, accessed with the caller's credentials: `store` for reads, `api` for every write. */
 export interface Installation {
@@ -35,7 +35,7 @@ export function installationFromOutputs(
 ): Installation {
   const variables = Object.entries(variableOfOutput).map(([output, variable]) => [variable, outputs[output]]);
   const caller = withCredentials({ ...environment, ...Object.fromEntries(variables) }, callerCredentials(environment));
-  const store = createStore(caller);
+  const store: Store = { ...createBasePorts(caller), objects: createObjects(caller) };
   const url = outputs['CliApiUrl'];
   return {
     name,
@@ -44,6 +44,30 @@ export function installationFromOutputs(
       url ? signedPost(url, caller) : () => Promise.reject(outdated(name, outputs)),
       store.clock,
     ),
+  };
+}
+
+/** Longer than API Gateway's 30 seconds, so that a retry does not overlap the attempt before it. */
+const timeoutMs = 35_000;
+
+/** Posts below `apiUrl` with a SigV4 signature. The SDK client supplies the signer, so credentials and region resolve as for every other call. */
+export function signedPost(apiUrl: string, environment: Environment): Post {
+  return async (route, body) => {
+    const endpoint = apiUrl.includes('.execute-api.') ? environment['AWS_ENDPOINT_URL'] : undefined;
+    const url = new URL(webhookAddress(`${apiUrl}/${route}`, endpoint));
+    const { protocol, hostname, host, pathname: path } = url;
+    const signer = await sts(environment).config.signer();
+    const post = { method: 'POST', body };
+    const request = { ...post, protocol, hostname, path, headers: { host, 'content-type': 'application/json' } };
+    const { headers } = await signer.sign(request, { signingService: 'execute-api' });
+    try {
+      const init = { ...post, headers, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) } as const;
+      const response = await fetch(url, init);
+      return { statusCode: response.status, body: await response.text() };
+    } catch (error) {
+      const { cause, name } = error as Error & { cause?: { code?: string } };
+      return { statusCode: 0, body: `no response from ${host} (${cause?.code ?? name})` };
+    }
   };
 }
 

@@ -36,14 +36,21 @@ export async function outputsOf(name: string, environment: Environment): Promise
     throw codedError('STACK_UNKNOWN', 'The installation’s name is empty.', 'Check the value of --installation.');
   const client = new CloudFormationClient(awsClientSettings(environment));
   try {
-    const { Stacks: [cfnStack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
+    const cfnStack = await describeStack(client, name);
     if (!cfnStack) throw installationNotFound(name);
     return requireOutputs(name, stackOutputs(cfnStack));
-  } catch (error) {
-    // CloudFormation reports both a missing stack and an invalid name as ValidationError.
-    throw exceptionName(error) === 'ValidationError' ? installationNotFound(name) : error;
   } finally {
     client.destroy();
+  }
+}
+
+export async function describeStack(client: CloudFormationClient, StackName: string): Promise<Stack | undefined> {
+  try {
+    return (await client.send(new DescribeStacksCommand({ StackName }))).Stacks?.[0];
+  } catch (error) {
+    // CloudFormation reports both a missing stack and an invalid name as ValidationError.
+    if (exceptionName(error) === 'ValidationError') return undefined;
+    throw error;
   }
 }
 

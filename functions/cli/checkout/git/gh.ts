@@ -5,7 +5,7 @@ import type { Context } from '../../model/context.ts';
 /** Credentials that `gh` may need. */
 const keptCredentials = /^(GH_\w+|GITHUB_(ENTERPRISE_)?TOKEN|(https?|all)_proxy)$/i;
 
-/** The last three would color the JSON, even with NO_COLOR, or select another repository. */
+/** GH_FORCE_TTY and CLICOLOR_FORCE would color the JSON, even with NO_COLOR. GH_REPO would select another repository. */
 const settings = {
   GH_PROMPT_DISABLED: '1',
   GH_NO_UPDATE_NOTIFIER: '1',
@@ -19,7 +19,7 @@ interface GhOptions {
   readonly environment: Context['environment'];
   /** In ms. */
   readonly timeout: number;
-  /** For its stdin. */
+  /** Written to the command’s stdin. */
   readonly input?: string;
 }
 
@@ -40,12 +40,12 @@ export async function ghResult(
   { environment, input, ...limits }: GhOptions,
 ): Promise<GhResult> {
   const env: NodeJS.ProcessEnv = { ...withoutCredentials(environment, keptCredentials), ...settings };
-  // Node.js would search the system's default folders.
+  // Without a PATH, Node.js would look for gh in the system's default folders.
   if (!env['PATH'] && !env['Path']) return { ok: false, stdout: '', stderr: '' };
   return new Promise((resolve) => {
     const options = { ...limits, env, killSignal: 'SIGKILL' } as const;
     const { stdin } = execFile('gh', args, options, (error, stdout, stderr) => resolve({ ok: !error, stdout, stderr }));
-    // It may exit without reading.
+    // gh may exit without reading its input, which fails the write.
     stdin?.on('error', () => undefined).end(input);
   });
 }

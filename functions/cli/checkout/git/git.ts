@@ -30,7 +30,7 @@ export const gitWith =
     return status === 0 ? { ok: true, text: stdout.toString('utf8') } : { ok: false, status, stderr: reason };
   };
 
-/** A file's bytes at a commit, cut short if it exceeds every limit. Undefined if git cannot show it. */
+/** A file's bytes at a commit, cut to one byte more than a plan may have. Undefined if git cannot show it. */
 export async function fileAt(folder: string, commit: string, path: string): Promise<Buffer | undefined> {
   // In a partial clone, git fetches the file.
   const { end, status, stdout } = await runGit({

@@ -29,8 +29,8 @@ export function localRepository(clone: { root: string; remote?: string; defaultB
 }
 
 /**
- * The id in a database that many clones share. Hosts ignore the case of an address, so the id does too. A folder's id
- * cannot, because it is stored. Undefined if the remote is a path.
+ * The id in a database that many clones share. Hosts ignore the case of an address, so the id does too. A state folder's id
+ * keeps the case, because existing state is stored under it. Undefined if the remote is a path.
  */
 export function sharedRepositoryId(remote: string): string | undefined {
   const address = hostedAddress(remote)?.replace(/^(ssh|altssh|www)\.(?=git(hub|lab)\.com\/)/, '');

@@ -11,7 +11,7 @@ const git = (folder: string, ...args: string[]): string | undefined => outputOf(
 export const realPath = (path: string): string => orUndefined(() => realpathSync(path)) ?? path;
 
 /**
- * The real paths of a repository's working trees, the main one first. A bare repository's own folder stands in for that one.
+ * The real paths of a repository's working trees, the main one first. In a bare repository, its own folder counts as the main one.
  * @param root the real path of one of them.
  */
 export function worktreesOf(root: string): [main: string, ...linked: string[]] {

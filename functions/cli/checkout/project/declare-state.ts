@@ -45,7 +45,7 @@ function withSetting(before: Buffer, setting: string): string | undefined {
   const text = before.toString();
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
   const after = text.replace(/^\uFEFF?( *)["']?version["']? *:.*$/m, `$&${newline}$1${setting}`);
-  const [old, edited] = [before, after].map((one) => readPolicy(one, policyPath, { anyScheme: true }).policy);
+  const [old, edited] = [before, after].map((source) => readPolicy(source, policyPath, { anyScheme: true }).policy);
   const isIntact = after !== text && Buffer.from(text).equals(before);
   return isIntact && edited && isDeepStrictEqual({ ...old, stateStore: 'postgres' }, edited) ? after : undefined;
 }

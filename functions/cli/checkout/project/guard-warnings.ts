@@ -36,7 +36,7 @@ export function guardWarnings(cwd: string, policy: Policy, positionOf: PositionO
   const lines = plans.flatMap(linesOf);
   const knows = isComplete ? 'every plan' : 'some plans';
   const used = [
-    ...new Set([...plans.flatMap((plan) => plan.environments), ...lines.flatMap((one) => one.environments ?? [])]),
+    ...new Set([...plans.flatMap((plan) => plan.environments), ...lines.flatMap((line) => line.environments ?? [])]),
   ];
   return Object.entries(policy.environments)
     .flatMap(([environment, { rules, windows, conftest, waitFor }]) => {
@@ -53,12 +53,13 @@ export function guardWarnings(cwd: string, policy: Policy, positionOf: PositionO
     .toSorted(byPosition);
 }
 
-function planAt(cwd: string, path: string): Plan | undefined {
+/** The plan at a path from the repository root. Undefined if it cannot be read or is invalid. */
+export function planAt(cwd: string, path: string): Plan | undefined {
   const bytes = orUndefined(() => readPlanBytes(repositoryRoot(cwd), path));
   return bytes && readPlan(bytes, path, registry, proposedRecipes(cwd)).plan;
 }
 
-/** One for each line and environment. Where the plan is invalid, a line may write anywhere. */
+/** An entry for each line in each environment. If the plan is invalid in one, its lines are assumed to write anywhere. */
 const linesOf = (plan: Plan): KnownLine[] =>
   plan.environments.flatMap((environment): KnownLine[] => {
     const context = placeholderRelease(environment, {});

@@ -24,7 +24,7 @@ import { readRecipeFolder } from './recipe-files.ts';
 
 const maxNamedFiles = 10;
 
-/** For the plan file, the policy, the recipes and the files that these lines would read. */
+/** Checks the plan file, the policy, the recipes and the files that `lines` would read. */
 export function ignoredFileWarnings(cwd: string, plan: string, lines: readonly ActiveLine[]): Problem[] {
   const root = repositoryRoot(cwd);
   const own = [policyPath, ...readRecipeFolder(cwd).map(({ path }) => path)].map((path) => join(root, path));
@@ -37,13 +37,13 @@ export function ignoredFileWarnings(cwd: string, plan: string, lines: readonly A
   ];
 }
 
-/** For a command whose result has no warnings from this machine. It reports an invalid plan file itself. */
+/** Prints the warnings as notes, for commands whose result cannot carry them. Those report an invalid plan file themselves. */
 export function noteIgnoredFiles(plan: string, release: Release, { cwd, reporter }: Context): void {
   const lines = orUndefined(() => activeLines(readPlanFile(cwd, plan), releaseContext(release))) ?? [];
   for (const { code, message } of ignoredFileWarnings(cwd, plan, lines)) reporter.note(`${code}: ${message}`);
 }
 
-/** For Lockkeeper's own files, which need not exist yet. @param paths relative to `cwd`. */
+/** Warns if git ignores any of Lockkeeper's own files, which need not exist yet. @param paths relative to `cwd`. */
 export function uncommittableWarnings(cwd: string, paths: readonly string[]): Problem[] {
   const root = realPath(repositoryRoot(cwd));
   const inside = paths
@@ -64,18 +64,20 @@ export function uncommittableWarnings(cwd: string, paths: readonly string[]): Pr
   ];
 }
 
+export function runsFiles({ adapter, op }: ActiveLine): boolean {
+  const found = registry.find(adapter, op);
+  return found !== undefined && lineTraitsOf(found).runsFiles;
+}
+
 function lineWarnings(root: string, lines: readonly ActiveLine[]): Problem[] {
-  const running = lines.filter(({ adapter, op }) => {
-    const found = registry.find(adapter, op);
-    return found !== undefined && lineTraitsOf(found).runsFiles;
-  });
+  const running = lines.filter(runsFiles);
   const opened = running.length > 0 ? orUndefined(() => openWithIgnored(root)) : undefined;
   if (!opened) return [];
   const { tree, missing } = opened;
   // A line can be active in several environments, with other files in each.
   const found = [...Map.groupBy(running, ({ id }) => id)].flatMap(([line, variants]) => {
     // The run itself reports a parameter that is invalid.
-    const read = variants.flatMap((one) => orUndefined(() => filesReadBy(one, tree, missing)) ?? []);
+    const read = variants.flatMap((variant) => orUndefined(() => filesReadBy(variant, tree, missing)) ?? []);
     const files = [...new Set(read)].filter((path) => missing.files.has(path)).sort();
     return files.length === 0 ? [] : { line, files };
   });
@@ -104,7 +106,7 @@ function ignoreRules(root: string, paths: readonly string[]): Map<string, string
   const fields = gitRecords(
     root,
     ['check-ignore', '-z', '--verbose', '--stdin'],
-    paths.map((one) => `./${one}\0`).join(''),
+    paths.map((path) => `./${path}\0`).join(''),
   );
   for (let at = 0; at < fields.length; at += 4) {
     const [source, line, pattern = '', path = ''] = fields.slice(at, at + 4);

@@ -25,17 +25,17 @@ const isProduct = (name: string): boolean => product.some((pattern) => pattern.t
 /** Installed packages are an input only where a stack packs their folder. One empty file stands for each such folder. */
 const asOneFile = (path: string): string => path.replace(/(?<=^|\/)(node_modules|vendor)\/.*/s, '$1');
 
-/** Of an ignored folder. The files nearest to its top come first. */
+/** The most entries to list below an ignored folder. Those nearest to its top come first. */
 const maxEntries = 2000;
 
-/** Empty if git fails, as outside a repository. In a git hook, the variables would make a submodule list its parent. */
+/** Empty if git fails, as outside a repository. Unsets the variables of a git hook, which would make a submodule list its parent’s files. */
 export function gitRecords(folder: string, args: readonly string[], input?: string): string[] {
   const environment = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
   const { status, stdout } = runGitSync({ folder, args, input, environment, maxBytes: 64 * 1024 * 1024 });
   return status === 0 ? stdout.toString('utf8').split('\0').slice(0, -1) : [];
 }
 
-/** Undefined if git ignores nothing but products. A file is read only when its content is needed. */
+/** Undefined if git ignores only what tools leave behind. A file is read only when its content is needed. */
 export function openWithIgnored(root: string): { tree: SourceTree; missing: Missing } | undefined {
   const ignored = listFiles(root, '--others', '--ignored', '--directory').filter(
     (path) => !path.split('/').some(isProduct),
@@ -60,7 +60,7 @@ function listFiles(folder: string, ...flags: string[]): string[] {
     .filter((path) => existsSync(join(folder, path, '.git')));
   return [
     ...own.filter((path) => !submodules.includes(path)),
-    ...submodules.flatMap((path) => listFiles(join(folder, path), ...flags).map((one) => `${path}/${one}`)),
+    ...submodules.flatMap((path) => listFiles(join(folder, path), ...flags).map((file) => `${path}/${file}`)),
   ];
 }
 

@@ -23,8 +23,8 @@ export interface ListedPlans {
 }
 
 /**
- * The default branch names the files that it lists, as on an installation, so an unmerged rename moves no state. The working tree names the
- * other files. If it gives one of them a name that is still in use, its list replaces the default branch's.
+ * A plan file that the default branch's policy lists keeps its name from there, as on an installation, so an unmerged rename moves no state.
+ * Other files get their names from the working tree's policy. If that reuses the name of a file that it still lists, its whole list is used.
  */
 export async function listedPlans({ folder, repository }: Checkout): Promise<ListedPlans> {
   // The run reports a missing default branch.

@@ -21,7 +21,9 @@ export async function committedPolicies(root: string): Promise<Policy[]> {
   const shown = await Promise.all(
     ['refs/remotes/origin/HEAD', 'HEAD'].map((commit) => git(root, 'show', `${commit}:${policyPath}`)),
   );
-  return shown.flatMap((one) => (one.ok ? (readPolicy(one.text, policyPath, { anyScheme: true }).policy ?? []) : []));
+  return shown.flatMap((result) =>
+    result.ok ? (readPolicy(result.text, policyPath, { anyScheme: true }).policy ?? []) : [],
+  );
 }
 
 /** Whether a word could be the name of a plan in the policy. */

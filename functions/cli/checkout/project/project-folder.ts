@@ -32,7 +32,7 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 
     (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ??
     top ??
     startFolder;
-  const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
+  const spelled = (path: string): string => planSpellings(path).find((name) => existsSync(resolve(cwd, name))) ?? path;
   // Suggested commands name a plan file from the repository root.
   const baseOf = (path: string): string =>
     top && !existsSync(resolve(startFolder, path)) && existsSync(resolve(top, path)) ? top : startFolder;

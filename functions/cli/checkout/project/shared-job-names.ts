@@ -1,4 +1,4 @@
-/** GitHub reports a job without its workflow, and only once the jobs that it needs have ended. So one job can pass for its namesake. */
+/** GitHub reports a job without its workflow, and only once the jobs that it needs have ended. So a job can be mistaken for one with the same name in another workflow. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -36,7 +36,7 @@ export async function mergedPolicy(root: string, environment: Context['environme
   const branches = [ciFacts(environment).defaultBranch ?? 'HEAD', 'main', 'master'];
   const refs = branches.map((branch) => `refs/remotes/origin/${branch}`);
   const listed = await git(root, 'for-each-ref', '--format=%(refname)', ...refs);
-  const ref = refs.find((one) => listed.ok && listed.text.split('\n').includes(one));
+  const ref = refs.find((name) => listed.ok && listed.text.split('\n').includes(name));
   return ref === undefined ? undefined : fileAt(root, ref, policyPath);
 }
 

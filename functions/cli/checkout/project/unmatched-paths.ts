@@ -1,10 +1,12 @@
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { messageRuleAdvice, singleValueRules } from '../../../../shared/model/iac/rego-heads.ts';
 import { runGitSync } from '../../../../shared/platform/git/git-process.ts';
+import { maxCaFileBytes, readCaFile } from '../../../../shared/policy/ca-file.ts';
 import { matchesPaths } from '../../../../shared/policy/path-patterns.ts';
 import { capitalize, quoted } from '../../../../shared/text/quoted.ts';
 import { repositoryRoot } from './project-folder.ts';
@@ -23,6 +25,20 @@ export function unmatchedPathWarnings(cwd: string, { plans }: Policy): Problem[]
       message: `${quoted(pattern)} in the \`paths\` of plan ${quoted(name)} matches no file`,
       hint: 'Check its spelling in lockkeeper.yaml. Paths start at the repository root.',
     }));
+}
+
+/** Warns of each `ca_file` in the working tree that a run would refuse after the merge. */
+export function caFileWarnings(cwd: string, { environments }: Policy): Problem[] {
+  const entries = Object.values(environments).flatMap(({ privateHosts = [] }) => privateHosts);
+  return [...new Set(entries.flatMap(({ caFile }) => caFile ?? []))].flatMap((name) => {
+    const path = join(repositoryRoot(cwd), name);
+    const read = readCaFile(
+      orUndefined(() => (lstatSync(path).isFile() ? readFileUpTo(path, maxCaFileBytes) : 'not-a-file')),
+    );
+    if ('pem' in read) return [];
+    const message = `the \`ca_file\` ${quoted(name)} ${read.mistake}, so no run could call its host`;
+    return { code: 'POLICY_DOUBTFUL', message };
+  });
 }
 
 /** Warns about each path under `conftest` that does not exist. A run would ask for review instead of evaluating. */
@@ -44,7 +60,7 @@ export function booleanRuleWarnings(cwd: string, { environments }: Policy): Prob
   const settings = Object.values(environments).flatMap(({ conftest }) => conftest ?? []);
   const root = settings.length > 0 ? repositoryRoot(cwd) : '';
   const rules = settings.flatMap(({ policy, namespaces }) => {
-    const patterns = policy.flatMap((path) => [path, `${path}/**/*.rego`]).filter((one) => one.endsWith('.rego'));
+    const patterns = policy.flatMap((path) => [path, `${path}/**/*.rego`]).filter((glob) => glob.endsWith('.rego'));
     const files = globSync(patterns, { cwd: root }).map((path) => ({
       path,
       text: orUndefined(() => readFileSync(join(root, path), 'utf8')) ?? '',

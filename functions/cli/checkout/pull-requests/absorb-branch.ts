@@ -5,10 +5,10 @@ import { codedError, type LockkeeperError, usageError } from '../../../../shared
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { AbsorbedValue } from '../../../../shared/plan/absorb/absorbable.ts';
 import type { Context } from '../../model/context.ts';
+import { runGh } from '../git/gh.ts';
 import { git, gitFetch, gitWith } from '../git/git.ts';
 import { pathInRepository } from '../git/pushed.ts';
 import { findRemote, type Remote, remoteTip } from '../git/remote.ts';
-import { openPullRequest } from './open-pull-request.ts';
 
 export interface PlanFileChange {
   readonly line: string;
@@ -59,7 +59,7 @@ export async function pushAbsorbBranch(
   const lease = `--force-with-lease=refs/heads/${branch}:${before ?? ''}`;
   await stdoutOf(git(remote.root, 'push', '--quiet', lease, remote.remote, `${commit}:refs/heads/${branch}`));
   const { owner, name } = remote;
-  const opened = await openPullRequest({ owner, name, branch, title: titleOf(change), body: bodyOf(change) });
+  const opened = await openPullRequest(remote, branch, change);
   reporter.progress.clear();
   // The variable with which `gh` finds an Enterprise host.
   const host = process.env['GH_HOST'] || 'github.com';
@@ -133,4 +133,25 @@ async function stdoutOf(pending: ReturnType<typeof git>): Promise<string> {
   if (result.ok) return result.text.trim();
   const hint = 'No resources were changed. Fix the git error and run the command again.';
   throw codedError('GIT_FAILED', `git failed: ${result.stderr}`, hint);
+}
+
+/**
+ * Opens a pull request with `gh`, or finds the existing one. Acting as the user means that the GitHub App needs no write access to code, and
+ * that the self-approval rule applies.
+ * @returns its URL, or undefined if `gh` is missing, logged out or fails.
+ */
+async function openPullRequest(
+  { owner, name }: Remote,
+  branch: string,
+  change: PlanFileChange,
+): Promise<string | undefined> {
+  const [title, body] = [titleOf(change), bodyOf(change)];
+  const repository = ['--repo', `${owner}/${name}`];
+  const created = await gh('pr', 'create', ...repository, '--head', branch, '--title', title, '--body', body);
+  return created ?? gh('pr', 'view', branch, ...repository, '--json', 'url', '--jq', '.url');
+}
+
+async function gh(...args: string[]): Promise<string | undefined> {
+  const printed = await runGh(args, { environment: process.env, timeout: 60_000 });
+  return /https:\/\/\S+\/pull\/\d+/.exec(printed ?? '')?.[0];
 }

@@ -5,7 +5,7 @@ import { afterAll, expect, it } from 'vitest';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { cloned } from '../clone.fixture.ts';
 import { commitsInClone } from './commit-summaries.ts';
-import { mergedPullRequests } from './merged-pull-requests.ts';
+import { mergedPullRequests } from './listed-pull-requests.ts';
 
 const { folder: cwd, remove } = cloned({ 'a.txt': '' });
 afterAll(remove);

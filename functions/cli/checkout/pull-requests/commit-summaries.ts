@@ -2,7 +2,7 @@ import { describeCommits } from '../../../../shared/platform/git/describe-commit
 import { summaryOf } from '../../../../shared/render/text/commit-text.ts';
 import type { CommitSources, DescribeCommits } from '../../../queries/commit-sources.ts';
 import type { Context } from '../../model/context.ts';
-import { mergedPullRequests } from './merged-pull-requests.ts';
+import { mergedPullRequests } from './listed-pull-requests.ts';
 
 /** Reads the clone without fetching. A host's merge commit is described by its pull request's title and last author. */
 export const commitsInClone =

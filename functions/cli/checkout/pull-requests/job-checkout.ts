@@ -46,7 +46,8 @@ export async function selectForJob(
   const { number, checkedOut, jobCommit, branches } = pull;
   const typed = selector.sha || environment['LOCKKEEPER_CTX_SHA'];
   const given = typed ? await expandSha(cwd, typed) : undefined;
-  if (pull.state === 'fork' || [checkedOut, given ?? checkedOut].some((one) => one !== jobCommit)) refuseFork(pull);
+  if (pull.state === 'fork' || [checkedOut, given ?? checkedOut].some((commit) => commit !== jobCommit))
+    refuseFork(pull);
   const hasHead = pull.sha ? checkedOut === pull.sha : branches.length > 0;
   if (given ? !(await hasPlanOf(given, cwd, selector.plan)) : !hasHead)
     throw refusal(
@@ -63,7 +64,7 @@ export async function selectForJob(
 /** Lines take their files from the commit, but the plan file is read from the disk. */
 async function hasPlanOf(commit: string, cwd: string, plan: string): Promise<boolean> {
   const path = relative(cwd, resolve(cwd, plan));
-  const [own, other] = await Promise.all(['HEAD', commit].map((one) => committedFile(cwd, one, path)));
+  const [own, other] = await Promise.all(['HEAD', commit].map((revision) => committedFile(cwd, revision, path)));
   return own === other;
 }
 

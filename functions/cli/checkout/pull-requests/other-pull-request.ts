@@ -16,14 +16,14 @@ interface Head {
   readonly sha?: string;
   /** The branches of this repository that it may belong to. */
   readonly branches: readonly string[];
-  /** Only the host tells the first three. `no-branch`: git shows no branch at the head, as for a fork's or a deleted one. */
+  /** `open`, `closed` and `fork` come only from the host. `no-branch`: git shows no branch at the head, as for a fork's or a deleted one. */
   readonly state: 'open' | 'closed' | 'fork' | 'no-branch' | 'unknown';
 }
 
 export interface OtherPullRequest extends Head {
   readonly number: number;
   readonly checkedOut: string | undefined;
-  /** The commit that the job runs for, unless that is the head. */
+  /** The commit that the job runs for. Undefined if that is the pull request's head. */
   readonly jobCommit: string | undefined;
 }
 

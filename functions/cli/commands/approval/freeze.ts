@@ -3,12 +3,11 @@ import type { FreezeChange } from '../../../../shared/approvals/set-freeze.ts';
 import type { Freeze } from '../../../../shared/model/approval/freeze.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import { outcomeOf } from '../../../../shared/render/text/run/outcome.ts';
-import { wrapLines } from '../../../../shared/render/text/wrap.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { maxFreezeDays, readFreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { parseUntil } from '../../../../shared/store/overrides/until.ts';
 import { type HintFlags, readerOf } from '../../../queries/reader.ts';
-import type { CommandResult } from '../../../queries/result.ts';
+import { type CommandResult, textResult } from '../../../queries/result.ts';
 import type { FreezeOutcome } from '../../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../../model/input.ts';
 import type { CommandHandler } from '../command.ts';
@@ -48,19 +47,14 @@ export function freezeResult(
     status: report.status,
     outcome: outcomeOf(report).title,
   }));
-  return {
-    exit: 0,
-    document: { environment, frozen: current ?? null, ...(runs.length === 0 ? {} : { runs }) },
-    text: ({ columns }) => {
-      const rows = current
-        ? frozenRows(current, before, flags)
-        : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
-      const runRows = runs.map(({ run, outcome }) =>
-        say(readerOf(flags), `Run ${run.slice(0, 12)}: ${outcome}.`, { verb: 'receipt', run, when: 'For details' }),
-      );
-      return wrapLines(`${[...rows, ...runRows].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
-    },
-  };
+  const rows = current
+    ? frozenRows(current, before, flags)
+    : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
+  const runRows = runs.map(({ run, outcome }) =>
+    say(readerOf(flags), `Run ${run.slice(0, 12)}: ${outcome}.`, { verb: 'receipt', run, when: 'For details' }),
+  );
+  const shown = [...rows, ...runRows].map((row) => plain(row, 2000));
+  return textResult(shown, { environment, frozen: current ?? null, ...(runs.length === 0 ? {} : { runs }) });
 }
 
 function reachText({ sim, installation, sharing }: HintFlags): string {

@@ -1,9 +1,8 @@
 import type { HoldAnswer } from '../../../../events/hold-command.ts';
 import { maskUrlPasswords } from '../../../../shared/redact/url-passwords.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
-import { wrapLines } from '../../../../shared/render/text/wrap.ts';
 import type { HintFlags } from '../../../queries/reader.ts';
-import type { CommandResult } from '../../../queries/result.ts';
+import { type CommandResult, textResult } from '../../../queries/result.ts';
 import type { HoldChange } from '../../backends/backend.ts';
 import { isSharedJob } from '../../ci/shared-job.ts';
 import { chosenPlan } from '../../model/chosen-plan.ts';
@@ -24,7 +23,7 @@ export function holdCommand(verb: HoldChange['verb']): CommandHandler<HoldInput>
   };
 }
 
-/** Only flags narrow a hold. The checkout's branch and commit, and CI's variables, do not. */
+/** Takes the plan and commit only from flags, never from the checkout or CI's variables. */
 export function parseHoldChange(
   verb: HoldChange['verb'],
   { env: environment, sha, reason = '', ...selector }: Pick<HoldInput, 'env' | 'plan' | 'planGiven' | 'sha' | 'reason'>,
@@ -40,9 +39,5 @@ const ownFolderText =
 export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {
   const isOwnFolder = flags.installation === undefined && !flags.sharing && holds.some(({ lifted }) => !lifted);
   const notes = [...texts.map((text) => plain(text, 2000)), ...(isOwnFolder ? [ownFolderText] : [])];
-  return {
-    exit: 0,
-    document: { environment, releaseHolds: holds, notes },
-    text: ({ columns }) => wrapLines(`${notes.join('\n')}\n`, columns),
-  };
+  return textResult(notes, { environment, releaseHolds: holds, notes });
 }

@@ -20,7 +20,7 @@ export const withdrawCommand: CommandHandler<Input<'digest'>> = (input, { backen
 export function withdrawalResult(stored: RunReport, flags: HintFlags, name: string): CommandResult {
   if ((stored.status !== 'awaiting' && !stored.review) || !stored.approvalRequest) return runResult(stored, flags);
   const { approvedBy = [], ...request } = stored.approvalRequest;
-  const others = approvedBy.filter((one) => one.toLowerCase() !== name.toLowerCase());
+  const others = approvedBy.filter((login) => login.toLowerCase() !== name.toLowerCase());
   const report = {
     ...stored,
     ...withoutRejection(stored, name),
@@ -33,6 +33,6 @@ export function withdrawalResult(stored: RunReport, flags: HintFlags, name: stri
 
 function withoutRejection({ review }: RunReport, name: string): Pick<RunReport, 'review'> {
   if (!review || 'refusals' in review) return {};
-  const rejectedBy = (review.rejectedBy ?? []).filter((one) => one.toLowerCase() !== name.toLowerCase());
+  const rejectedBy = (review.rejectedBy ?? []).filter((login) => login.toLowerCase() !== name.toLowerCase());
   return { review: { pullRequest: review.pullRequest, ...(rejectedBy.length > 0 && { rejectedBy }) } };
 }

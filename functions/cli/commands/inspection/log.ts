@@ -5,12 +5,11 @@ import type { PlanStale } from '../../../../shared/model/run/report.ts';
 import { problemText } from '../../../../shared/render/terminal/terminal-problem.ts';
 import { shortDigest, stopText } from '../../../../shared/render/text/approval/approval-text.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
-import { wrapLines } from '../../../../shared/render/text/wrap.ts';
 import { readStaleRecords } from '../../../../shared/store/approvals/stale-plans.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
 import { readerOfRun } from '../../../queries/reader.ts';
-import type { CommandResult } from '../../../queries/result.ts';
+import { type CommandResult, textResult } from '../../../queries/result.ts';
 import type { View } from '../../../queries/view.ts';
 import type { Input } from '../../model/input.ts';
 import { readCommand } from '../command.ts';
@@ -28,12 +27,8 @@ export async function log({ store, repository, run: wanted, flags }: View): Prom
   const events = logged.map((event) =>
     event.problem ? { ...event, problem: spellProblem(event.problem, reader) } : event,
   );
-  return {
-    exit: 0,
-    document: { ...run, events, stops },
-    text: ({ columns }) =>
-      wrapLines(`${[...runRows([run]), '', 'Events (UTC):', ...rowsOf(events, stops, reader)].join('\n')}\n`, columns),
-  };
+  const rows = [...runRows([run]), '', 'Events (UTC):', ...rowsOf(events, stops, reader)];
+  return textResult(rows, { ...run, events, stops });
 }
 
 /** Lists the events, with each stale-plan record after the last event of its round. */

@@ -32,8 +32,8 @@ const exportReceipts: CommandHandler<ReceiptInput> = async (input, context) => {
 
 const showReceipt: CommandHandler<ReceiptInput> = async (input, context) =>
   input.run === undefined
-    ? forEachPlan(input, await plansToRead(input, context.backend), (one) =>
-        context.backend.readScope(one, ({ store }, scope) => latestReceipt(store, scope, one)),
+    ? forEachPlan(input, await plansToRead(input, context.backend), (selected) =>
+        context.backend.readScope(selected, ({ store }, scope) => latestReceipt(store, scope, selected)),
       )
     : readCommand(receiptOfRun)(input, context);
 

@@ -61,7 +61,7 @@ export interface ListedRun {
   /** A prune that only changes the ledger: it forgets resources, or moves them to this plan. */
   readonly forgets?: true;
   readonly movesTo?: string;
-  /** The run is partial. Its addresses are left out, because nothing has masked them. */
+  /** Set for a partial run. The `--target` and `--replace` addresses are left out, because they are stored unmasked. */
   readonly selection?: Pick<Selection, 'only'>;
   /** A plan that read outputs for the `exec` command. */
   readonly exec?: true;
@@ -178,7 +178,7 @@ const rowsOf = (listed: readonly ListedRun[], filter: Filter | undefined): strin
 
 /** Adds the blocking freeze, if any, to each pending approval. */
 export const listApprovals = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedApproval[]> =>
-  Promise.all(open.map(async (one) => toListedApproval(one, await frozenNow(store, one.run))));
+  Promise.all(open.map(async (request) => toListedApproval(request, await frozenNow(store, request.run))));
 
 /** Lists the manual steps and events that runs are waiting for. Approvals are listed separately. */
 export async function waitingRows(store: Store, waiting: readonly Run[], flags: HintFlags): Promise<string[]> {

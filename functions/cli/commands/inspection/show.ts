@@ -1,16 +1,21 @@
+import type { Reader } from '../../../../shared/advice/reader.ts';
 import { originsInSharedLedger } from '../../../../shared/lifecycle/transfer/last-plan-file.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../../../shared/model/ledger/entry.ts';
 import { traitsOfKind } from '../../../../shared/model/op/line-kind.ts';
+import type { PreviewState } from '../../../../shared/model/run/preview-state.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import { count, formatUtc } from '../../../../shared/render/text/labels.ts';
+import { previewText } from '../../../../shared/render/text/run/preview-state.ts';
 import { wrapLines } from '../../../../shared/render/text/wrap.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { readLease } from '../../../../shared/store/lease/lease.ts';
 import { readHead } from '../../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../../shared/store/ledger/ledger-line.ts';
+import { readOccupancy, readPlaces, waitingScopes } from '../../../../shared/store/previews/places.ts';
+import { listPreviews } from '../../../../shared/store/previews/preview-record.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { approvalSections } from '../../../queries/approval-list.ts';
 import { freezeRows } from '../../../queries/freeze-list.ts';
@@ -21,7 +26,6 @@ import type { Store } from '../../../queries/view.ts';
 import { declaredEnvironments } from '../../checkout/project/plan-file.ts';
 import type { LocatedScope } from '../../checkout/release.ts';
 import type { Input } from '../../model/input.ts';
-import { previewRows, previewStatus } from '../../queries/previews.ts';
 import { lockOf } from '../../runs/outcome.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
 import { type CommandContext, type CommandHandler, readCommand } from '../command.ts';
@@ -32,8 +36,10 @@ export const showCommand: CommandHandler<Input<never, 'digest' | 'full'>> = (inp
   input.digest === undefined ? showScope(input, context) : readCommand(showPlan)(input, context);
 
 async function showScope(input: Input, { backend, cwd }: CommandContext): Promise<CommandResult> {
-  const result = await forEachPlan(input, await plansToRead(input, backend), (one) =>
-    backend.readScope(one, ({ store }, scope) => show(store, scope, one, declaredEnvironments(cwd, one.plan).declared)),
+  const result = await forEachPlan(input, await plansToRead(input, backend), (selected) =>
+    backend.readScope(selected, ({ store }, scope) =>
+      show(store, scope, selected, declaredEnvironments(cwd, selected.plan).declared),
+    ),
   );
   const plans = result.document['plans'] as readonly { readonly managed: readonly ManagedResource[] }[] | undefined;
   return plans
@@ -171,4 +177,29 @@ function managedTexts(managed: readonly ManagedResource[], { paint }: Screen): s
       return `    ${plain(label)}${id === null ? '' : `  ${paint('same', plain(id))}`}${marks === '' ? '' : `  ${paint('open', marks)}`}`;
     }),
   ]);
+}
+
+/** `position` counts from 1, among the pull requests that wait for a place. */
+type PreviewStatus = PreviewState & { readonly position?: number };
+
+/** Undefined unless the policy limits the scope's preview. A preview that was destroyed or rolled back has none. */
+async function previewStatus(
+  { table }: Store,
+  { repository, plan, environment, scope }: LocatedScope,
+  hasResources: boolean,
+): Promise<PreviewStatus | undefined> {
+  const records = await listPreviews(table, repository.id, scope, environment);
+  const preview = records.find(({ target }) => target.plan.name === plan)?.preview;
+  if (preview?.state === 'active' && !hasResources) return undefined;
+  if (preview?.state !== 'queued') return preview;
+  const places = await readPlaces(table, repository.id, environment);
+  const position = waitingScopes(await readOccupancy(table, repository.id, environment, places)).indexOf(scope) + 1;
+  return position === 0 ? preview : { ...preview, position };
+}
+
+function previewRows(status: PreviewStatus | undefined, reader: Reader): string[] {
+  const text = status ? plain(previewText(status, reader)) : '';
+  if (!status || text === '') return [];
+  const place = status.position === undefined ? '' : `, number ${status.position} in line`;
+  return [`Preview: ${status.state}${place}. ${text}`, ''];
 }

@@ -13,7 +13,7 @@ import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { commitOf, type Harness, repository } from '../../../../test/support/harness/harness.ts';
 import { chainPolicy, createChain, linesOf } from '../../../../test/support/harness/promotion.ts';
-import { listReleases } from '../../../web-app/views/releases.ts';
+import { listReleases } from '../../../web-app/views/overview.ts';
 import { localProject, planOf } from '../../backends/local/project.fixture.ts';
 import { status } from './status.ts';
 

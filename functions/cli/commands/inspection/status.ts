@@ -7,13 +7,15 @@ import type { EnvironmentStatus } from '../../../../shared/model/run/status/envi
 import { summaryText } from '../../../../shared/render/text/commit-text.ts';
 import type { StatusStyle } from '../../../../shared/render/text/labels.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
-import { wrap } from '../../../../shared/render/text/wrap.ts';
+import { wrap, wrapLines } from '../../../../shared/render/text/wrap.ts';
 import { damagedRuns } from '../../../../shared/store/runs/latest-runs.ts';
-import type { DescribeCommits } from '../../../queries/commit-sources.ts';
+import type { CommitSources, DescribeCommits } from '../../../queries/commit-sources.ts';
 import { withoutClone } from '../../../queries/commit-sources.ts';
 import { describeStatuses, selectEnvironments } from '../../../queries/environments.ts';
 import { type CurrentPlans, removedPlanWarning } from '../../../queries/former-plans.ts';
+import { historyText, historyTitle, missingCommitNotes } from '../../../queries/history-text.ts';
 import { type HintFlags, readerOf } from '../../../queries/reader.ts';
+import { readHistories } from '../../../queries/release-history.ts';
 import type { CommandResult, Screen } from '../../../queries/result.ts';
 import type { View } from '../../../queries/view.ts';
 import { currentPlansIn } from '../../backends/current-plans.ts';
@@ -26,7 +28,6 @@ import type { Input } from '../../model/input.ts';
 import { findingsText } from '../../output/problem-text.ts';
 import { hiddenNotes } from '../../queries/hidden-environments.ts';
 import type { CommandHandler } from '../command.ts';
-import { history } from './history.ts';
 import { damagedRows } from './runs.ts';
 
 export const statusCommand: CommandHandler<Input<never, 'history' | 'limit'>> = (input, context) => {
@@ -91,7 +92,7 @@ export async function status(
       environments.length + hidden.length === 0
         ? `${repository.defaultBranch} is not released to any environment.\n`
         : [
-            ...environments.map((one) => section(one, all, commits, screen, flags)),
+            ...environments.map((entry) => section(entry, all, commits, screen, flags)),
             ...others,
             ...damagedRows(damaged, readerOf(flags)),
           ].join('\n'),
@@ -102,8 +103,30 @@ export async function status(
   });
   return withWarnings(
     result,
-    removed.map((one) => spellProblem(one, readerOf(flags))),
+    removed.map((warning) => spellProblem(warning, readerOf(flags))),
   );
+}
+
+/** `status --history`. @throws LockkeeperError USAGE if the plan or `--env` selects nothing. */
+export async function history(
+  view: View,
+  policy: Policy,
+  { plan, limit }: { readonly plan?: string | undefined; readonly limit?: number | undefined } = {},
+  sources: CommitSources = {},
+): Promise<CommandResult> {
+  const { id: repository, defaultBranch: branch } = view.repository;
+  const { all, environments, hidden } = await selectEnvironments(view, policy, plan);
+  const histories = await readHistories(view, environments, sources, limit);
+  const notes = [...missingCommitNotes(histories), ...hiddenNotes(hidden)];
+  return {
+    exit: 0,
+    document: { repository, branch, environments: histories, ...(hidden.length > 0 && { hidden }) },
+    text: (screen) =>
+      [
+        ...histories.map((entry) => historyText(historyTitle(entry, all), entry, screen)),
+        ...notes.map((note) => wrapLines(`${note}\n`, screen.columns)),
+      ].join('\n') || `${branch} is not released to any environment.\n`,
+  };
 }
 
 const tones: Readonly<Record<StatusRow['kind'], StatusStyle['tone']>> = {
@@ -115,13 +138,13 @@ const tones: Readonly<Record<StatusRow['kind'], StatusStyle['tone']>> = {
 };
 
 function section(
-  one: EnvironmentStatus,
+  entry: EnvironmentStatus,
   all: readonly EnvironmentStatus[],
   commits: ReadonlyMap<string, CommitSummary>,
   screen: Screen,
   flags: HintFlags,
 ): string {
-  const rows = statusRows(one);
+  const rows = statusRows(entry);
   const width = Math.max(...rows.map(({ label }) => label.length));
   const hang = ' '.repeat(width + 13);
   const lines = rows.flatMap(({ label, kind, commit = '', text, details }) => {
@@ -132,5 +155,5 @@ function section(
     const columns = screen.columns ?? Number.POSITIVE_INFINITY;
     return [...texts.flatMap((part, at) => wrap(part, hang, columns, at === 0 ? start : hang)), ...next];
   });
-  return `${[statusTitle(one, all), ...lines].join('\n')}\n`;
+  return `${[statusTitle(entry, all), ...lines].join('\n')}\n`;
 }

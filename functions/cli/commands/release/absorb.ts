@@ -35,7 +35,7 @@ import { runCommand } from './run.ts';
  */
 export async function absorbCommand(input: Input<'line'>, context: CommandContext): Promise<CommandResult> {
   const { line, plan } = input;
-  // The work on another branch that is checked out must stay out of the pull request.
+  // If another branch is checked out, its commits must stay out of the pull request.
   const base = input.installation === undefined ? undefined : await namedCommit(input, context);
   const planned = await runCommand('plan')({ ...input, ...(base && { sha: base }) }, context);
   const before = base === undefined ? readPlanBytes(context.cwd, plan) : await fetchPlanFile(context.cwd, plan, base);
@@ -89,7 +89,7 @@ export function absorbResult(
 ): CommandResult {
   const { branch, url } = pushed;
   const reader = readerOf({ ...flags, plan, line });
-  const skipped = left.map(({ advice, ...one }) => ({ ...one, hint: say(reader, ...advice) }));
+  const skipped = left.map(({ advice, ...value }) => ({ ...value, hint: say(reader, ...advice) }));
   return {
     exit: 0,
     document: {

@@ -86,7 +86,7 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
     warn(unknownEnvironment(input.env, known));
   const expired = await expireRows(url, input, context);
   const mode = { dryRun: input.dryRun === true, skipsPreviews };
-  const outcomes = redactor.maskJson(previews.map((one) => withSpelledError(one, reader)));
+  const outcomes = redactor.maskJson(previews.map((outcome) => withSpelledError(outcome, reader)));
   return { ...cleanUpResult(outcomes, warnings, soaks, expired, mode, reader), removals };
 }
 
@@ -163,7 +163,7 @@ const verbs: Readonly<Record<ScopeOutcome['action'], string>> = {
 
 const needsUser: readonly ScopeOutcome['reason'][] = ['inherited', 'protected', 'recoverable', 'shared', 'unmarked'];
 
-/** What may be left although nothing failed. */
+/** Says which previews were kept or not checked. Neither counts as a failure. */
 function leftoverRows(previews: readonly ScopeOutcome[], warnings: readonly Problem[]): string[] {
   const unknown = previews.filter(({ reason }) => reason === 'unknown').length;
   const left = previews.filter(({ reason }) => needsUser.includes(reason)).length;
@@ -186,7 +186,7 @@ function cleanUpResult(
 ): CommandResult {
   const total = (...actions: string[]): number => previews.filter(({ action }) => actions.includes(action)).length;
   const failed = total('failed');
-  const warnings = [...unchecked, ...soaks.warnings].map((one) => spellProblem(one, reader));
+  const warnings = [...unchecked, ...soaks.warnings].map((warning) => spellProblem(warning, reader));
   const namesPlans = new Set(previews.map(({ plan }) => plan)).size > 1;
   const rows = previews.flatMap(({ action, plan, environment, scope, message, error }) => [
     plain(`${verbs[action]} ${scope} in ${environment}${namesPlans ? `, plan ${plan}` : ''}: ${message}`),

@@ -33,7 +33,7 @@ import type { CommandContext } from '../command.ts';
 export async function driftCommand(typed: DriftInput, context: CommandContext): Promise<CommandResult> {
   checkOutputFlags(typed, context.cwd);
   const input = isInstallationScan(typed) ? await onDefaultBranch(typed, context) : typed;
-  if (input.allPlans) return driftOfAllPlans(input, context, (one) => readDrift(one, context));
+  if (input.allPlans) return driftOfAllPlans(input, context, (selected) => readDrift(selected, context));
   checkShowFlag(input, context);
   return driftResult(await readDrift(input, context), input, context);
 }
@@ -48,7 +48,7 @@ function checkShowFlag(input: DriftInput, context: Context): void {
   );
 }
 
-/** A stack is read without a run, and its workspace may be named after the scope. */
+/** Looks up the pull request, because a stack is read without a run and its workspace may be named after the scope. */
 async function inFoundScope(input: DriftInput, context: CommandContext): Promise<DriftInput> {
   return namesScope(input, context)
     ? input

@@ -81,13 +81,13 @@ function parseVariables(given: readonly string[]): ExecRequest['variables'] {
     const which = given.length > 1 ? `--with number ${at + 1}` : '--with';
     return misused(`${which} must be NAME=<line>.<output>, such as DATABASE_URL=db.connection_string.`);
   });
-  const twice = variables.find(({ name }, at) => variables.findIndex((one) => one.name === name) < at);
+  const twice = variables.find(({ name }, at) => variables.findIndex((other) => other.name === name) < at);
   return twice ? misused(`--with sets ${twice.name} twice.`) : variables;
 }
 
 async function showLog({ backend, cwd }: ExecContext, env: string | undefined): Promise<CommandResult> {
   const { entries, hidden } = await backend.read(async (state) => {
-    // The log is never narrowed, but an answer must not pass for one about the other role's environment.
+    // --env does not filter the log, but is refused if the other database role has that environment.
     if (env !== undefined) await hiddenEnvironments(state, cwd, env);
     return {
       entries: await readExecLog(state.store.table, state.repository.id),

@@ -34,7 +34,7 @@ export async function applyIfUnplanned(
     return { check: await checkRelease(store, located, sha), due: isShared && (await dueCandidate(store, stage)) };
   });
   const ends = due && (await backend.write('operate', async (writer) => writer.endSoak?.(environment, due.plan.name)));
-  const ofSoak = ends ? ends.warnings.map((one) => spellProblem(one, reader)) : [];
+  const ofSoak = ends ? ends.warnings.map((warning) => spellProblem(warning, reader)) : [];
   const commit = `Commit ${sha.slice(0, 7)}`;
   if (check.is === 'planned') return skipped(`${commit} needs no new plan in ${environment}: ${check.why}.\n`, ofSoak);
   if (check.is === 'left') {
@@ -51,7 +51,7 @@ export async function applyIfUnplanned(
   ];
   return skipped(
     '',
-    pending.map((one) => spellProblem(one, readerOf(input, result.report))),
+    pending.map((problem) => spellProblem(problem, readerOf(input, result.report))),
   );
 }
 

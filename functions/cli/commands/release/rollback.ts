@@ -27,7 +27,7 @@ export const rollbackCommand: CommandHandler<RollbackInput> = (input, context) =
   });
 };
 
-/** Only flags say what goes back. The checkout's branch and commit, and CI's variables, do not. */
+/** Takes what to roll back only from flags, never from the checkout or CI's variables. */
 function parseRollback(input: RollbackInput): RollbackStart {
   const { env: environment, to, include, exclude, of, wait, waitTimeout } = input;
   if (!environment)

@@ -1,10 +1,18 @@
 import type { LineCommandRequest } from '../../../../events/line-command.ts';
 import { spellProblem } from '../../../../shared/advice/problem.ts';
+import { say } from '../../../../shared/advice/sentences.ts';
+import type { StepScope } from '../../../../shared/errors/advice.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
+import { storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { mainScope } from '../../../../shared/plan/scope.ts';
+import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { readerOf } from '../../../queries/reader.ts';
+import type { State } from '../../../queries/view.ts';
 import type { PlanChoice } from '../../backends/backend.ts';
 import { namesScope } from '../../backends/find-pull-request.ts';
+import { chosenPlan } from '../../model/chosen-plan.ts';
 import {
   buildLineCommand,
   type Input,
@@ -12,11 +20,12 @@ import {
   ledgerOptions,
   moveTarget,
   type RunCommand,
+  type Selector,
   selectionOptions,
+  type Target,
   worksFromLedger,
 } from '../../model/input.ts';
 import { runResult, withTimeout } from '../../output/run-result.ts';
-import { leftByDestroy } from '../../queries/left-by-destroy.ts';
 import type { CommandHandler } from '../command.ts';
 import { forEachPlan } from './each-plan.ts';
 
@@ -58,7 +67,7 @@ export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest)
     return forEachPlan(input, plans, async (selected) => {
       const outcome = await backend.run({ ...selected, ...target, intent, options, lineCommand });
       const { report, facts, timeout, removals = [] } = outcome;
-      // Without these flags, a local command has asked `gh` and named the other scopes.
+      // A local command that names no scope has already asked `gh` and reported the other scopes.
       if (intent === 'destroy' && (input.installation !== undefined || namesScope(input, context))) {
         const left = await backend.read((state) => leftByDestroy(state, selected, report)).catch(() => []);
         for (const note of left) context.reporter.note(note);
@@ -75,6 +84,34 @@ function coveredPlans(intent: RunCommand, { line, to }: RunInput, all: readonly 
   const plans = (holders.length > 0 ? holders : all.slice(0, 1)).map(({ plan }) => plan);
   if (plans.length <= 1 || (intent !== 'forget' && intent !== 'move')) return plans;
   throw usageError(`Several plans have such resources: ${listed(plans)}.`, 'Select one with --plan.');
+}
+
+/** What a `destroy` did not cover although its user may have meant it. A local destroy names the other plans itself. */
+async function leftByDestroy(
+  { store, repository: { id } }: State,
+  input: Selector & Target,
+  { environment, scope, branch, pullRequest, plan }: RunReport,
+): Promise<string[]> {
+  const plansIn = async (one: string): Promise<string[]> =>
+    (await storedPlans(store, { repository: id, environment, scope: one }))
+      .filter(({ lines }) => lines.length > 0)
+      .map(({ name }) => name);
+  const destroy = (note: string, to: string, place: StepScope): string =>
+    say(readerOf(input), note, { verb: 'destroy', scope: { environment, ...place }, to });
+  const others = input.installation !== undefined && chosenPlan(input) === undefined ? await plansIn(scope) : [];
+  const notes = others
+    .filter((name) => name !== plan.name)
+    .map((name) =>
+      destroy(`Plan ${name} keeps its resources.`, 'delete them too', { pullRequest, branch, plan: name }),
+    );
+  if (pullRequest !== undefined || scope === mainScope) return notes;
+  const runs = await latestRuns(store, id);
+  for (const number of new Set(runs.flatMap((run) => (run.branch === branch ? (run.pullRequest ?? []) : []))))
+    if ((await plansIn(`pr-${number}`)).includes(plan.name))
+      notes.push(
+        destroy(`Pull request #${number} of this branch keeps its resources.`, 'delete them', { pullRequest: number }),
+      );
+  return notes;
 }
 
 /** `adopt`, `accept`, `reconcile`, `recreate` and `confirm`: an apply with an instruction for one line. */

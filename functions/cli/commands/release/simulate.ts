@@ -33,7 +33,7 @@ export async function simulateCommand(
   if (installation !== undefined)
     throw usageError('An installation has no simulated providers.', 'Remove --installation.');
   if (edit === undefined) return listEdits();
-  const name = names.find((one) => one === edit);
+  const name = names.find((known) => known === edit);
   if (name === undefined)
     throw usageError(`There is no edit ${quoted(edit)}${didYouMean(edit, names)}.`, {
       verb: 'list-edits',

@@ -86,7 +86,9 @@ function withIgnoredFiles(result: CommandResult, cwd: string): CommandResult {
   const { path, policy, schema, ci, warnings = [] } = result.document as Written;
   // An editor may take its schema from the installed package.
   const copy = schema?.includes('node_modules') ? undefined : schema;
-  const paths = [path, policy, copy, ...(ci?.files ?? []).map((file) => file.path)].filter((one) => one !== undefined);
+  const paths = [path, policy, copy, ...(ci?.files ?? []).map((file) => file.path)].filter(
+    (file) => file !== undefined,
+  );
   const ignored = uncommittableWarnings(cwd, paths);
   if (ignored.length === 0) return result;
   const document = { ...result.document, warnings: [...warnings, ...ignored] };
@@ -147,7 +149,7 @@ async function adopt(
     ...left.map(unadoptable),
     ...lines.flatMap(unreadLineWarnings),
     ...(await stacksWithoutLines(cwd, paths)),
-  ].map((one) => spellProblem(one, readerOf(input)));
+  ].map((warning) => spellProblem(warning, readerOf(input)));
   if (taken.length === 0) return adoptionResult(input, [], warnings, '');
   const newLines = taken.map(({ line }) => line);
   const { bytes, added } = extendPlan(

@@ -1,8 +1,7 @@
 import { say } from '../../../../shared/advice/sentences.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
-import { wrapLines } from '../../../../shared/render/text/wrap.ts';
 import { readerOf } from '../../../queries/reader.ts';
-import type { CommandResult } from '../../../queries/result.ts';
+import { type CommandResult, textResult } from '../../../queries/result.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { KeyStore } from '../../keys/key-store.ts';
 import {
@@ -55,7 +54,7 @@ async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandRes
     ...(keys.some(({ previous }) => previous.length > 0) ? [next] : []),
   ];
   const document = { action, keys: keys.map(({ use, id, previous }) => ({ key: use, id, previous })), behind };
-  return resultOf(rows, document);
+  return textResult(rows, document);
 }
 
 async function act(store: KeyStore, { other: action, force = false }: KeysInput): Promise<string[]> {
@@ -97,11 +96,5 @@ async function previewReset(store: KeyStore, input: KeysInput): Promise<CommandR
       ? [nothingLost]
       : [...lost.map((key) => `${describeLoss(key)} ${consequences[key.use]}`), confirm];
   const document = { action: 'reset', dry: true, lost: lost.map(({ use, missing }) => ({ key: use, missing })) };
-  return resultOf(rows, document);
+  return textResult(rows, document);
 }
-
-const resultOf = (rows: readonly string[], document: CommandResult['document']): CommandResult => ({
-  exit: 0,
-  document,
-  text: ({ columns }) => wrapLines(`${rows.join('\n')}\n`, columns),
-});

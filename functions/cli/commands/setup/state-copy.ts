@@ -1,7 +1,7 @@
 import { LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import { alwaysProtected, isProtected } from '../../../../shared/policy/policy.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
-import type { CommandResult } from '../../../queries/result.ts';
+import { type CommandResult, textResult } from '../../../queries/result.ts';
 import { withAwsErrors } from '../../backends/remote/aws-problem.ts';
 import { knownPolicy, knownPolicyProblems } from '../../checkout/project/known-policy.ts';
 import { stateHome } from '../../checkout/project/state-home.ts';
@@ -12,7 +12,7 @@ import { abortCopy } from '../../state-copy/abort-copy.ts';
 import type { CopyEnd } from '../../state-copy/copy-end.ts';
 import { copyState, sameStore } from '../../state-copy/copy-state.ts';
 import { parsePlace, withPlace } from '../../state-copy/open-place.ts';
-import { copyResult, textResult } from '../../state-copy/result.ts';
+import { copyResult } from '../../state-copy/result.ts';
 
 type CopyInput = Input<never, 'to' | 'dryRun'> & { readonly from?: string; readonly abort?: boolean };
 

@@ -66,7 +66,7 @@ export async function stateInitCommand(input: InitInput, given: Context): Promis
   const supplied = readSuppliedSecrets(input, given, 'state init');
   const target = await chooseGithub(input, supplied, given);
   const url = await administratorUrl(given);
-  // A role's secret only supplies its key here.
+  // Only the key is taken from a role's secret: the connection is the administrator's.
   const secret = stateSecretIn(given.environment);
   const environment = { ...given.environment, LOCKKEEPER_STATE: undefined, LOCKKEEPER_STATE_URL: url };
   const context = { ...given, environment };

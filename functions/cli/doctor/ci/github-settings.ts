@@ -121,7 +121,7 @@ function checkSecrets(found: FoundEnvironment, shared: readonly string[]): Findi
   const { name, stored } = found;
   const required = requiredSecrets(found);
   const missing = required.filter((secret) => !stored.includes(secret));
-  // A secret store has settings that it can do without.
+  // The settings of secret stores are optional.
   const optional = [...shared, ...Object.values(storeSettings).flat()];
   const says = `${name} lacks ${missing.join(', ')}`;
   if (missing.some((secret) => !optional.includes(secret))) return failure(check, says, setUp);

@@ -46,7 +46,7 @@ export function triggerFindings(text: string, { defaultBranch, hasReleases, pull
   ];
 }
 
-/** Assumes that a pattern matches. */
+/** Any entry with a wildcard is assumed to match the default branch. */
 function checkBranches(branches: readonly string[] | undefined, defaultBranch: string): Finding[] {
   if (!branches || branches.some((name) => name === defaultBranch || /[*?+[\\]/.test(name))) return [];
   const says = `a merge into ${defaultBranch} starts no job, because \`on.push.branches\` names ${branches.join(', ')}`;

@@ -8,12 +8,13 @@ import { isStateVariable } from '../../checkout/state-variables.ts';
 import { githubPath } from '../../ci/workflow-names.ts';
 import type { SettingsApi } from '../../github-settings/api.ts';
 import { type NeededEnvironment, workflowText } from '../../github-settings/workflow-needs.ts';
-import { eventTypes } from '../../init/ci/github.ts';
+import { sourceIfUnedited, withChecksum } from '../../init/ci/checksum.ts';
+import { eventTypes, github } from '../../init/ci/github.ts';
 import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../../init/ci/pipeline.ts';
 import { readProject } from '../../init/ci/project.ts';
+import { placeholderSource } from '../../init/ci/source.ts';
 import { type Finding, failure, passed, warning } from '../finding.ts';
 import { triggerFindings } from './github-triggers.ts';
-import { checkWorkflowText, isSameText } from './workflow-text.ts';
 
 export async function workflowFindings(
   api: SettingsApi,
@@ -106,4 +107,30 @@ function checkPlans(needs: readonly NeededEnvironment[], pipeline: Pipeline): Fi
     const says = `${environment} needs ${missing.join(', ')}, but its jobs get no such secret`;
     return missing.length > 0 ? [warning('plans', says, remedy)] : [];
   });
+}
+
+/** Git may have converted the line endings. */
+const isSameText = (left: string, right: string): boolean =>
+  left.replaceAll('\r\n', '\n') === right.replaceAll('\r\n', '\n');
+
+/** Compares the workflow with the one that `init` would write today. Only that one is known to work. */
+function checkWorkflowText(text: string, pipeline: Pipeline): Finding {
+  const check = 'workflow file';
+  const placeholder = placeholderSource[github.sourceKey];
+  if (text.split('\n').some((row) => row.includes('uses:') && row.includes(placeholder)))
+    return failure(check, `still uses ${placeholder}`, 'Replace that with your hosted copy of Lockkeeper.');
+  const source = sourceIfUnedited(text);
+  if (source === undefined)
+    return warning(
+      check,
+      'edited or written by an older version, so its filters, conditions, permissions and steps were not checked',
+      { verb: 'init', flags: { ci: 'github', 'dry-run': true }, to: 'compare it with a new one' },
+    );
+  return isSameText(text, withChecksum(github.text(pipeline, source)))
+    ? passed(check, 'up to date')
+    : warning(check, 'out of date, so a job or step may be missing', {
+        verb: 'init',
+        flags: { ci: 'github' },
+        how: 'and merge the result',
+      });
 }

@@ -99,7 +99,7 @@ function optionalFindings(
     covers(permissions[permission], 'read') && events.includes(event);
   const subscribe = `In ${settings}, Permissions & events, set ${labels[0]} to read-only, then subscribe to ${labels[1]}.`;
   if (!ready(app)) return [warning(check, `the App does not receive ${event}: ${effect}`, subscribe)];
-  const behind = installations.filter((one) => !ready(one)).map(accountName);
+  const behind = installations.filter((installation) => !ready(installation)).map(accountName);
   if (behind.length === 0) return [];
   const remedy = 'Ask the owner to accept the new permissions.';
   return [warning(check, `not accepted by ${behind.join(', ')}: ${effect}`, remedy)];
@@ -151,7 +151,7 @@ function installationFindings(installations: readonly Installation[], known: App
   return found.ok ? [found, allowListFinding(installations.map(accountName), list)] : [found];
 }
 
-const accountName = (one: Installation): string => one.account?.login ?? 'an unnamed account';
+const accountName = (installation: Installation): string => installation.account?.login ?? 'an unnamed account';
 
 /** Compares the allow-list with the App's installations by owner, because GitHub's list does not include their repositories. */
 function allowListFinding(installed: readonly string[], list: string): Finding {
@@ -211,15 +211,15 @@ function installationFinding(installations: readonly Installation[], known: AppD
     const install = `Install ${known.slug} on the repositories that will use Lockkeeper.`;
     return failure(check, 'the App is not installed on any account', install);
   }
-  const suspended = installations.filter((one) => one.suspended_at);
+  const suspended = installations.filter((installation) => installation.suspended_at);
   if (suspended.length > 0) {
     const lift = 'Ask its owner to lift the suspension.';
     return failure(check, `suspended by ${suspended.map(accountName).join(', ')}`, lift);
   }
   const behind = installations.filter(
-    (one) =>
-      missingPermissions(one.permissions, one.account?.type === 'User' ? organizationPermissions : []).length > 0 ||
-      missingEvents(one.events).length > 0,
+    (installation) =>
+      missingPermissions(installation.permissions, installation.account?.type === 'User' ? organizationPermissions : [])
+        .length > 0 || missingEvents(installation.events).length > 0,
   );
   if (behind.length > 0) {
     const accept = 'Ask its owner to accept the new permissions.';

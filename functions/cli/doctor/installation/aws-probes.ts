@@ -1,4 +1,4 @@
-import { CloudFormationClient, DescribeStacksCommand, type Stack } from '@aws-sdk/client-cloudformation';
+import { CloudFormationClient, type Stack } from '@aws-sdk/client-cloudformation';
 import { BatchGetProjectsCommand, CodeBuildClient } from '@aws-sdk/client-codebuild';
 import { IAMClient, paginateGetAccountAuthorizationDetails } from '@aws-sdk/client-iam';
 import { GetAccountSettingsCommand, LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
@@ -21,7 +21,7 @@ import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts'
 import { secretText } from '../../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../../shared/redact/redactor.ts';
-import { awsClientSettings, type CfnStack, stackOutputs } from '../../backends/remote/outputs.ts';
+import { awsClientSettings, type CfnStack, describeStack, stackOutputs } from '../../backends/remote/outputs.ts';
 import { webhookAddress } from '../../backends/remote/webhook-address.ts';
 import { secretNames } from '../../secrets/secret-store.ts';
 import { readBuildQuota } from './build-quota.ts';
@@ -56,7 +56,10 @@ export function awsProbes(
     sqs: new SQSClient({ ...settings, useQueueUrlAsEndpoint: !environment['AWS_ENDPOINT_URL'] }),
   };
   return {
-    cfnStack: (name) => describe(clients.formation, name),
+    async cfnStack(name) {
+      const found = await describeStack(clients.formation, name);
+      return found && toCfnStack(found);
+    },
     scheduleState: (name) => scheduleState(clients.scheduler, name),
     secret: (id) => secret(clients.secrets, redactor, id),
     depth: (url) => depth(clients.sqs, url),
@@ -94,23 +97,12 @@ export function awsProbes(
   };
 }
 
-async function describe(
-  client: CloudFormationClient,
-  StackName: string,
-): Promise<Awaited<ReturnType<Probes['cfnStack']>>> {
-  try {
-    const { Stacks: [cfnStack] = [] } = await client.send(new DescribeStacksCommand({ StackName }));
-    return cfnStack && toCfnStack(cfnStack);
-  } catch (error) {
-    // CloudFormation reports both a missing stack and an invalid name as ValidationError.
-    if (error instanceof Error && error.name === 'ValidationError') return undefined;
-    throw error;
-  }
-}
-
 export function toCfnStack(cfnStack: Stack): Required<CfnStack> {
   const outputs = stackOutputs(cfnStack);
-  const parameters = (cfnStack.Parameters ?? []).map((one) => [String(one.ParameterKey), String(one.ParameterValue)]);
+  const parameters = (cfnStack.Parameters ?? []).map((entry) => [
+    String(entry.ParameterKey),
+    String(entry.ParameterValue),
+  ]);
   // lockkeeper/cdk has no allow-list parameter and reports the list as an output.
   const allowList = definedFields({ Repositories: outputs['AllowedRepositories'] });
   return {

@@ -26,7 +26,7 @@ export function deploymentFindings(
     return [failure(check, `the App cannot write them, so none is recorded for ${environments}`, remedy)];
   }
   const behind = installations
-    .filter((one) => !mayWrite(one))
+    .filter((installation) => !mayWrite(installation))
     .map(({ account }) => account?.login ?? 'an unnamed account');
   if (behind.length === 0) return [passed(check, `recorded for ${environments}`)];
   // Only a warning, since this repository may belong to another of the accounts.

@@ -1,10 +1,10 @@
+import { cliRoutes } from '../../../../events/cli-request.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { prefixOf } from '../../backends/remote/outputs.ts';
 import { type Remedies, remediesFor } from '../../backends/remote/remedies.ts';
 import { type Finding, failure, passed, warning } from '../finding.ts';
 import { appFindings } from './app.ts';
-import { cliApiFinding } from './cli-api.ts';
 import { type CliVersion, cfnStackFindings } from './cloudformation.ts';
 import { concurrencyFinding } from './concurrency.ts';
 import { consoleFindings } from './console.ts';
@@ -110,6 +110,27 @@ function webhookFinding(status: number, url: string): Finding {
       ? 'The function cannot read its secret. See the checks above, then its log.'
       : 'Check the webhook function’s log. See docs/guides/runbook.md.';
   return failure('webhook', `${url} returned ${status} for an unsigned request; expected 401`, remedy);
+}
+
+/** Checks that the routes for commands and decisions exist and refuse an unsigned request. */
+async function cliApiFinding(
+  probes: Pick<Probes, 'ping'>,
+  url: string | undefined,
+  remedies: Remedies,
+): Promise<Finding> {
+  const check = 'CLI API';
+  if (!url) {
+    const says = 'the installation has no API for commands and decisions, so this CLI can only read it';
+    return failure(check, says, ...remedies.deploy, 'Then follow docs/guides/upgrade.md.');
+  }
+  for (const route of cliRoutes) {
+    const status = await probes.ping(`${url}/${route}`);
+    // An older version lacks the newer routes.
+    const remedy = [...remedies.deploy, 'If that changes nothing, the route was edited.', ...remedies.revertDrift];
+    if (status !== 403)
+      return failure(check, `${url}/${route} returned ${status} for an unsigned request; expected 403`, ...remedy);
+  }
+  return passed(check, `${url} refuses unsigned requests with 403`);
 }
 
 function alarmFinding(confirmed: number): Finding {

@@ -33,7 +33,7 @@ interface LabelledPolicy {
 function policiesIn(details: GetAccountAuthorizationDetailsResponse): LabelledPolicy[] {
   const { UserDetailList = [], GroupDetailList = [], RoleDetailList = [], Policies = [] } = details;
   const inline = (owner: string, policies: PolicyDetail[] = []) =>
-    policies.map((one) => ({ label: `${one.PolicyName} of ${owner}`, document: one.PolicyDocument }));
+    policies.map((entry) => ({ label: `${entry.PolicyName} of ${owner}`, document: entry.PolicyDocument }));
   return [
     ...UserDetailList.flatMap((user) => inline(`user ${user.UserName}`, user.UserPolicyList)),
     ...GroupDetailList.flatMap((group) => inline(`group ${group.GroupName}`, group.GroupPolicyList)),

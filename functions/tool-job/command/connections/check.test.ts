@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { expect, test } from 'vitest';
 import { runWithServers } from './check.fixture.ts';
-import { serversIn } from './servers.ts';
+import { serversIn } from './check.ts';
 
 const pg = createRequire(import.meta.url).resolve('pg');
 

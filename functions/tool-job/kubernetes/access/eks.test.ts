@@ -6,7 +6,7 @@ import { scratchFolder } from '../../../../test/support/tools/git/repository.ts'
 import type { ToolExit } from '../../process/run-tool.ts';
 import { arn, credentials, described, fakeEks } from './eks.fixture.ts';
 import { describeEks, type EksCluster } from './eks.ts';
-import { withFreshToken } from './fresh-token.ts';
+import { withFreshToken } from './sign-in.ts';
 
 const region = 'eu-west-1';
 const signingDate = new Date('2026-03-04T05:06:07.890Z');

@@ -5,6 +5,7 @@
  */
 import { parse } from 'yaml';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { isPlainMap } from '../../../../shared/json/json-value.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -54,9 +55,6 @@ const refusals: ReadonlyMap<string, string> = new Map([
 const refused = (problem: string): ToolFailed =>
   new ToolFailed({ cause: 'bad-credentials', message: `The kubeconfig ${problem}` });
 
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Tools write unused fields as `null` or `""`. */
 const isSet = (value: unknown): boolean => value !== null && value !== undefined && value !== '';
 
@@ -80,8 +78,8 @@ function parseConfig(text: string): Fields {
   // The parser's errors and warnings quote the text.
   const read = (source: string): unknown => orUndefined(() => parse(source, { merge: true, logLevel: 'error' }));
   const config = read(text);
-  if (isFields(config)) return config;
-  if (isFields(read(Buffer.from(text, 'base64').toString())))
+  if (isPlainMap(config)) return config;
+  if (isPlainMap(read(Buffer.from(text, 'base64').toString())))
     throw refused('is encoded in base64. Store the decoded text.');
   if (/^[~./][^\n]*$/.test(text.trim()))
     throw refused('is a path. Store the file’s text, which `kubectl config view --minify --flatten` prints.');
@@ -90,7 +88,7 @@ function parseConfig(text: string): Fields {
 
 function entries(config: Fields, section: Section | 'context'): Fields[] {
   const list = config[`${section}s`];
-  return Array.isArray(list) ? list.filter(isFields) : [];
+  return Array.isArray(list) ? list.filter(isPlainMap) : [];
 }
 
 function currentContext(config: Fields): Fields {
@@ -106,7 +104,7 @@ function currentContext(config: Fields): Fields {
 function entryNamed(config: Fields, section: Section | 'context', name: unknown): Fields {
   const found = entries(config, section).filter((entry) => entry['name'] === name);
   const fields = found[0]?.[section];
-  if (found.length === 1 && isFields(fields)) return fields;
+  if (found.length === 1 && isPlainMap(fields)) return fields;
   const by = section === 'context' ? '`current-context`' : 'its context';
   throw refused(`has ${found.length > 1 ? 'more than one' : 'no'} ${section} with the name that ${by} gives.`);
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
@@ -7,7 +7,6 @@ import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { type DirectReads, openDirectReads } from './direct-reads.ts';
 import { describeEks } from './eks.ts';
-import { withFreshToken } from './fresh-token.ts';
 import { type Connection, kubeconfigText, readKubeconfig, secretsOf } from './kubeconfig.ts';
 import { toolEnvironment } from './tool-environment.ts';
 
@@ -49,4 +48,27 @@ export async function signIn(
     return issued;
   }
   return { run: withFreshToken(run, tokenFile, issue, systemClock.now), ...server, names: [cluster.server, arn] };
+}
+
+const [maxAgeMs, lookMs] = [5 * 60_000, 60_000];
+
+/**
+ * Keeps a current token in `file` while tools run. One `helm upgrade` can outlast a token's 15 minutes, and Kubernetes
+ * clients read a `tokenFile` again every minute.
+ * @param now epoch ms.
+ */
+export function withFreshToken(run: RunTool, file: string, issue: () => Promise<string>, now: () => number): RunTool {
+  let issuedAt = Number.NEGATIVE_INFINITY;
+  async function refresh(): Promise<void> {
+    if (now() - issuedAt < maxAgeMs) return;
+    writeFileSync(`${file}.new`, await issue(), { mode: 0o600 });
+    renameSync(`${file}.new`, file);
+    issuedAt = now();
+  }
+  return async (call) => {
+    await refresh();
+    // An error in a timer would end every job of a shared build. The next look tries again.
+    const timer = setInterval(() => void refresh().catch(() => undefined), lookMs);
+    return run(call).finally(() => clearInterval(timer));
+  };
 }

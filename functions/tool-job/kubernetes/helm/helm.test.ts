@@ -8,7 +8,7 @@ import { rejectUnplanned } from './apply/upgrade.ts';
 import { explain } from './client/call.ts';
 import { loginFor, loginsByHost } from './client/chart-credentials.ts';
 import { chartDigest, chartFiles, hasCrdFolder } from './client/inputs.ts';
-import { stillDeclared } from './plan/baseline.ts';
+import { stillDeclared } from './plan/compare.ts';
 import {
   inEffect,
   installation,

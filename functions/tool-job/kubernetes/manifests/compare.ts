@@ -46,8 +46,7 @@ import { findUnlisted, isRecordLost, keptUncertain, noneUnlisted, type Unlisted 
 import { isRecordOf, type Session, stateOf } from './records.ts';
 
 /** What an apply of the manifests would do to the cluster as it is now. */
-export interface Compared {
-  readonly plan: PlannedObjects['plan'];
+export interface Compared extends Omit<PlannedObjects, 'objects'> {
   /** Located, marked and in order. */
   readonly declared: readonly KubeObject[];
   /** What to send: `declared` without the fields that controllers have taken over, and without others' CRDs. */
@@ -56,12 +55,8 @@ export interface Compared {
   readonly written: PlannedObjects['objects'];
   /** Without `terminating`. */
   readonly live: ReadonlyMap<string, KubeObject>;
-  readonly terminating: PlannedObjects['terminating'];
-  readonly finished: PlannedObjects['finished'];
   /** In a rollback: the Jobs that can expire, which its revision must remember as run. */
   readonly carried: readonly KubeObject[];
-  readonly claims: PlannedObjects['claims'];
-  readonly takenContent: PlannedObjects['takenContent'];
   /** The former owner of each object that is handed over, by address. */
   readonly handed: ReadonlyMap<string, string>;
   readonly removal: Removal;
@@ -77,8 +72,9 @@ export interface Compared {
 export const managerOf = ({ cluster }: Session): string => `lockkeeper-${cluster.name}`;
 
 /**
- * Writes nothing. @param manifests empty for a destroy. @throws ToolFailed `policy-denied`, `owned-by-other`, `plan-
- * failed`
+ * Writes nothing.
+ * @param manifests empty for a destroy.
+ * @throws ToolFailed `policy-denied`, `owned-by-other`, `plan-failed`
  */
 export async function compareManifests(session: Session, manifests: readonly KubeObject[]): Promise<Compared> {
   const { job, kubectl, cluster } = session;

@@ -4,8 +4,7 @@ import { isNamespace } from '../../../../shared/iac/kubernetes/rollout/retention
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { notReady, timeoutText } from './not-ready.ts';
-import { pollUntil, type Rollout } from './rollout.ts';
-import { showWaiting } from './show-waiting.ts';
+import { pollUntil, type Rollout, showWaiting } from './rollout.ts';
 
 /** Those of the live objects that still exist, as they are now. Another object of the same name does not count. */
 export async function stillThere({ kubectl }: Rollout, objects: readonly KubeObject[]): Promise<KubeObject[]> {

@@ -1,24 +1,26 @@
 import {
   addressOf,
   byAddress,
+  definedKindOf,
   isCrd,
   type KubeObject,
+  listAt,
   refOf,
   serializeObjects,
+  textAt,
 } from '../../../../shared/iac/kubernetes/object.ts';
 import { isOurNamespace } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
 import { isNamespace, isVolume, reasonToKeep } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
 import type { KeptObject } from '../../../../shared/model/iac/cluster-work.ts';
 import { foreignText } from '../../../../shared/text/foreign-text.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
+import { listObjects } from '../objects/list-objects.ts';
 import { type DependentClaim, dependentClaims, detachClaims } from './claims.ts';
-import { reasonToKeepCrd } from './crds.ts';
 import { stillThere, waitUntilGone } from './gone.ts';
 import { type Mover, passedOn } from './hand-over.ts';
 import { holdsText, type IsRecord, readNamespace, reasonToKeepNamespace } from './namespaces.ts';
 import { reasonToLeave } from './rollback.ts';
-import type { Rollout } from './rollout.ts';
-import { showWaiting } from './show-waiting.ts';
+import { type Rollout, showWaiting } from './rollout.ts';
 
 export interface Removal {
   /** Live objects. */
@@ -157,4 +159,27 @@ export async function removeNamespaces(
     else result.set(verdict.address, verdict);
   }
   return [...result.values()];
+}
+
+/**
+ * Deleting a CRD deletes every object of its kind, in every namespace.
+ * Completes "kept because …". Undefined if the CRD takes nothing along that the removal does not delete anyway.
+ * @param deleted live objects.
+ */
+async function reasonToKeepCrd(
+  { job, kubectl }: Rollout,
+  crd: KubeObject,
+  deleted: readonly KubeObject[],
+): Promise<string | undefined> {
+  const served = (await kubectl.kinds()).get(definedKindOf(crd));
+  if (!served) return undefined;
+  const { objects, errors } = await listObjects(kubectl, [served.resource], undefined);
+  if (errors !== undefined) return 'the objects of its kind cannot be listed';
+  const uids = new Set(deleted.map(({ metadata }) => metadata.uid));
+  const goesAnyway = (object: KubeObject): boolean => {
+    const owners = listAt(object, 'metadata', 'ownerReferences').map((owner) => textAt(owner, 'uid'));
+    return uids.has(object.metadata.uid) || (owners.length > 0 && owners.every((uid) => uids.has(uid)));
+  };
+  const remaining = objects.filter((object) => !goesAnyway(object));
+  return remaining.length === 0 ? undefined : holdsText(job, remaining);
 }

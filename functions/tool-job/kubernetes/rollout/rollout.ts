@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
+import { addressOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import type { Kubectl } from '../objects/client.ts';
@@ -31,3 +31,13 @@ export async function pollUntil(
 export const namespacesOf = (objects: readonly KubeObject[]): string[] => [
   ...new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? [])),
 ];
+
+/** Reports which of the objects are still awaited. The cluster's reasons are left out, because they can quote values. */
+export function showWaiting({ job }: Rollout, objects: readonly KubeObject[], waiting: readonly KubeObject[]): void {
+  const { live } = job.log;
+  const awaited = new Set(waiting.map(addressOf));
+  for (const address of objects.map(addressOf)) {
+    const state = awaited.has(address) ? 'waiting' : 'done';
+    if (live.resources.observe(address, state)) live.show(`${address}: ${state}`);
+  }
+}

@@ -13,8 +13,7 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
 import { notReady, timeoutText } from './not-ready.ts';
 import { type Outputs, readOutputs, usedSources } from './outputs.ts';
-import { pollUntil, type Rollout } from './rollout.ts';
-import { showWaiting } from './show-waiting.ts';
+import { pollUntil, type Rollout, showWaiting } from './rollout.ts';
 import { type SeenJobs, unreadyAmong, type Waiting } from './unready.ts';
 
 /**

@@ -1,9 +1,11 @@
-import { applyArgs } from '../../../../shared/iac/terraform/commands/arguments.ts';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { applyArgs, statePushArgs } from '../../../../shared/iac/terraform/commands/arguments.ts';
 import { withVarFiles } from '../../../../shared/iac/terraform/commands/variables.ts';
 import { type ApplyProgress, applyProgress } from '../../../../shared/iac/terraform/plan/apply-progress.ts';
 import { outputsOfState } from '../../../../shared/iac/terraform/plan/outputs.ts';
-import { parseStateFile } from '../../../../shared/iac/terraform/state/state-file.ts';
-import { parseStateVersion, sameState } from '../../../../shared/iac/terraform/state/state-version.ts';
+import { parseStateFile, parseStateVersion, sameState } from '../../../../shared/iac/terraform/state/state-file.ts';
 import { hasWrites, unapprovedAddresses } from '../../../../shared/iac/values/compare-changes.ts';
 import {
   hasUnsavedWrites,
@@ -21,7 +23,6 @@ import { warnOfFailedChecks } from '../output/checks.ts';
 import { plannedState } from '../output/planned-state.ts';
 import { showPlan } from '../plan/plan.ts';
 import { needsNoMarks, readOutline, type StateOutline } from '../plan/state-outline.ts';
-import { pushErroredState, removeErroredState } from './errored-state.ts';
 
 /**
  * Applies the saved plan if the state has not changed since planning, then reads the state to see what was applied.
@@ -161,4 +162,37 @@ function partialApplyError(
 function unplannedAddresses(changes: readonly StackChange[], finished: ReadonlyMap<string, unknown>): string[] {
   const planned = new Set(changes.flatMap(({ address }) => [address, address.replace(/ \(deposed [0-9a-f]+\)$/, '')]));
   return [...finished.keys()].filter((address) => !planned.has(address));
+}
+
+/** Terraform writes this file when it cannot save the state. It is then the only record of new resources. */
+const erroredStateFile = 'errored.tfstate';
+
+/** Backend outages are usually brief. The total must fit in the two minutes that a worker waits after cancelling a job. */
+const retryDelaysMs = [0, 5_000, 20_000];
+
+/** Removes a committed `errored.tfstate`, so that it is never pushed as the result of this apply. */
+const removeErroredState = ({ root }: StackContext): void =>
+  rmSync(join(root, erroredStateFile), { force: true, recursive: true });
+
+/**
+ * Uploads `errored.tfstate` with `state push`, which fails if the backend's state has changed.
+ * @returns the state if the push fails, so that the outcome preserves it when the job's folder is deleted.
+ */
+export async function pushErroredState(
+  { root, log, sleep, work }: StackContext,
+  { call }: Pick<Calls, 'call'>,
+): Promise<Pick<ToolFailure, 'unsavedState'>> {
+  const file = join(root, erroredStateFile);
+  if (!existsSync(file)) return {};
+  const unsavedState = gzipSync(readFileSync(file)).toString('base64');
+  for (const pause of retryDelaysMs) {
+    await sleep(pause);
+    const end = await call(statePushArgs(erroredStateFile), { readsBack: true });
+    if (end.end !== 'exited') break;
+    log.append(end.stderr);
+    if (!isSuccess(end)) continue;
+    log.append(`Saved by ${work.tool} state push.`);
+    return {};
+  }
+  return { unsavedState };
 }

@@ -7,7 +7,7 @@ import {
   terraformEnvironment,
 } from '../../../../shared/iac/terraform/commands/arguments.ts';
 import { withEarlyVariables } from '../../../../shared/iac/terraform/commands/variables.ts';
-import { parseStateVersion } from '../../../../shared/iac/terraform/state/state-version.ts';
+import { parseStateVersion } from '../../../../shared/iac/terraform/state/state-file.ts';
 import type { StateVersion, ToolFailureCause } from '../../../../shared/model/iac/tool-work.ts';
 import { isSuccess, type ToolCall, type ToolExit } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';

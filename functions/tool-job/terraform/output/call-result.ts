@@ -1,12 +1,11 @@
 import type { StackAction, ToolFailureCause } from '../../../../shared/model/iac/tool-work.ts';
+import type { LiveLog } from '../../diagnostics/live-log.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ToolLog } from '../../diagnostics/tool-log.ts';
 import type { ToolExit } from '../../process/run-tool.ts';
 import { endedEarly } from '../../stack/ended-early.ts';
 import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';
-import { diagnosticsInText, parseEvent, type ToolDiagnostic } from './events.ts';
-import { collectProvisionerOutput } from './provisioner-output.ts';
-import { showEvent } from './show-event.ts';
+import { diagnosticsInText, parseEvent, type ToolDiagnostic, type ToolEvent } from './events.ts';
 
 /** The result of a command that emits JSON events. */
 export interface StreamResult {
@@ -97,4 +96,53 @@ export function callFailed(
     });
   const how = end.exit === null ? 'was killed' : 'failed';
   return new ToolFailed({ cause: defaultCause, message: `${what} ${how}.`, diagnostics: reported });
+}
+
+const instanceKey = /\["(?:[^"\\]|\\.)*"\]/g;
+
+/**
+ * Shows an event that holds no value. Diagnostics and the output of provisioners can hold one that only a later `show` marks as sensitive. So
+ * can an instance key, until the plan has been read.
+ */
+function showEvent(live: LiveLog, event: ToolEvent | undefined, command: string | undefined): void {
+  const show = (text: string): void => live.show(command === 'apply' ? text : text.replace(instanceKey, '[…]'));
+  if (event?.event === 'progress') show(event.message);
+  if (event === undefined || !('action' in event)) return;
+  show(`${event.address}: ${event.action} ${event.event}`);
+  if (event.event === 'begun') live.resources.begin(event.address);
+  else live.resources.end(event.address, event.event === 'done' ? 'done' : 'failed');
+}
+
+/**
+ * The tool puts the resource's address before each line that a provisioner prints, and mixes the lines of several. A secret that wraps, as
+ * Base64 does, would then no longer be recognized. So each resource's lines reach the log together, under one heading.
+ */
+interface ProvisionerOutput {
+  take(address: string, line: string): void;
+  /** Logs what one resource, or every one, has printed so far. */
+  flush(address?: string): void;
+}
+
+/** A secret that is cut once is still masked, as a prefix and a suffix. */
+const maxHeld = 64 * 1024;
+
+function collectProvisionerOutput(log: Pick<ToolLog, 'append'>): ProvisionerOutput {
+  const held = new Map<string, { readonly lines: string[]; size: number }>();
+  function flush(address: string): void {
+    const output = held.get(address);
+    if (output) for (const line of [`${address}: provisioner output:`, ...output.lines]) log.append(line);
+    held.delete(address);
+  }
+  return {
+    take(address, line) {
+      const output = held.get(address) ?? { lines: [], size: 0 };
+      held.set(address, output);
+      output.lines.push(line);
+      output.size += line.length + 1;
+      if (output.size >= maxHeld) flush(address);
+    },
+    flush(address) {
+      for (const resource of address === undefined ? [...held.keys()] : [address]) flush(resource);
+    },
+  };
 }

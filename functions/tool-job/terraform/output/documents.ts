@@ -15,11 +15,11 @@ import {
   rowsIn,
   withExpectedValues,
 } from '../../../../shared/iac/terraform/edits/restore-expected.ts';
+import { UnsupportedPlanError } from '../../../../shared/iac/terraform/plan/actions.ts';
 import { changesOfPlan, valuesOfPlan } from '../../../../shared/iac/terraform/plan/changes.ts';
-import { UnsupportedPlanError } from '../../../../shared/iac/values/unsupported-plan.ts';
 import { formatAttributePath } from '../../../../shared/json/attribute-path.ts';
 import { inputBytes } from '../../../../shared/json/input-bytes.ts';
-import { hasValue, optionalChild, rootNode } from '../../../../shared/json/json-node.ts';
+import { optionalChild, rootNode } from '../../../../shared/json/json-node.ts';
 import type { Json } from '../../../../shared/json/json-value.ts';
 import { parseJson } from '../../../../shared/json/parse-json.ts';
 import { UnreadableError } from '../../../../shared/json/unreadable.ts';
@@ -54,12 +54,11 @@ export function readPlan(
     for (const plan of new Set([printed, json])) markPlan(rootNode(plan), { mark: job.log.addSecret });
     job.log.addSecret(replacedSecrets(valuesOfPlan(json).values(), job.log.mask));
     const { key, show } = readerContext(job);
-    const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
     const changes = changesOfPlan(json, { key, show, mask: job.log.maskValue });
     // An edit that becomes ambiguous only after it was found has a new expression, which the plan agrees with.
     const earlier = (job.work.knownEdits ?? []).filter(({ isDoubtful }) => !isDoubtful);
     const { leftAlone, ambiguous } = resolvingAmbiguity(whyLeftAlone(json, uses), [...adopted, ...earlier]);
-    const { records } = readTerraformPlan(json, readerContext(job), { engine, uses, leftAlone });
+    const { records } = readTerraformPlan(json, readerContext(job), { engine: engineOf(job), uses, leftAlone });
     return {
       bytes,
       json,
@@ -70,6 +69,8 @@ export function readPlan(
     };
   });
 }
+
+const engineOf = ({ work }: StackContext): 'tofu' | 'terraform' => (work.tool === 'tofu' ? 'tofu' : 'terraform');
 
 /** If the plan does not create a deleted resource again, the code has dropped it too. */
 function withoutAdoptedDeletions(records: readonly DriftFields[], changes: readonly StackChange[]): DriftFields[] {
@@ -117,14 +118,12 @@ export function readState(bytes: Uint8Array, job: StackContext, fellBackFrom?: s
   return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
     const values = optionalChild(rootNode(json), 'values');
-    if (hasValue(values)) markState(values, { mark: job.log.addSecret });
-    const { records } = readTerraformState(json, readerContext(job), {
-      engine: job.work.tool === 'tofu' ? 'tofu' : 'terraform',
-    });
+    markState(values, { mark: job.log.addSecret });
+    const { records } = readTerraformState(json, readerContext(job), { engine: engineOf(job) });
     const drift = records.map(
       (record): DriftFields => (fellBackFrom === undefined ? record : { ...record, fellBackFrom }),
     );
-    return { json, drift, resources: hasValue(values) ? objectsOfState(values).map(({ address }) => address) : [] };
+    return { json, drift, resources: objectsOfState(values).map(({ address }) => address) };
   });
 }
 

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
-import { isMap, type Json, memberOf } from '../../../../shared/json/json-value.ts';
+import { isMap, type Json } from '../../../../shared/json/json-value.ts';
 import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import type { StackAction } from '../../../../shared/model/iac/tool-work.ts';
 
@@ -53,13 +53,12 @@ function parseProgress(type: string | undefined, message: string, value: Json): 
       // An id can hold a secret.
       return { event: 'progress', message: message.replace(/ \[\w+=.*$/s, ''), changes: false };
     case 'provision_progress': {
-      const hook = valueAt(value, ['hook']);
-      const [address, line] = [textOf(valueAt(hook, ['resource']), 'addr'), textOf(hook, 'output')];
+      const [address, line] = [textOf(value, 'hook', 'resource', 'addr'), textOf(value, 'hook', 'output')];
       return address === undefined || line === undefined ? undefined : { event: 'printed', address, line };
     }
     case 'provision_complete':
     case 'provision_errored': {
-      const address = textOf(valueAt(value, ['hook', 'resource']), 'addr');
+      const address = textOf(value, 'hook', 'resource', 'addr');
       return address === undefined ? undefined : { event: 'provisioned', address, message };
     }
     case 'outputs': {
@@ -88,15 +87,13 @@ const actions: Readonly<Record<string, StackAction>> = {
 };
 
 function parseStep(event: 'begun' | 'done' | 'broken', value: Json): ToolEvent | undefined {
-  const hook = isMap(value) ? memberOf(value, 'hook') : undefined;
-  const resource = isMap(hook) ? memberOf(hook, 'resource') : undefined;
-  const [address, named] = [textOf(resource, 'addr'), textOf(hook, 'action')];
+  const [address, named] = [textOf(value, 'hook', 'resource', 'addr'), textOf(value, 'hook', 'action')];
   const action = named === undefined ? undefined : actions[named];
   return address === undefined || action === undefined ? undefined : { event, address, action };
 }
 
 function parseDiagnostic(value: Json): ToolEvent | undefined {
-  const diagnostic = isMap(value) ? memberOf(value, 'diagnostic') : undefined;
+  const diagnostic = valueAt(value, ['diagnostic']);
   const address = textOf(diagnostic, 'address');
   const [file, line] = [valueAt(diagnostic, ['range', 'filename']), valueAt(diagnostic, ['range', 'start', 'line'])];
   return {
@@ -135,7 +132,7 @@ export function diagnosticsInText(text: string): ToolDiagnostic[] {
   });
 }
 
-function textOf(value: Json | undefined, key: string): string | undefined {
-  const text = isMap(value) ? memberOf(value, key) : undefined;
+function textOf(value: Json | undefined, ...path: string[]): string | undefined {
+  const text = valueAt(value, path);
   return typeof text === 'string' ? text : undefined;
 }

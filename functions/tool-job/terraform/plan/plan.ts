@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { planArgs, showArgs } from '../../../../shared/iac/terraform/commands/arguments.ts';
 import { readAttributeUses } from '../../../../shared/iac/terraform/configuration/module-folders.ts';
-import { addressesOfPlan } from '../../../../shared/iac/terraform/plan/addresses.ts';
+import { addressesOfPlan } from '../../../../shared/iac/terraform/plan/changes.ts';
 import { outputNamesOfPlan, outputsOfPlan } from '../../../../shared/iac/terraform/plan/outputs.ts';
+import { parseStateVersion, sameState } from '../../../../shared/iac/terraform/state/state-file.ts';
 import { hasWrites } from '../../../../shared/iac/values/compare-changes.ts';
 import { maxInputMiB } from '../../../../shared/json/input-bytes.ts';
 import { hasValue, membersIn, optionalChild, rootNode } from '../../../../shared/json/json-node.ts';
@@ -18,7 +19,7 @@ import { variableFiles } from '../calls/variable-files.ts';
 import { callFailed, type StreamResult } from '../output/call-result.ts';
 import { warnOfFailedChecks } from '../output/checks.ts';
 import { diffOf, jsonOf, type PlanDocument, readPlan } from '../output/documents.ts';
-import { stateOnlyIn } from '../output/planned-state.ts';
+import { contentOf, plannedState, stateOnlyIn } from '../output/planned-state.ts';
 import { adoptedEdits } from './adopted-edits.ts';
 import { findEdits } from './find-edits.ts';
 import { withOutsideDrift } from './outside-drift.ts';
@@ -156,4 +157,17 @@ function rejectRemoteExecution({ work }: StackContext, { diagnostics, end }: Str
     cause: 'plan-failed',
     message: `The HCP Terraform workspace of ${work.root.path} uses remote execution, which returns no plan file to approve. Set its execution mode to Local.`,
   });
+}
+
+/**
+ * Plans before the state is read. If the plan file's copy of the state is what the last apply left, it stands in for `state pull`.
+ * @returns the plan's result, or undefined if the plan must be repeated because it may stem from another state than the one that was read.
+ */
+export async function planAhead(job: StackContext, calls: Calls, file: string): Promise<StreamResult | undefined> {
+  const result = await runPlan(job, calls, file);
+  if (!isSuccess(result.end)) return result;
+  const copy = plannedState(file);
+  if (copy === undefined) return undefined;
+  if (contentOf(job, copy) === job.work.lastSeen) calls.assumePulled(copy);
+  return sameState(parseStateVersion(copy), parseStateVersion((await calls.pulledText()) ?? '')) ? result : undefined;
 }

@@ -47,7 +47,7 @@ async function generateUnits(job: Job): Promise<void> {
   throw new ToolFailed({
     cause: 'source-unusable',
     message: log.mask(
-      `${posix.join(stack, stackFile)} generates no unit ${work.root.path}. ${list ? `Set \`path\` to other of ${list}.` : 'It has no units.'}`,
+      `${posix.join(stack, stackFile)} generates no unit ${work.root.path}. ${list ? `Set \`path\` to one of ${list}.` : 'It has no units.'}`,
     ),
   });
 }

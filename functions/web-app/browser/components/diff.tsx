@@ -50,7 +50,7 @@ export const Changes = ({ changes }: { changes: readonly ChangeView[] }): VNode 
   </ul>
 );
 
-/** A diff indents its single signs. At the margin, `-` is a bullet of `terraform init`. */
+/** In a diff, `+`, `-` and `~` are indented. A `-` at the margin is a bullet of `terraform init`. */
 const rowTones = { bad: /^(\s+-|\s*-\/\+|\s*\+\/-|error:) /i, good: /^\s+\+ /, warn: /^(\s+~|warning:) /i };
 
 const rowTone = (row: string): string | undefined =>

@@ -29,14 +29,8 @@ export const Problem = ({ problem: { code, message, hint }, children }: ProblemP
   <div class="notice bad" role="alert">
     <div class="problem">
       {code && <strong>{code}</strong>}
-      <p>
-        <Prose text={message} />
-      </p>
-      {hint && (
-        <p class="muted">
-          <Prose text={hint} />
-        </p>
-      )}
+      <Prose text={message} />
+      {hint && <Prose class="muted" text={hint} />}
     </div>
     {children}
   </div>
@@ -47,9 +41,7 @@ export const Warnings = ({ texts }: { texts: readonly string[] }): VNode => (
     {(page) =>
       page.map((text) => (
         <div key={text} class="notice warn">
-          <p>
-            <Prose text={text} />
-          </p>
+          <Prose text={text} />
         </div>
       ))
     }

@@ -40,9 +40,7 @@ function Environment({ name: environment, state, holds, refusal }: HeldEnvironme
       </div>
       {holds.map((hold) => (
         <div key={hold.id} class="inline">
-          <p class="grow">
-            <Prose text={hold.text} />
-          </p>
+          <Prose class="grow" text={hold.text} />
           {!refusal && (
             <button type="button" onClick={() => setAsked(hold)}>
               Lift hold
@@ -50,11 +48,7 @@ function Environment({ name: environment, state, holds, refusal }: HeldEnvironme
           )}
         </div>
       ))}
-      {refusal && (
-        <p class="muted">
-          <Prose text={refusal} />
-        </p>
-      )}
+      {refusal && <Prose class="muted" text={refusal} />}
       {asked === 'hold' && (
         <Confirmation
           title={`Hold ${environment}?`}
@@ -73,9 +67,7 @@ function Environment({ name: environment, state, holds, refusal }: HeldEnvironme
           onConfirm={() => act('Recording your vote…', 'unhold', { environment, hold: asked.id })}
           onClose={close}
         >
-          <p>
-            <Prose text={asked.text} />
-          </p>
+          <Prose text={asked.text} />
         </Confirmation>
       )}
     </li>

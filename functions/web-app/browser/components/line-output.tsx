@@ -11,7 +11,7 @@ const endMargin = 40;
 /** A browser slows down on more rows. */
 const maxRows = 2000;
 
-/** An interrupted command waits, with a problem. */
+/** Includes an interrupted command, whose status is waiting but which has a problem. */
 export const endedBadly = ({ hasToolOutput, badge, problem }: LineView): boolean =>
   hasToolOutput && (badge.tone === 'bad' || problem !== undefined);
 

@@ -4,10 +4,10 @@ import { Age, Commit, capitalize, placeText, Status, short } from './text.tsx';
 
 type PendingProps = { approval: PendingView; repository?: { id: string; name: string } };
 
-/** A row of a list. `repository` is set on a page that shows several. */
 /** A request is pending until it has all its approvals. */
 export const isPending = ({ isApproved }: PendingView): boolean => !isApproved;
 
+/** A row of a list. `repository` is set on a page that shows several. */
 export const PendingApproval = ({ approval, repository }: PendingProps): VNode => (
   <li class="inline">
     <div class="grow">

@@ -41,9 +41,7 @@ const Row = ({
           <strong>{subject}</strong>
         </p>
       )}
-      <p>
-        <Prose text={text} />
-      </p>
+      <Prose text={text} />
     </td>
     <td>{digest ? <PlanLink digest={digest} /> : run && <RunLink run={run} />}</td>
   </tr>

@@ -26,9 +26,9 @@ export const PlanLink = ({ digest }: { digest: string }): VNode => (
   </a>
 );
 
-/** Sets the parts between backticks as code. Nothing else is interpreted. */
-export const Prose = ({ text }: { text: string }): VNode => (
-  <>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 ? <code key={at}>{part}</code> : part))}</>
+/** A paragraph with the parts between backticks set as code. Nothing else is interpreted. */
+export const Prose = ({ text, class: name }: { text: string; class?: string }): VNode => (
+  <p class={name}>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 ? <code key={at}>{part}</code> : part))}</p>
 );
 
 const units = [

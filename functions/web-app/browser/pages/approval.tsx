@@ -101,9 +101,7 @@ const Objections = ({ objections }: ApprovalView): VNode => (
   <>
     {objections.map((text) => (
       <div key={text} class="notice bad">
-        <p>
-          <Prose text={text} />
-        </p>
+        <Prose text={text} />
       </div>
     ))}
   </>
@@ -208,11 +206,7 @@ function Decision(plan: ApprovalView): VNode {
                   </button>
                 )}
               </div>
-              {refusals.approve && (
-                <p>
-                  <Prose text={refusals.approve} />
-                </p>
-              )}
+              {refusals.approve && <Prose text={refusals.approve} />}
               {asked && <ConfirmVerdict {...asked} onClose={() => setAsked(undefined)} />}
             </>
           ) : (

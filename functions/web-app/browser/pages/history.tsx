@@ -19,8 +19,8 @@ export function HistoryPage(): VNode {
           <>
             <Warnings texts={notes} />
             {environments.length === 0 && <Empty title="The default branch is not released to any environment" />}
-            {environments.map((one) => (
-              <Environment key={one.title} {...one} />
+            {environments.map((environment) => (
+              <Environment key={environment.title} {...environment} />
             ))}
           </>
         )}

@@ -20,10 +20,10 @@ export function ReceiptsPage(): VNode {
       value={receiptsLink(place)}
       onChange={(event) => location.assign(event.currentTarget.value)}
     >
-      {scopes.data?.map((one) => (
-        <option key={receiptsLink(one)} value={receiptsLink(one)}>
-          {placeText(one)}
-          {one.destroyed && ' (destroyed)'}
+      {scopes.data?.map((choice) => (
+        <option key={receiptsLink(choice)} value={receiptsLink(choice)}>
+          {placeText(choice)}
+          {choice.destroyed && ' (destroyed)'}
         </option>
       ))}
     </select>

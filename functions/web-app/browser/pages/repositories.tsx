@@ -16,7 +16,7 @@ export const RepositoriesPage = (): VNode => (
         <PageHeader title="Your repositories" />
         <Waiting repositories={repositories} />
         <Panel title="Repositories">
-          <Filtered items={repositories} noun="repositories" textOf={({ name }) => name} badgesOf={() => []}>
+          <Filtered items={repositories} noun="repositories" textOf={({ name }) => name}>
             {(page) => (
               <ul class="rows">
                 {page.map((repository) => (
@@ -53,8 +53,8 @@ function Waiting({ repositories }: { repositories: readonly RepositoryView[] }):
       {unread > 0 && <p class="notice warn">Some repositories cannot be read, so this list may be incomplete.</p>}
       {waiting.length + unread === 0 && <Empty title="Nothing waits for your approval" />}
       <ul class="rows">
-        {waiting.map((one) => (
-          <PendingApproval key={one.approval.run} {...one} />
+        {waiting.map((row) => (
+          <PendingApproval key={row.approval.run} {...row} />
         ))}
       </ul>
     </Panel>

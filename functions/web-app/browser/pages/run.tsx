@@ -35,7 +35,7 @@ function Run(view: RunView): VNode {
   const failed = lines.filter(({ badge }) => badge.tone === 'bad');
   const running = lines.filter(({ progress }) => progress);
   const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? running[0] ?? lines[0];
-  // What a visitor came for stands above the graph.
+  // The output of the requested, failed or running line is shown above the graph.
   const featured =
     lines.find(({ line, hasToolOutput }) => hasToolOutput && line === wanted) ?? lines.find(endedBadly) ?? running[0];
   const planLink = digest && (

@@ -17,15 +17,13 @@ const texts: Readonly<Record<SignedOutReason, string>> = {
 
 /** The address only selects one of the texts, so a link cannot put words on the page. */
 export function SignedOutPage({ query }: { query: URLSearchParams }): VNode {
-  const why = Object.keys(texts).find((one) => one === query.get('why')) as SignedOutReason | undefined;
+  const why = Object.keys(texts).find((reason) => reason === query.get('why')) as SignedOutReason | undefined;
   const isWrongAccount = why === 'no-access' || why === 'signed-out';
   return (
     <>
       <PageHeader title="Sign in" />
       <div class="panel padded stack">
-        <p>
-          <Prose text={texts[why ?? 'signed-out']} />
-        </p>
+        <Prose text={texts[why ?? 'signed-out']} />
         <div class="inline">
           <a class="button primary" href={signInLink(query.get('to') ?? '', isWrongAccount)}>
             Sign in with GitHub

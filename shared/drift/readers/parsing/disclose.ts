@@ -1,7 +1,7 @@
 import { type Difference, differences, formatAttributePath } from '../../../json/attribute-path.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import { isList, isMap, type Json, toPlainJson } from '../../../json/json-value.ts';
-import { fingerprint } from '../../../secrets/fingerprint.ts';
+import { type Fingerprint, fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import type { Attribute, AttributeFingerprints } from '../../format/record.ts';
 import { mayShow, type ShowPattern } from './show.ts';
@@ -77,10 +77,14 @@ function fingerprintsOf(
 ): AttributeFingerprints | undefined {
   if (key === undefined) return undefined;
   const mac = (value: Json | undefined): string | undefined =>
-    value === undefined ? undefined : fingerprint(key, canonicalJson(toPlainJson(value))).mac;
+    value === undefined ? undefined : fingerprintJson(key, value).mac;
   const [was, is] = [mac(before), mac(after)];
   return { key: key.id, ...(was === undefined ? {} : { before: was }), ...(is === undefined ? {} : { after: is }) };
 }
+
+/** The same for any order of keys. */
+export const fingerprintJson = (key: FingerprintKey, value: Json): Fingerprint =>
+  fingerprint(key, canonicalJson(toPlainJson(value)));
 
 /** Keeps values within the nesting limit of a drift record. */
 const maxShownDepth = 60;

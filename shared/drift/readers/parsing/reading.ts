@@ -1,22 +1,14 @@
-import type { FingerprintKey } from '../../../secrets/keys.ts';
 import { driftRecord } from '../../format/drift-record.ts';
-import type { Masking } from '../../format/masking.ts';
-import { createMasking } from '../../format/masking.ts';
+import { createMasking, type Masking } from '../../format/masking.ts';
 import { type MemberGraph, nodeOf } from '../../format/placement.ts';
 import type { ReadError } from '../../format/read-document.ts';
 import type { DriftFields, DriftRecord, Engine, Evidence, Read } from '../../format/record.ts';
-import type { ShowPattern } from './show.ts';
+import type { Disclosure } from './disclose.ts';
 
-export interface ReaderContext {
+export interface ReaderContext extends Disclosure {
   readonly member: string;
   /** Fallback timestamp (RFC 3339) if the document has none. */
   readonly observedAt: string;
-  /** The attributes whose values may be shown. */
-  readonly show: readonly ShowPattern[];
-  /** Key for fingerprinting hidden values. Without it, only their paths are reported. */
-  readonly key?: FingerprintKey;
-  /** See `Disclosure`. */
-  readonly listsKeys?: true;
   readonly graph: MemberGraph;
 }
 

@@ -16,7 +16,7 @@ import type { CurrentInputs } from './inputs.ts';
 import { areDisjoint, isNewDatabase, isRenewedSince } from './new-database.ts';
 import { relayDoubt } from './relayed-database.ts';
 
-/** What the line's migrations mean for the database that it has now. */
+/** The warning or refusal for running the line's migrations on its current database. */
 export const historyFinding = (job: CommandContext, current: CurrentInputs): HistoryFinding | undefined =>
   joinFindings(
     preparedFinding(job, current),
@@ -71,7 +71,7 @@ function switchFinding(
   const ranOn = commandSettingsOf(line.spec)?.history?.ranOn;
   if (!ranOn || !areDisjoint(inputs.addresses ?? [], ranOn.addresses ?? [])) return undefined;
   const existing = databases
-    .filter((one) => one.isUsed && !isRenewedSince(ranOn, one))
+    .filter((database) => database.isUsed && !isRenewedSince(ranOn, database))
     .flatMap(({ entries }) => entries)
     .find((entry) => entry.run !== run.id);
   if (!existing) return undefined;
@@ -83,13 +83,15 @@ function switchFinding(
   );
 }
 
-/** A database that was reclaimed after a restore is new only to the ledger. */
+/** A database that was reclaimed after a state restore looks new in the ledger, but may have run migrations. */
 function withLostHistory(
   { line: { spec }, run }: CommandContext,
   { databases }: CurrentInputs,
   finding: HistoryFinding | undefined,
 ): HistoryFinding | undefined {
-  const reclaimed = databases.find((one) => one.isUsed && !one.isPlanned && one.entries.some(isReclaimed));
+  const reclaimed = databases.find(
+    (database) => database.isUsed && !database.isPlanned && database.entries.some(isReclaimed),
+  );
   if (!reclaimed || !commandSettingsOf(spec)?.history) return finding;
   const message = `Line ${spec.id} cannot tell which migrations have run, because the state had lost its database.`;
   const rebuild = { ...rebuildStep([reclaimed.line], run), when: 'If you changed one that had run' };

@@ -44,10 +44,10 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
   const env = leaves({ env: params['env'] ?? {}, ...definedFields({ target: params['target'] }) });
   const before = await linesBefore(job);
   const dependencies = await together(before.map((needed) => dependencyOf(job, needed)));
-  const marks = dependencies.flatMap((one) => one.marks);
+  const marks = dependencies.flatMap((dependency) => dependency.marks);
   const { tree, watched, links, files, scripts, history } = commandSettingsOf(line.spec) ?? {};
   const values = env.flatMap(({ value }) => (value.kind === 'known' ? String(value.value) : []));
-  const upstream = dependencies.flatMap((one) => one.database ?? []);
+  const upstream = dependencies.flatMap((dependency) => dependency.database ?? []);
   const databases = withRelays(job, command, upstream, before);
   const addresses = addressesIn(values);
   const unseeded = once && !migrations ? unreachedMarks(databases, addresses) : [];
@@ -69,7 +69,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
 
 export function definitionOf(op: CommandContext['op'], params: Params, command: CommandLine): string {
   const { repeatable: _repeatable, watches: _watches, migrations: _migrations, once: _once, ...texts } = command;
-  const outputs = Object.entries(declaredOutputs(op, params)).map(([name, one]) => [name, !!one.sensitive]);
+  const outputs = Object.entries(declaredOutputs(op, params)).map(([name, output]) => [name, !!output.sensitive]);
   return sha256(canonicalJson([texts, Object.fromEntries(outputs)]));
 }
 
@@ -79,7 +79,7 @@ async function linesBefore({ ports, run, line, needs }: CommandContext): Promise
     (id) => !line.spec.needs.includes(id),
   );
   const found = await together(indirect.map((id) => readProducer(ports, run.id, id)));
-  return [...needs, ...found.flatMap((one) => (one?.result ? one : []))];
+  return [...needs, ...found.flatMap((producer) => (producer?.result ? producer : []))];
 }
 
 async function dependencyOf(
@@ -136,7 +136,7 @@ export function changedInputs(
   ];
   const changed = variables.flatMap((path) => {
     const [before, now] = [last.env[path], inputs.env[path]];
-    const kind = unknown.find((one) => one.path === path)?.value.kind;
+    const kind = unknown.find((variable) => variable.path === path)?.value.kind;
     if (kind === 'pending') return [`${path} is not known yet`];
     const comparison = before && now && compareFingerprints(before, now);
     // A one-time output that is no longer available has not changed.
@@ -155,11 +155,11 @@ export function changedInputs(
 
 function changedFiles({ commit, tree, watched, links, migrations }: CommandInputs, last: CommandInputs): string[] {
   if (links && last.links && links !== last.links && tree !== last.tree) return ['a watched link changed'];
-  // Any file may be the one that made the tool skip a migration.
+  // A change to any file, even an unwatched one, may fix what made the tool skip a migration.
   const mayCatchUp = migrations && watched === last.watched && tree !== last.tree;
   const isBehind = skippedIn(last.migrations).length > 0 || last.migrations?.lagging !== undefined;
   if (mayCatchUp && isBehind) return ['its last run left out a migration'];
-  // They may have been watched already, but were never compared with the tool's table.
+  // Files that joined `migrations` may have been watched already, but were never compared with the tool's table.
   if (mayCatchUp && last.migrations && hasGainedMigrations(migrations, last.migrations))
     return ['`migrations` has gained files'];
   if (watched !== undefined) return watched === last.watched || tree === last.tree ? [] : ['watched files changed'];

@@ -1,4 +1,4 @@
-/** Tells whether a command has another database than in an earlier attempt. A new password does not make it one. */
+/** Tells whether a command has another database than in an earlier attempt. A new password alone does not count. */
 
 import { sha256 } from '../../../json/sha256.ts';
 import type { Entry } from '../../../model/ledger/entry.ts';
@@ -44,29 +44,29 @@ interface Current {
 export function isNewDatabase({ databases, inputs }: Current, earlier: DatabaseMarks): boolean {
   const [now = [], before = []] = [inputs.addresses, earlier.addresses];
   const used = databases.filter(({ isUsed }) => isUsed);
-  const isRenewed = (one: CommandDatabase): boolean => isRenewedSince(earlier, one);
-  if (databases.some((one) => one.relay === 'proven' && isRenewed(one))) return true;
+  const isRenewed = (database: CommandDatabase): boolean => isRenewedSince(earlier, database);
+  if (databases.some((database) => database.relay === 'proven' && isRenewed(database))) return true;
   if (used.length === 0) return now.length > 0 ? areDisjoint(now, before) : databases.some(isRenewed);
-  const known = used.filter((one) => isKnownTo(earlier, one));
+  const known = used.filter((database) => isKnownTo(earlier, database));
   if (known.length > 0)
     return known.some(isRenewed) || areDisjoint(now.map(databaseNameIn), before.map(databaseNameIn));
   if (used.some(isRenewed)) return true;
-  const marks = used.flatMap((one) => one.marks);
+  const marks = used.flatMap((database) => database.marks);
   // An adopted database may be the one that a secret named before.
   return areDisjoint(now, before) || (earlier.addresses !== undefined && marks.some(({ fact }) => fact === 'created'));
 }
 
 /** Whether `env` names a further database beside one of the earlier attempt. */
 export function hasGainedDatabase({ databases, inputs }: Current, earlier: DatabaseMarks): boolean {
-  const byAddress = (inputs.addresses ?? []).map((one) => earlier.addresses?.includes(one));
-  const byLine = databases.filter(({ isUsed }) => isUsed).map((one) => isKnownTo(earlier, one));
+  const byAddress = (inputs.addresses ?? []).map((address) => earlier.addresses?.includes(address));
+  const byLine = databases.filter(({ isUsed }) => isUsed).map((database) => isKnownTo(earlier, database));
   return [byAddress, byLine].some((known) => known.includes(true) && known.includes(false));
 }
 
 /** Names the marks of databases that a seed only waits for. Recording them would make those count as seeded. */
 export function unreachedMarks(databases: readonly CommandDatabase[], addresses: readonly string[]): string[] {
   const used = databases.filter(({ isUsed }) => isUsed);
-  // A secret or a literal URL may lead to any of them.
+  // A secret or a literal URL may lead to any of the databases.
   if (used.length === 0 || new Set(addresses).size > used.length) return [];
   const namesOf = ({ marks }: CommandDatabase): string[] => marks.map(({ name }) => name);
   const reached = databases.filter(({ isUsed, relay }) => isUsed || relay).flatMap(namesOf);
@@ -82,4 +82,4 @@ export const isRenewedSince = (earlier: DatabaseMarks, { marks, isPlanned }: Com
   isPlanned || marks.some(({ name, digest }) => (earlier.resources[name] ?? digest) !== digest);
 
 export const areDisjoint = (a: readonly string[], b: readonly string[]): boolean =>
-  a.length > 0 && b.length > 0 && !a.some((one) => b.includes(one));
+  a.length > 0 && b.length > 0 && !a.some((item) => b.includes(item));

@@ -11,7 +11,8 @@ import type { CommandContext } from '../records/context.ts';
 import { variablesOf } from '../records/values.ts';
 import { addressesIn, type CommandDatabase, isRenewedSince } from './new-database.ts';
 
-const serversIn = (values: readonly string[]): string[] => addressesIn(values).flatMap((one) => one.split('/', 1));
+const serversIn = (values: readonly string[]): string[] =>
+  addressesIn(values).flatMap((address) => address.split('/', 1));
 
 /** @param lines the command's dependencies, including those of `databases`. */
 export function withRelays(
@@ -26,16 +27,16 @@ export function withRelays(
   if (passed.length === 0) return databases;
   const [all = [], relayed = []] = [env, passed].map((some) => serversIn(some.map(({ value }) => value.value)));
   const serversOf = ({ line }: CommandDatabase): string[] =>
-    lines.filter(({ spec }) => spec.id === line).flatMap((one) => serversOfLine(job, one));
+    lines.filter(({ spec }) => spec.id === line).flatMap((dependency) => serversOfLine(job, dependency));
   const known = databases.flatMap(serversOf);
   const isUnclear =
-    all.length === 0 ? !databases.some(({ isUsed }) => isUsed) : relayed.some((one) => !known.includes(one));
+    all.length === 0 ? !databases.some(({ isUsed }) => isUsed) : relayed.some((server) => !known.includes(server));
   return databases.map((database) => {
     if (database.isUsed) return database;
     const own = serversOf(database);
-    const isNamed = relayed.some((one) => own.includes(one));
-    // Beside another server, this may be only a migration's shadow database.
-    if (isNamed && (once || all.every((one) => own.includes(one)))) return { ...database, relay: 'proven' };
+    const isNamed = relayed.some((server) => own.includes(server));
+    // If `env` also names another server, this may be only a migration's shadow database.
+    if (isNamed && (once || all.every((server) => own.includes(server)))) return { ...database, relay: 'proven' };
     return isNamed || isUnclear ? { ...database, relay: 'possible' } : database;
   });
 }
@@ -56,7 +57,7 @@ export function relayDoubt(
   databases: readonly CommandDatabase[],
   earlier: DatabaseMarks,
 ): string | undefined {
-  const renewed = databases.find((one) => one.relay === 'possible' && isRenewedSince(earlier, one));
+  const renewed = databases.find((database) => database.relay === 'possible' && isRenewedSince(earlier, database));
   return (
     renewed &&
     `Line ${line.spec.id} cannot tell whether its database is new: ${renewed.line} was recreated or reset, and \`env\` may lead there through another line’s output.`

@@ -1,4 +1,4 @@
-/** A `once` command does not run again when it is edited, so each run says what its database lacks. */
+/** A `once` command does not run again when it is edited, so each run warns of the edits that were not applied. */
 
 import { advised } from '../../../errors/advice.ts';
 import type { Problem } from '../../../errors/error.ts';

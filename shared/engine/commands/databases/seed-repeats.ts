@@ -27,9 +27,10 @@ function afterOwnRun(job: CommandContext, current: CurrentInputs, last: CommandR
   const hint = 'Unless the seed is safe to repeat, check for duplicate rows.';
   if (!isNewDatabase(current, last)) return warningOf(job, 'it has run before', hint);
   const kept = current.databases.filter(
-    (one) => (one.isUsed || one.relay === 'proven') && isKnownTo(last, one) && !isRenewedSince(last, one),
+    (database) =>
+      (database.isUsed || database.relay === 'proven') && isKnownTo(last, database) && !isRenewedSince(last, database),
   );
-  if (kept[0] && current.databases.some((one) => isRenewedSince(last, one)))
+  if (kept[0] && current.databases.some((database) => isRenewedSince(last, database)))
     return warningOf(job, `it also uses ${kept[0].line}, which is not new`, hint);
   const message = current.inputs.addresses?.length ? undefined : relayDoubt(job, current.databases, last);
   return message ? { code: 'TOOL_WARNING', message, hint } : undefined;
@@ -95,7 +96,9 @@ function onAdoptedPreview(job: CommandContext, { databases }: CurrentInputs): Pr
 
 async function onSharedDatabase(job: CommandContext, { databases }: CurrentInputs): Promise<Problem | undefined> {
   const hint = 'Keep the seed in one plan and environment, or make it safe to repeat.';
-  for (const database of databases.filter((one) => one.isUsed && !one.isPlanned && !isReset(one))) {
+  for (const database of databases.filter(
+    (candidate) => candidate.isUsed && !candidate.isPlanned && !isReset(candidate),
+  )) {
     // Before the first apply, only this note shows that the database is shared.
     const used = database.result?.notes?.['uses'];
     if (used !== undefined) return warningOf(job, `it uses ${used}`, hint);

@@ -36,7 +36,7 @@ export async function readOtherHolders(
 /** The command's successful attempts on the same database. */
 export async function readSharedAttempts(job: CommandContext, current: CurrentInputs): Promise<SharedAttempt[]> {
   const [database, ...others] = current.databases.filter(({ isUsed }) => isUsed);
-  // With several, the shared one may be only the source of a copy.
+  // If the command uses several databases, the shared one may be only the source of a copy.
   if (!database || others.length > 0) return [];
   const holders = await readOtherHolders(job, database.entries);
   const found = await inBatches([...new Set(holders.map(({ scope }) => scope))], async (key) =>
@@ -48,7 +48,7 @@ export async function readSharedAttempts(job: CommandContext, current: CurrentIn
     .filter((last) => database.marks.some(({ name }) => name in last.resources));
 }
 
-/** Only scopes of the same repository and environment are believed. In another plan, a line's id means nothing. */
+/** Trusts only scopes of the same repository and environment. In another plan, matches by definition and variables, not by id. */
 export async function readAttemptsIn(
   { ports, run, line }: CommandContext,
   { inputs, unknown }: CurrentInputs,
@@ -59,11 +59,11 @@ export async function readAttemptsIn(
     return [commandEntryIn(await readLedgerLine(ports.table, key, line.spec.id))?.record.last ?? []].flat();
   if (repository !== run.repository.id || environment !== run.environment || unknown.length > 0) return [];
   return (await readIntactLedger(ports, key)).lines
-    .flatMap((one) => commandEntryIn(one)?.record.last ?? [])
+    .flatMap((holder) => commandEntryIn(holder)?.record.last ?? [])
     .filter((last) => last.definition === inputs.definition && hasSameVariables(last, inputs));
 }
 
-/** This scope's record of a `once` command that another has run. */
+/** The attempt to record here for a `once` command that another scope has run on the shared database. */
 export function sharedSuccess({ inputs }: CurrentInputs, attempts: readonly SharedAttempt[]): CommandRecord['last'] {
   const same = attempts.find(({ definition }) => definition === inputs.definition);
   return same && { ...inputs, run: same.run, at: same.at, outputs: {}, outcome: 'succeeded' };

@@ -15,7 +15,7 @@ import type { CommandContext } from '../records/context.ts';
 import type { CurrentInputs } from './inputs.ts';
 import { isNewDatabase } from './new-database.ts';
 
-/** They share a ledger item with two records of migrations. */
+/** Limits for the stored warnings, which share a ledger item with two records of migrations. */
 const [maxMessages, maxLength] = [4, 600];
 /** A CI job that waited for the one before it starts its run only afterwards, and cannot tell that it waited. */
 const ciQueueMs = 15 * 60_000;

@@ -1,4 +1,4 @@
-/** Lockkeeper cannot see what a command made, so the values that its `destroy` sees stand for it. */
+/** Lockkeeper cannot see what a command made, so it identifies the target by the values that `destroy` receives. */
 
 import { outputVariable } from '../../../model/iac/command-work.ts';
 import type { DestroyCommand } from '../../../model/ledger/command-entry.ts';
@@ -30,17 +30,19 @@ export const isSetting = (name: string, value: string, commit: string): boolean 
   (/version/i.test(name) && /^v?\d[\d.]*$/.test(value)) ||
   (/time_?out|wait|delay|grace|retr(y|ies)/i.test(name) && /^(\d+[a-z]{0,3})+$/.test(value.slice(0, 12)));
 
-/** A statement that only prints. One whose output is piped, stored or substituted is not. */
+/** Matches a statement that only prints, but not if its output is piped, stored or substituted. */
 const message =
   /(?<=^|[;\n{]|&&|\|\||\b(?:then|do|else) )[ \t]*(?:echo|printf|print|console\.\w+)\b(?:"[^"\n]*"|'[^'\n]*'|>&2|[^"';&|<>\n])*(?=$|[;\n]|&&)/g;
 
 const withoutMessages = (text: string): string => text.replace(message, (all) => (/\$\(|`/.test(all) ? all : ''));
 
-/** By the name under which `destroy` gets them. */
+/** The variables and outputs, by the name of the environment variable in which `destroy` gets each. */
 const environmentOf = ({ variables, outputs }: SealedValues): CommandValues =>
   Object.fromEntries([
-    ...Object.entries(variables).flatMap(([path, one]) => (path.startsWith('env.') ? [[path.slice(4), one]] : [])),
-    ...Object.entries(outputs).map(([name, one]) => [`${outputVariable}_${name.toUpperCase()}`, one]),
+    ...Object.entries(variables).flatMap(([path, variable]) =>
+      path.startsWith('env.') ? [[path.slice(4), variable]] : [],
+    ),
+    ...Object.entries(outputs).map(([name, output]) => [`${outputVariable}_${name.toUpperCase()}`, output]),
   ]);
 
 export function targetOf(
@@ -58,7 +60,7 @@ export function targetOf(
     /\$(\w+)|\$\{(\w+)[^}\n]*\}/g,
     (_all, bare, braced) => `\${${bare ?? braced}}`,
   );
-  const commands = text.split(/[;&|\n]/).map((one) => one.replace(/["'`]/g, '').match(/[^\s=(),<>]+/g) ?? []);
+  const commands = text.split(/[;&|\n]/).map((command) => command.replace(/["'`]/g, '').match(/[^\s=(),<>]+/g) ?? []);
   const variable = /\$\{(\w+)\}/g;
   const usesValue = (word: string): boolean => [...word.matchAll(variable)].some(([, name = '']) => named.has(name));
   const inWords = new Map(all);
@@ -70,13 +72,13 @@ export function targetOf(
   const bare = new Set(text.replace(/\$\{(\w+)\}/g, (_all, name) => (named.has(name) ? ' ' : name)).match(/\w+/g));
   const read = [...named].flatMap(([name, { value }]) => (bare.has(name) ? value : []));
   const words = new Set(text.match(/\w+/g));
-  const used = [...named].flatMap(([name, one]) => (words.has(name) ? one : []));
+  const used = [...named].flatMap(([name, found]) => (words.has(name) ? found : []));
   const hasPlainValue = used.some(({ sensitive }) => !sensitive);
   const isLiteral = (word: string): boolean => !word.startsWith('-') && !word.includes('$') && !scripts.has(word);
   return {
     mentioned: [...built, ...read],
     used: used.map(({ value }) => value),
-    literals: hasPlainValue ? [] : commands.flatMap((one) => one.slice(1)).filter(isLiteral),
+    literals: hasPlainValue ? [] : commands.flatMap((command) => command.slice(1)).filter(isLiteral),
     values: [...named.values()].map(({ value }) => value),
   };
 }

@@ -28,7 +28,7 @@ export async function inferLikeness(
   }
   if (latest && !latest.destroy && hasTarget(ports, ours, latest, { isSameScope, runsSame: ownLabel === label }))
     return 'same';
-  return (['same', 'similar'] as const).find((one) => found.includes(one)) ?? 'other';
+  return (['same', 'similar'] as const).find((likeness) => found.includes(likeness)) ?? 'other';
 }
 
 const isWithin = (some: readonly string[], all: readonly string[]): boolean => {
@@ -98,8 +98,8 @@ export function namesResource(ports: WorkerPorts, ours: OpenedTeardown, entry: E
   const declared = declaredTarget(ours.given);
   const target = declared === undefined ? targetOf(ours.teardown, ours.given, ours.scripts) : namedTarget(declared);
   const names = partsOf([...namesOf(target), ...target.literals]);
-  const endings = [key, withoutStage(label, ours)].flatMap((one) => partsOf([one]).slice(-1));
-  const isNamed = [...endings, id].some((one) => one !== undefined && names.includes(one));
+  const endings = [key, withoutStage(label, ours)].flatMap((text) => partsOf([text]).slice(-1));
+  const isNamed = [...endings, id].some((ending) => ending !== undefined && names.includes(ending));
   const isGiven = ([name, value]: [string, Scalar]): boolean =>
     typeof value === 'string' && !locationVariable.test(name) && [...names, ...target.used].includes(value);
   if (isNamed || Object.entries(plainVariables(ports, entry)).some(isGiven)) return true;

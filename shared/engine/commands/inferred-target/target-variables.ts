@@ -9,7 +9,8 @@ import { isSetting } from './read-target.ts';
 const script = /(^|\s)\.\.?\/\S|\.(sh|bash|[cm]?[jt]s|py|rb)\b/;
 
 /**
- * Those that `destroy` mentions. If it mentions no value or runs a script, any but a version may be read. Unlike `targetOf`, this runs
+ * The variables that `destroy` mentions. If it mentions none or runs a script, all but versions and other settings count.
+ * Unlike `targetOf`, this runs
  * after every attempt, and so downloads no script.
  */
 export function targetVariables({ destroy, commit }: Teardown, { variables, outputs }: SealedValues): CommandValues {

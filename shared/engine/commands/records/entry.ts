@@ -22,7 +22,7 @@ interface Wanted {
   readonly key: string;
   readonly inputs: CommandInputs;
   readonly destroy: DestroyCommand | undefined;
-  /** Only with `once`, where the database counts and the variables do not. */
+  /** Set only for a `once` command, which is matched by its database instead of its variables. */
   readonly isOnSameDatabase?: (attempt: CommandInputs) => boolean;
 }
 
@@ -57,10 +57,10 @@ async function isRemoved({ ports, run }: InspectContext, { line }: LedgerLine): 
   return found?.round !== run.round || found.spec.kind !== 'command';
 }
 
-/** The same command in another folder must still wait for a person. With a `destroy` of its own, it may be another app. */
+/** An interrupted command that moved to another folder still needs a confirmation. With a `destroy`, it may be another app. */
 function isInterruptedElsewhere({ key, record: command }: CommandEntry, wanted: Wanted): boolean {
   const isInterrupted = command.begun !== undefined || command.last?.outcome === 'unknown';
-  const textDigest = (one: string): string => one.slice(one.lastIndexOf(':'));
+  const textDigest = (commandKey: string): string => commandKey.slice(commandKey.lastIndexOf(':'));
   return isInterrupted && !hasDestroyCommand(command) && textDigest(key) === textDigest(wanted.key);
 }
 

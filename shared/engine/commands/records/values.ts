@@ -74,8 +74,13 @@ export function resultWithOutputs(
   const { ports, run, line, op } = job;
   const recorded = openValues(ports, attempt)?.outputs ?? {};
   // mutation-point: command.merge-preview-outputs
-  const given = Object.entries(recorded).filter(([, one]) => !(one.sensitive && traitsOf(run).hasReadOnlyAccess));
-  const stored = storeOutputs(ports, line.spec, op, Object.fromEntries(given.map(([name, one]) => [name, one.value])));
+  const given = Object.entries(recorded).filter(([, output]) => !(output.sensitive && traitsOf(run).hasReadOnlyAccess));
+  const stored = storeOutputs(
+    ports,
+    line.spec,
+    op,
+    Object.fromEntries(given.map(([name, output]) => [name, output.value])),
+  );
   const lost = Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(recorded, name));
   const problemOf = (name: string): Problem => ({
     code: 'OUTPUT_UNAVAILABLE',

@@ -49,7 +49,7 @@ const cannotLook: StartRefusal = {
   permanent: true,
 };
 
-/** Refuses a `destroy` if a line that needs its target came after the removal was prepared. Only that step can pass it on. */
+/** Refuses a `destroy` if a line began to need its target after the removal was prepared. Only preparation can hand a teardown over. */
 export async function lateUser(job: Job, entry: CommandEntry): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
   const refusal = (why: string): StartRefusal => ({
@@ -61,7 +61,7 @@ export async function lateUser(job: Job, entry: CommandEntry): Promise<StartRefu
   const neighbours = await unlessDenied(readNeighbours(ports, run, []));
   if (!neighbours) return cannotLook;
   const removed = { scope, holder: ledger, entry, awaited: (await readAwaited(ports, scope, entry))?.entry };
-  const others = neighbours.live.filter((one) => one.scope !== scope);
+  const others = neighbours.live.filter((neighbour) => neighbour.scope !== scope);
   const { provider } = await findProvider(searchOf(job), removed, others);
   return provider && refusal(`Line ${provider.line} of ${holderLabel(provider, run)} now provides the same thing`);
 }
@@ -69,8 +69,8 @@ export async function lateUser(job: Job, entry: CommandEntry): Promise<StartRefu
 /** Holds a run back while another scope's `destroy` works on its target, or on a resource whose outputs it receives. */
 export async function removalAhead(job: CommandContext & Job, entry: CommandEntry): Promise<StartRefusal | undefined> {
   const { ports, run, scope, ledger } = job;
-  const others = ((await unlessDenied(listScopes(ports.table, run))) ?? []).filter((one) => one.scope !== scope);
-  const removedCommands = (await inBatches(others, (one) => runningDestroys(job, one.scope))).flat();
+  const others = ((await unlessDenied(listScopes(ports.table, run))) ?? []).filter((other) => other.scope !== scope);
+  const removedCommands = (await inBatches(others, (other) => runningDestroys(job, other.scope))).flat();
   if (removedCommands.length === 0) return undefined;
   const [search, used] = [searchOf(job), namesOf(await readUsedResources(job))];
   for (const removed of removedCommands) {
@@ -89,7 +89,7 @@ export async function removalAhead(job: CommandContext & Job, entry: CommandEntr
 const namesOf = (used: readonly UsedResources[]): string[] =>
   used.flatMap(({ adapter, account, keys }) => keys.map((key) => canonicalJson([adapter, account, key])));
 
-/** Polls renew the lease, so a job under an expired one has nobody who would ever close its record. */
+/** Ignores jobs under an expired lease: polls renew the lease, so no worker is left to close their records. */
 async function runningDestroys({ ports }: Job, scope: string): Promise<RemovedCommand[]> {
   const lease = await readIntactLease(ports, scope);
   if (!lease || !isLive(lease, ports.clock.now())) return [];

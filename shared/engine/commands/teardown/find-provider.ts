@@ -36,12 +36,14 @@ export async function findProvider(
   { entry, holder, scope, awaited }: RemovedCommand,
   candidates: readonly LiveEntry[],
 ): Promise<{ readonly provider?: LiveEntry; readonly similar: readonly string[] }> {
-  const isOwn = (one: LiveEntry): boolean => scopeAddress(one.scope).scope === scopeAddress(scope).scope;
+  const isOwn = (candidate: LiveEntry): boolean => scopeAddress(candidate.scope).scope === scopeAddress(scope).scope;
   const peers = candidates
-    .filter((one) => rankOf(one.scope, one.holder, run) === rankOf(scope, holder, run))
-    .filter((one) => one.entry.kind === 'command' || (isOwn(one) && mayReplace(one.entry, entry)))
+    .filter((candidate) => rankOf(candidate.scope, candidate.holder, run) === rankOf(scope, holder, run))
+    .filter(
+      (candidate) => candidate.entry.kind === 'command' || (isOwn(candidate) && mayReplace(candidate.entry, entry)),
+    )
     .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)));
-  const moved = peers.find((one) => one.entry.sequence === entry.record.inherited?.heir);
+  const moved = peers.find((peer) => peer.entry.sequence === entry.record.inherited?.heir);
   if (moved) return { provider: moved, similar: [] };
   const similar = new Set<string>();
   const teardowns = [
@@ -50,12 +52,12 @@ export async function findProvider(
   ];
   for (const teardown of peers.length > 0 ? teardowns : []) {
     const ours = await openTeardown(ports, teardown, read);
-    for (const one of peers) {
-      const how = { isSameScope: isOwn(one), read, ownLabel: (awaited ?? entry).label };
-      const likeness = one.entry.kind === 'command' && (await compareWithCommand(ports, ours, one.entry, how));
-      if (likeness ? likeness === 'same' : inferred.namesResource(ports, ours, one.entry))
-        return { provider: one, similar: [] };
-      if (likeness === 'similar' && one.scope === scope) similar.add(one.line);
+    for (const peer of peers) {
+      const how = { isSameScope: isOwn(peer), read, ownLabel: (awaited ?? entry).label };
+      const likeness = peer.entry.kind === 'command' && (await compareWithCommand(ports, ours, peer.entry, how));
+      if (likeness ? likeness === 'same' : inferred.namesResource(ports, ours, peer.entry))
+        return { provider: peer, similar: [] };
+      if (likeness === 'similar' && peer.scope === scope) similar.add(peer.line);
     }
   }
   return { similar: [...similar] };

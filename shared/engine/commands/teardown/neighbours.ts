@@ -1,4 +1,7 @@
-/** Reads what stays in a removal's environment. Others have other secrets and roles, so the same command can mean something else there. */
+/**
+ * Reads the entries that stay in a removal's environment. Other environments do not count: with their secrets and
+ * roles, the same command can have another target.
+ */
 
 import { isUnreadable, type Problem, problemOf } from '../../../errors/error.ts';
 import { describeEntry } from '../../../model/kinds/entry-kinds.ts';
@@ -70,9 +73,9 @@ export async function readNeighbours(ports: Reader, run: Run, selected: readonly
   const removed = new Set(selected.flatMap(({ entries }) => entries.map(({ sequence }) => sequence)));
   const found = await inBatches([...new Set([own, ...others])], async (scope) => {
     const { lines, damage } = await readIntactLedger(ports, scope);
-    const stays = (one: Entry): boolean =>
-      describeEntry(one).awaits === undefined &&
-      (scope === own ? !one.orphan && !removed.has(one.sequence) : isHeld(one));
+    const stays = (entry: Entry): boolean =>
+      describeEntry(entry).awaits === undefined &&
+      (scope === own ? !entry.orphan && !removed.has(entry.sequence) : isHeld(entry));
     const live = lines.flatMap((holder) =>
       holder.entries.filter(stays).map((entry) => ({ scope, line: holder.line, holder, entry })),
     );

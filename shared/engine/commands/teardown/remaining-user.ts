@@ -21,7 +21,7 @@ export interface RemainingUser extends Holder {
   readonly mayInherit: boolean;
 }
 
-/** Prefers a user that cannot inherit the teardowns, since passing them to another would only postpone the report. */
+/** Prefers a user that cannot inherit the teardowns: it blocks them either way, so a hand-over would only delay saying so. */
 export async function findResourceUser(
   context: HoldContext,
   teardowns: readonly Teardown[],
@@ -29,7 +29,7 @@ export async function findResourceUser(
   const used = teardowns
     .flatMap(resourcesUsedBy)
     .flatMap(({ adapter, account, keys, by }) => keys.map((key) => ({ identity: { adapter, account, key }, by })));
-  const distinct = [...new Map(used.map((one) => [JSON.stringify(one), one])).values()];
+  const distinct = [...new Map(used.map((use) => [JSON.stringify(use), use])).values()];
   const found = await inBatches(distinct, async ({ identity, by }) =>
     // A preview often names something of production, such as a bucket, without being able to change it.
     (await usersOf(context, identity)).filter(({ mayInherit }) => mayInherit || by === 'credentials'),

@@ -55,10 +55,11 @@ export function endRun(
   const attempted = { own, values: { variables, outputs }, declared, isKnown: written !== undefined };
   const merge = outcome === 'succeeded' ? afterSuccess : afterFailure;
   const earlier = teardownsOf(command);
-  // A removal stops at the first failure, so the others with that command have not shown theirs.
-  const isBroken = (one: Teardown): boolean => earlier.some((other) => other.hasFailed && hasSameCommand(one, other));
-  const teardowns = merge(ports, earlier, attempted).map((one) =>
-    earlier.includes(one) && isBroken(one) ? corrected(ports, one, attempted) : one,
+  // A removal stops at the first failure, so other teardowns with the same command count as broken too.
+  const isBroken = (teardown: Teardown): boolean =>
+    earlier.some((other) => other.hasFailed && hasSameCommand(teardown, other));
+  const teardowns = merge(ports, earlier, attempted).map((teardown) =>
+    earlier.includes(teardown) && isBroken(teardown) ? corrected(ports, teardown, attempted) : teardown,
   );
   return { ...ended, teardowns };
 }
@@ -80,7 +81,7 @@ export async function settleCommand(
 
 const maxOverwritten = 10;
 
-/** Such as `id=a, id=b`. They may be progress notes rather than ids, so `destroy` is not run with them. */
+/** Outputs that the command wrote and then overwrote, such as `id=a, id=b`. They may be progress notes rather than ids, so `destroy` is not run with them. */
 function overwrittenValues({ redactor }: WorkerPorts, written: Written): string | undefined {
   const all = Object.entries(written ?? {}).flatMap(([name, { sensitive, earlier = [] }]) =>
     earlier.map((value) => shownValues({ [name]: { value: redactor.mask(value), sensitive } }, 'an earlier value of ')),
@@ -94,10 +95,10 @@ export const overwrittenNote = (values: string): string =>
 
 /** An output that contains a known secret stays sensitive in runs that do not know it. */
 function outputsOf({ redactor }: WorkerPorts, { outputs: declared }: CommandAttempt, written: Written): CommandValues {
-  const outputs = Object.entries(written ?? {}).flatMap(([name, one]) => {
+  const outputs = Object.entries(written ?? {}).flatMap(([name, output]) => {
     if (declared && !Object.hasOwn(declared, name)) return [];
-    const value = String(one.value);
-    return [[name, { value, sensitive: declared?.[name]?.sensitive || one.sensitive || redactor.contains(value) }]];
+    const value = String(output.value);
+    return [[name, { value, sensitive: declared?.[name]?.sensitive || output.sensitive || redactor.contains(value) }]];
   });
   return Object.fromEntries(outputs);
 }
@@ -115,19 +116,21 @@ function afterSuccess(ports: WorkerPorts, earlier: readonly Teardown[], attempte
   const { values, isKnown } = attempted;
   // Outputs that were lost cannot replace any.
   if (!isKnown && attempted.declared.length > 0) return afterFailure(ports, earlier, attempted);
-  const others = earlier.filter((one) => one.origin !== 'succeeded' && !isRepeated(ports, one, values));
+  const others = earlier.filter((teardown) => teardown.origin !== 'succeeded' && !isRepeated(ports, teardown, values));
   return [recorded(ports, attempted, 'succeeded', values.outputs), ...others];
 }
 
 /** A run that wrote nothing new worked on what an earlier one made, if anything. Otherwise it made something else. */
 function afterFailure(ports: WorkerPorts, earlier: readonly Teardown[], attempted: Attempted): Teardown[] {
   const { values, declared } = attempted;
-  const kept = earlier.filter((one) => one.origin !== 'tried' || !isRepeated(ports, one, values));
-  const base = kept.find((one) => one.origin !== 'tried' && isPartOf(values.outputs, outputsIn(ports, one)));
+  const kept = earlier.filter((teardown) => teardown.origin !== 'tried' || !isRepeated(ports, teardown, values));
+  const base = kept.find(
+    (teardown) => teardown.origin !== 'tried' && isPartOf(values.outputs, outputsIn(ports, teardown)),
+  );
   const before = base && openValues(ports, base);
   if (!base || !before) {
     const origin = Object.keys(values.outputs).length > 0 ? 'wrote' : 'tried';
-    const others = kept.filter((one) => one.origin === 'succeeded' || !isRepeated(ports, one, values));
+    const others = kept.filter((teardown) => teardown.origin === 'succeeded' || !isRepeated(ports, teardown, values));
     return [...others, recorded(ports, attempted, origin, values.outputs)];
   }
   // With other variables, output names or files, the new `destroy` might not find what the earlier run made.
@@ -136,7 +139,7 @@ function afterFailure(ports: WorkerPorts, earlier: readonly Teardown[], attempte
     (earlier.some(({ hasFailed }) => hasFailed) || readsSame(base, attempted.own)) &&
     Object.keys(before.outputs).every((name) => declared.includes(name));
   const next = recorded(ports, attempted, continues ? base.origin : 'tried', before.outputs);
-  return continues ? kept.map((one) => (one === base ? next : one)) : [...kept, next];
+  return continues ? kept.map((teardown) => (teardown === base ? next : teardown)) : [...kept, next];
 }
 
 /** Whether an attempt with these values worked on the same thing as the failed run of this teardown. */
@@ -155,7 +158,7 @@ const hasSameCommand = ({ destroy: a }: Teardown, { destroy: b }: Teardown): boo
 const hasSameFiles = ({ destroy: earlier }: Teardown, { destroy }: Teardown): boolean =>
   earlier.files === undefined || earlier.files === destroy.files;
 
-/** A new command is a correction, which the run reports. */
+/** Whether both `destroy` commands read the same files. If the command was edited, a changed tree counts as part of the fix. */
 function readsSame(earlier: Teardown, next: Teardown): boolean {
   const { tree } = earlier.destroy;
   const isOtherTree = tree !== undefined && tree !== next.destroy.tree && hasSameCommand(earlier, next);
@@ -173,7 +176,7 @@ function recorded(
   return sealValues(ports, teardown, { variables: values.variables, outputs });
 }
 
-/** Without this, a mistake in the `destroy` of a failed run could never be corrected. */
+/** Gives a teardown the new attempt's `destroy`. Otherwise a mistake in that of a failed run could never be corrected. */
 function corrected(ports: WorkerPorts, teardown: Teardown, { own, values }: Attempted): Teardown {
   const { hasFailed: _hasFailed, checkout: _checkout, ...kept } = teardown;
   const before = openValues(ports, teardown);
@@ -181,7 +184,7 @@ function corrected(ports: WorkerPorts, teardown: Teardown, { own, values }: Atte
   const { destroy, commit, checkout } = own;
   // The new attempt's `target` need not name what this one made.
   const { [targetPath]: _target, ...added } = values.variables;
-  const sources = distinct([teardown, own].flatMap((one) => one.sources ?? []));
+  const sources = distinct([teardown, own].flatMap((part) => part.sources ?? []));
   const uses = distinct([teardown, own].flatMap(resourcesUsedBy));
   return sealValues(
     ports,
@@ -190,7 +193,9 @@ function corrected(ports: WorkerPorts, teardown: Teardown, { own, values }: Atte
   );
 }
 
-const distinct = <T>(items: readonly T[]): T[] => [...new Map(items.map((one) => [canonicalJson(one), one])).values()];
+const distinct = <T>(items: readonly T[]): T[] => [
+  ...new Map(items.map((item) => [canonicalJson(item), item])).values(),
+];
 
 const outputsIn = (ports: WorkerPorts, teardown: Teardown): CommandValues => openValues(ports, teardown)?.outputs ?? {};
 
@@ -202,23 +207,23 @@ export function withinLimits(command: CommandRecord): CommandRecord {
   const { teardowns = [] } = command;
   const oldest = teardowns.slice(0, -1).find(({ origin }) => origin !== 'succeeded');
   if (!oldest || (teardowns.length <= maxTeardowns && canonicalJson(teardowns).length <= maxBytes)) return command;
-  return withinLimits({ ...command, teardowns: teardowns.filter((one) => one !== oldest) });
+  return withinLimits({ ...command, teardowns: teardowns.filter((teardown) => teardown !== oldest) });
 }
 
 /** Names the values and commands that a removal would have used before an attempt, and no longer uses. */
 export function droppedTeardowns(ports: WorkerPorts, before: CommandRecord, after: CommandRecord): string | undefined {
   const [earlier, remaining] = [teardownsOf(before), teardownsOf(after)];
-  const left = remaining.flatMap((one) => openValues(ports, one) ?? []);
+  const left = remaining.flatMap((teardown) => openValues(ports, teardown) ?? []);
   const values = earlier
-    .map((one) => shownValues(droppedValues(one, openValues(ports, one), left), 'the earlier value of '))
+    .map((teardown) => shownValues(droppedValues(teardown, openValues(ports, teardown), left), 'the earlier value of '))
     .filter(Boolean);
   // A name can also be written into the command or its files. One that failed is being corrected.
   const commands = earlier
-    .filter((one) => !earlier.some((other) => other.hasFailed && hasSameCommand(one, other)))
-    .filter((one) => !remaining.some((other) => hasSameCommand(one, other) && hasSameFiles(one, other)))
-    .map((one) => {
-      const text = `\`${foreignText(shownCommand(one.destroy.text).slice(0, 100))}\``;
-      return remaining.some((other) => hasSameCommand(one, other)) ? `the earlier files of ${text}` : text;
+    .filter((teardown) => !earlier.some((other) => other.hasFailed && hasSameCommand(teardown, other)))
+    .filter((teardown) => !remaining.some((other) => hasSameCommand(teardown, other) && hasSameFiles(teardown, other)))
+    .map((teardown) => {
+      const text = `\`${foreignText(shownCommand(teardown.destroy.text).slice(0, 100))}\``;
+      return remaining.some((other) => hasSameCommand(teardown, other)) ? `the earlier files of ${text}` : text;
     });
   const notes = [
     ...(values.length > 0 ? [`\`destroy\` no longer gets ${distinct(values).join('; ')}.`] : []),

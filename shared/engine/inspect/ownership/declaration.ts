@@ -58,10 +58,10 @@ export function declarationOf(
   };
   try {
     // Whatever differs between two different stand-ins comes from an unknown value.
-    const one = keysWith(op, line.params, context, 'aaaaaaaa');
-    const other = keysWith(op, line.params, context, 'bbbbbbbb');
-    const patterns = one.flatMap((key, at) => (key === other[at] ? [] : [patternOf(key, other[at] ?? '')]));
-    return { ...known, keys: one.filter((key, at) => key === other[at]), patterns };
+    const first = keysWith(op, line.params, context, 'aaaaaaaa');
+    const second = keysWith(op, line.params, context, 'bbbbbbbb');
+    const patterns = first.flatMap((key, at) => (key === second[at] ? [] : [patternOf(key, second[at] ?? '')]));
+    return { ...known, keys: first.filter((key, at) => key === second[at]), patterns };
   } catch {
     // The op does not accept the stand-ins, so the line may declare anything.
     return { ...known, keys: [], patterns: [{ start: '', end: '' }] };
@@ -90,11 +90,11 @@ export function keepAsPending(value: PlanValue): PlanValue {
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, keepAsPending(member as PlanValue)]));
 }
 
-function patternOf(one: string, other: string): KeyPattern {
+function patternOf(left: string, right: string): KeyPattern {
   let [start, end] = [0, 0];
-  while (start < one.length && one[start] === other[start]) start += 1;
-  while (end < one.length - start && one.at(-1 - end) === other.at(-1 - end)) end += 1;
-  return { start: one.slice(0, start), end: one.slice(one.length - end) };
+  while (start < left.length && left[start] === right[start]) start += 1;
+  while (end < left.length - start && left.at(-1 - end) === right.at(-1 - end)) end += 1;
+  return { start: left.slice(0, start), end: left.slice(left.length - end) };
 }
 
 /** Whether the line declares the entry's key. Policy can add a backend to a stack's key. The account is not compared. */
@@ -133,7 +133,7 @@ export function mayDeclare(declaration: Declaration, recorded: readonly Entry[],
       !held.orphan && (!traitsOfKind(held).isWhole || (held.cleanAt ?? describeEntry(held).stateVersion) !== undefined),
   );
   if (!declaration.isStack) return applied.length === 0 && matchesPattern(declaration, entry);
-  const isApplied = applied.some((one) => declaresKey(declaration, one) || matchesPattern(declaration, one));
+  const isApplied = applied.some((held) => declaresKey(declaration, held) || matchesPattern(declaration, held));
   const isAlike =
     entry.adapter === declaration.adapter || (declaration.isInCluster && describeEntry(entry).isInCluster === true);
   return !isApplied && traitsOfKind(entry).isWhole && isAlike;

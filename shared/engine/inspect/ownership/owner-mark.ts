@@ -50,7 +50,7 @@ export function markingOf(
 
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 
-/** Other scopes can declare a fixed name too, and a restored state has lost their claims. */
+/** Whether the name contains the pull request's number or branch. Other scopes may share any other name, and a restored state has lost their claims. */
 export function isNamedAfter(key: string, { pullRequest, branch }: Pick<Run, 'pullRequest' | 'branch'>): boolean {
   const name = key.slice(key.indexOf(':') + 1);
   if (name.split(/\D+/).includes(String(pullRequest))) return true;
@@ -65,7 +65,7 @@ export const lostCreation = { createdBy: 'lockkeeper', run: 'unknown', fence: 0 
 
 export const isReclaimed = ({ run }: Entry): boolean => run === lostCreation.run;
 
-/** Empty if the resource has none. */
+/** Empty if the resource has no mark. */
 const readMark = async ({ op, call }: InspectContext, { id }: Entry): Promise<string> =>
   (await op.listMarked?.(call))?.find((resource) => resource.id === id)?.mark ?? '';
 

@@ -50,7 +50,7 @@ export async function askParent(
         why: fault.why,
         next: fault.unless ? [{ ...rebuildAnyway(job), when: fault.unless }] : [],
       };
-    const isKnown = !preview || line.spec.rebuilds?.every((one) => knowsTool([...parent, ...preview], one));
+    const isKnown = !preview || line.spec.rebuilds?.every((request) => knowsTool([...parent, ...preview], request));
     return isKnown ? { is: 'clear' } : { is: 'unread', why: 'no table of this migration tool was found' };
   } catch (error) {
     return afterFailedRead(job, 'its parent’s', error);

@@ -21,7 +21,7 @@ export async function askPreview(job: InspectContext, read: ReadPreview): Promis
   const queries = (job.line.spec.rebuilds ?? []).map(({ preview }) => preview);
   try {
     const tables = await read();
-    return queries.every((one) => one && lacksChangedFiles(tables, one)) ? { is: 'needless' } : undefined;
+    return queries.every((query) => query && lacksChangedFiles(tables, query)) ? { is: 'needless' } : undefined;
   } catch (error) {
     const answer = afterFailedRead(job, 'its', error);
     return answer.is === 'kept' ? answer : undefined;

@@ -27,7 +27,7 @@ export async function withRebuild(
   const { entry } = ownership;
   if (!rebuilds) return resource;
   if (!entry) return live ? { ...resource, rebuild: { is: 'kept', why: `${live.label} ${unmanaged}` } } : resource;
-  const because = rebuilds.map((one) => one.because).join(', ');
+  const because = rebuilds.map((request) => request.because).join(', ');
   const due = { ...resource, rebuild: { is: 'due', why: because } } as const;
   if (entry.replaces?.run === job.run.id) return due;
   if (!live || verdict.do === 'refuse') return resource;
@@ -80,7 +80,7 @@ async function isHandedOver(job: InspectContext, entry: Entry): Promise<boolean>
   return !isSameScope || creator.environment !== run.environment || creator.repository.id !== run.repository.id;
 }
 
-/** What to do about a database that stays. */
+/** The next steps for a database that was not rebuilt. */
 export function rebuildSteps(resources: readonly EvaluatedResource[]): Pick<LineResult, 'next'> {
   const next = resources.flatMap(({ rebuild }) => (rebuild?.is === 'kept' && rebuild.next) || []);
   return next.length > 0 ? { next } : {};
@@ -88,7 +88,7 @@ export function rebuildSteps(resources: readonly EvaluatedResource[]): Pick<Line
 
 /** Says why the line's database is rebuilt, or why it stays. */
 export function rebuildNote(resources: readonly EvaluatedResource[]): Record<string, string> {
-  const [rebuild] = resources.flatMap((one) => one.rebuild ?? []);
+  const [rebuild] = resources.flatMap((resource) => resource.rebuild ?? []);
   if (!rebuild) return {};
   if (rebuild.is === 'kept') return { [keptNote]: rebuild.why };
   if (rebuild.is === 'needless') return { [needlessNote]: 'its migration table lists none of the changed files' };

@@ -1,9 +1,8 @@
+import { type Entry, entryOf, isIntent } from '../../../model/ledger/entry.ts';
 import { isScan } from '../../../model/run/purpose/run-kind.ts';
 /** Captures values for a later restore. They are saved with the intent and the final entry, so they cost no extra write. */
 
 import type { Params, PlanValue } from '../../../model/config/plan.ts';
-import { type Entry, isIntent } from '../../../model/ledger/entry.ts';
-import { identityHash } from '../../../model/ledger/identity.ts';
 import { recordedValue } from '../../../model/ledger/previous-value.ts';
 import type { PreviousValue, RecordedValue } from '../../../model/ledger/resource-entry.ts';
 import type { LiveResource, Reading, ResourceChange } from '../../../model/op/resource.ts';
@@ -94,10 +93,7 @@ export function restoreStateOf(
 ): Pick<Entry, 'previous' | 'copy'> {
   const { ports, run, op, params, ledger } = job;
   const { identity, change, verdict, live } = resource;
-  const known =
-    verdict.do === 'create'
-      ? undefined
-      : ledger?.entries.find((one) => one.key === identity.key && identityHash(one) === identityHash(identity));
+  const known = verdict.do === 'create' ? undefined : entryOf(ledger, identity);
   const after = fingerprint(ports.keys.fingerprint, made.hash);
   const written = made.writeOnly && made !== live ? op.captureWritten?.(change.key, params) : undefined;
   const copy = written ? { of: after, sealed: encryptValue(ports, identity, written) } : made.writeOnly && known?.copy;

@@ -28,7 +28,10 @@ export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'li
 export const recordedOnceOutputs = (resources: readonly EvaluatedResource[]): Readonly<Record<string, Fingerprint>> =>
   Object.assign({}, ...resources.map(({ ownership }) => ownership.entry?.onceFingerprints));
 
-/** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if one is missing. They only name a value, so their key does not matter. */
+/**
+ * Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if one is missing.
+ * The inner fingerprints only identify a value, so their key does not matter.
+ */
 function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
   const pieces: string[] = [];
   for (const part of parts) {
@@ -75,7 +78,7 @@ export function registerOnce(job: InspectContext, outputs: Outputs, changes: rea
   );
   for (const found of [...Object.values(outputs), ...sides]) {
     const of = fingerprint(ports.keys.fingerprint, hashOfValue(found));
-    if (values.some((one) => compareFingerprints(one, of) === 'same'))
+    if (values.some((written) => compareFingerprints(written, of) === 'same'))
       ports.redactor.register(String(found), `once-only value in line ${line.spec.id}`);
   }
 }
@@ -83,7 +86,7 @@ export function registerOnce(job: InspectContext, outputs: Outputs, changes: rea
 /** Whether the entry already records all of these inputs. */
 export const hasOnceInputs = (entry: Entry, inputs: Readonly<Record<string, Fingerprint>>): boolean =>
   Object.values(inputs).every((input) =>
-    Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) === 'same'),
+    Object.values(entry.onceInputs ?? {}).some((recorded) => compareFingerprints(recorded, input) === 'same'),
   );
 
 /** Parameters built from once-only values that are no longer available. */
@@ -123,12 +126,12 @@ export async function onceRefusal(
   if (spent.length === 0) return undefined;
   const key = job.ports.keys.fingerprint;
   const asPending = job.op.diff(paramsForRead(job.params), reading, job.call.context);
-  const refused = spent.flatMap((one) => {
-    const input = fingerprintInput(key, one.parts);
-    if (!input) return [{ ...one, why: 'there is no usable record of that value' }];
-    return resourcesTaking(one.ref, asPending, resources).flatMap((resource) => {
+  const refused = spent.flatMap((leaf) => {
+    const input = fingerprintInput(key, leaf.parts);
+    if (!input) return [{ ...leaf, why: 'there is no usable record of that value' }];
+    return resourcesTaking(leaf.ref, asPending, resources).flatMap((resource) => {
       const why = describeMismatch(resource, input, key);
-      return why === undefined ? [] : [{ ...one, why: `${resource.change.label} ${why}` }];
+      return why === undefined ? [] : [{ ...leaf, why: `${resource.change.label} ${why}` }];
     });
   });
   return refused[0] && onceOutputUnavailable(job, refused, refused[0].why);
@@ -163,7 +166,7 @@ function describeMismatch(
   const hasOtherFields =
     verdict.do === 'update' && !verdict.drift && JSON.stringify(entry.recall) !== JSON.stringify(live.recall);
   if (entry.id !== live.id || !(same || hasOtherFields)) return 'was changed outside Lockkeeper';
-  return Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) !== 'different')
+  return Object.values(entry.onceInputs ?? {}).some((recorded) => compareFingerprints(recorded, input) !== 'different')
     ? undefined
     : 'was written with another value';
 }

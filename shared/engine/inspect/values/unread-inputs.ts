@@ -86,7 +86,7 @@ export function createOnlyWarnings(
     const dropped = Object.keys(entry.sent ?? {}).filter((path) => !unread.some((input) => input.path === path));
     const { id, fieldParams = [] } = line.spec;
     const nameOf = (path: string): string =>
-      fieldParams.find((one) => `${one.path}.`.startsWith(`${path}.`))?.param ?? path;
+      fieldParams.find((field) => `${field.path}.`.startsWith(`${path}.`))?.param ?? path;
     const names = [...changed, ...dropped].map(nameOf);
     if (names.length === 0) return [];
     const message = `Line ${id} has changed ${listed(names, 'and')}, which only a create can set. ${label} keeps what it had.`;

@@ -16,6 +16,7 @@ import type { ShownChange } from '../../../model/op/resource.ts';
 import { fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import { foreignText } from '../../../text/foreign-text.ts';
+import { entryAddress } from '../../remove/removal-effects.ts';
 import { fieldsOf, withinValueBudget } from './fields.ts';
 
 /** Identifies one resource within a stack. */
@@ -37,11 +38,11 @@ export function stackEffects(
 
 /** The effect address of one resource in a stack. */
 export const addressInStack = (identity: Identity, address: string): string =>
-  addressOf(identity, inStack(identity.key, address));
+  entryAddress({ ...identity, key: inStack(identity.key, address) });
 
 /** The effect that represents running the tool on the whole stack. */
 export const stackHeadEffect = (identity: Identity): Effect => ({
-  address: addressOf(identity, identity.key),
+  address: entryAddress(identity),
   action: 'run',
   paths: [],
   waitsFor: [],
@@ -60,9 +61,6 @@ const savedOf = ({ saved, state }: StackPlan): Pick<Effect, 'saved'> =>
   saved === undefined
     ? {}
     : { saved: { sha256: saved.sha256, ...(state ? { lineage: state.lineage, serial: state.serial } : {}) } };
-
-const addressOf = ({ adapter, account }: Identity, key: string): string =>
-  JSON.stringify([adapter, Object.entries(account).sort(), key]);
 
 function effectOf(identity: Identity, change: StackChange): Effect {
   const { action, does } = actionOf(change);
@@ -94,14 +92,14 @@ function actionOf({ actions, previousAddress }: StackChange): {
   const does = [...moved, ...done];
   // `order` fully describes a replacement unless it involves a forget or an import.
   const isPlain =
-    does.length < 2 || (action === 'replace' && done.every((one) => one === 'create' || one === 'delete'));
+    does.length < 2 || (action === 'replace' && done.every((step) => step === 'create' || step === 'delete'));
   return moved.length === 0 && isPlain ? { action } : { action, does };
 }
 
 function primaryAction(done: readonly StackAction[], moved: boolean): Action {
   // Report a replacement so that a create, import or read never hides the removal.
   const removes = done.includes('delete') || done.includes('forget');
-  if (removes && done.some((one) => one === 'create' || one === 'import' || one === 'read')) return 'replace';
+  if (removes && done.some((step) => step === 'create' || step === 'import' || step === 'read')) return 'replace';
   const [first] = done;
   if (first === undefined) return moved ? 'move' : 'no-op';
   return first === 'none' ? 'no-op' : first;
@@ -157,8 +155,8 @@ export function approvedChanges(stack: string, effects: readonly Effect[]): Stac
     if (!key.startsWith(prefix)) return [];
     const address = key.slice(prefix.length);
     const does = effect.does ?? actionsOf(effect);
-    const moved = does.find((one) => one.startsWith(movedFrom))?.slice(movedFrom.length);
-    const actions = does.filter((one): one is StackAction => isAction.has(one));
+    const moved = does.find((step) => step.startsWith(movedFrom))?.slice(movedFrom.length);
+    const actions = does.filter((step): step is StackAction => isAction.has(step));
     return [
       {
         address,

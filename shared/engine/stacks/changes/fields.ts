@@ -16,7 +16,7 @@ export function withinValueBudget(changes: readonly StackChange[]): StackChange[
   const room = { fresh: valueBudget, repeated: repeatBudget };
   const seen = new Set<string>();
   return changes
-    .toSorted((one, other) => Number(isWhole(one)) - Number(isWhole(other)))
+    .toSorted((left, right) => Number(isWhole(left)) - Number(isWhole(right)))
     .map((change) => {
       const { shown, withheld = [], ...rest } = change;
       if (shown === undefined) return change;
@@ -33,15 +33,17 @@ export function withinValueBudget(changes: readonly StackChange[]): StackChange[
 export function fieldsOf(change: StackChange): ShownField[] {
   const { paths, replacePaths = [], shown = [], withheld = [] } = change;
   const [values, reasons] = [
-    new Map(shown.map((one) => [one.path, one])),
-    new Map(withheld.map((one) => [one.path, one])),
+    new Map(shown.map((value) => [value.path, value])),
+    new Map(withheld.map((reason) => [reason.path, reason])),
   ];
   const detailed = [...values.keys(), ...reasons.keys()];
   const isParent = (path: string): boolean =>
     replacePaths.includes(path) && paths.some((other) => other !== path && isWithin(other, path));
   const others = isWhole(change)
     ? []
-    : [...paths, ...replacePaths].filter((path) => !isParent(path) && !detailed.some((one) => overlaps(one, path)));
+    : [...paths, ...replacePaths].filter(
+        (path) => !isParent(path) && !detailed.some((detailedPath) => overlaps(detailedPath, path)),
+      );
   const only = change.actions.join();
   return [...new Set([...detailed, ...others])].sort().map((path) => {
     const [value, reason] = [values.get(path), reasons.get(path)];
@@ -52,7 +54,7 @@ export function fieldsOf(change: StackChange): ShownField[] {
       path,
       before: only === 'create' ? absent : side('before'),
       after: only === 'delete' ? absent : after,
-      ...(replacePaths.some((one) => overlaps(one, path)) ? { forcesReplacement: true } : {}),
+      ...(replacePaths.some((replacePath) => overlaps(replacePath, path)) ? { forcesReplacement: true } : {}),
     };
   });
 }

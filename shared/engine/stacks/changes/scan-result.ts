@@ -29,7 +29,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   const drifted = new Map(
     filtered
       .filter(({ record, reasons }) => hasDrifted(record) || reasons.length > 0)
-      .map((one) => [one.record.address, one]),
+      .map((found) => [found.record.address, found]),
   );
   const inputs = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
     const key = inStack(identity.key, address);
@@ -49,9 +49,9 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   const isAnyDrifted = plan.drift
     .filter((record) => hasDrifted(record) && changes.has(record.address))
     .some(({ attributes = [] }) => attributes.length === 0 || attributes.some(({ part }) => !part));
-  const classified = inputs.map((one) => classify(one, isAnyDrifted));
+  const classified = inputs.map((input) => classify(input, isAnyDrifted));
   const hasFindings = classified.some(({ isReported, pending }) => isReported || pending);
-  const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
+  const resources = classified.flatMap((resource) => resourceOf(resource, hasFindings) ?? []);
   const head = effects.get(stackHeadEffect(identity).address);
   return {
     looked: 'yes',
@@ -74,12 +74,12 @@ export const partlyScannedStack = (
 ): ScannedLine => ({
   looked: 'busy',
   resources: [],
-  stack: summarizeDriftRecords(records.map((one) => withoutIgnored(one, identity.key, rules).record)),
+  stack: summarizeDriftRecords(records.map((record) => withoutIgnored(record, identity.key, rules).record)),
 });
 
 /** Reduces the tool's drift records to the fields that reports use. */
 export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
-  const isReported = records.map(
+  const reported = records.map(
     ({
       address,
       resourceType,
@@ -105,9 +105,9 @@ export function summarizeDriftRecords(records: readonly DriftFields[], version?:
         fellBackFrom,
       }),
   );
-  const others = isReported.filter(({ status }) => !isPlain(status));
+  const others = reported.filter(({ status }) => !isPlain(status));
   // The cap must not drop what a report lists as ignored.
-  const plain = isReported
+  const plain = reported
     .filter(({ status }) => isPlain(status))
     .toSorted((a, b) => Number(hasIgnored(b)) - Number(hasIgnored(a)));
   const [first] = records;
@@ -162,20 +162,22 @@ function classify(input: ScanInput, isAnyDrifted: boolean): ClassifiedResource {
   return { ...input, drifted, isReported: record !== undefined && hasDrifted(record), pending, fields };
 }
 
-function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
-  const { key, address, effectAddress, effect, shown, drifted, isReported, ignored } = one;
-  const appliedWithOthers = !isReported && !one.pending && hasFindings && effect !== undefined;
-  const pending = one.pending || (appliedWithOthers && drifted !== undefined);
+function resourceOf(resource: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
+  const { key, address, effectAddress, effect, shown, drifted, isReported, ignored } = resource;
+  const appliedWithOthers = !isReported && !resource.pending && hasFindings && effect !== undefined;
+  const pending = resource.pending || (appliedWithOthers && drifted !== undefined);
   if (!isReported && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
-  const change = changeOf(one, pending);
-  const edited = one.record?.attributes ?? [];
+  const change = changeOf(resource, pending);
+  const edited = resource.record?.attributes ?? [];
   return {
     key,
     label: shown?.label ?? address,
     address: effectAddress,
-    ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one), edited: edited.map(editedPathOf) } : {}),
+    ...(isReported && drifted
+      ? { drifted, fingerprint: driftFingerprint(resource), edited: edited.map(editedPathOf) }
+      : {}),
     ...(isReported && edited.some(({ part }) => part !== undefined) && { hasParts: true }),
-    ...(isReported && definedFields({ cause: one.record?.cause, stays: staysOf(one) })),
+    ...(isReported && definedFields({ cause: resource.record?.cause, stays: staysOf(resource) })),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),
@@ -188,11 +190,11 @@ function staysOf({ effect, change, record, fields, edits }: ClassifiedResource):
   if (!effect || !isWrite(effect) || !change?.actions.some((action) => action !== 'none')) return 'all';
   const isDeleted = change.actions.includes('delete');
   const editAt = (path: string): KnownEdit | undefined =>
-    edits.find((one) => one.status === 'open' && overlaps(one.path, path));
+    edits.find((edit) => edit.status === 'open' && overlaps(edit.path, path));
   const paths = fields.map(({ path }) => path).filter((path) => editAt(path)?.kind !== 'side-effect');
   const left = paths.filter((path) => {
     const edit = editAt(path);
-    const isPart = record?.attributes?.some((one) => one.path === path && one.part !== undefined);
+    const isPart = record?.attributes?.some((attribute) => attribute.path === path && attribute.part !== undefined);
     return isPart ? !isDeleted : edit !== undefined && !isOverwritten(edit, change);
   });
   if (left.length === 0) return undefined;

@@ -27,7 +27,7 @@ export function clusterWork(
   return { cluster: { ...line, ...added, access, deletesVolumes, isProtected, reconciles: false, ...may } };
 }
 
-/** For a line that has adopted something. 0.2.0 did not mark which of a chart's volumes that was. */
+/** An adopted chart keeps its volumes by default, because 0.2.0 did not record which of them it adopted. */
 export const keepingVolumes = (line: ClusterLine | undefined): ClusterLine | undefined =>
   line?.chart ? { deletesVolumes: false, ...line } : line;
 

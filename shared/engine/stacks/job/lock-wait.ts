@@ -39,7 +39,7 @@ export async function noteHeldBack(job: StackContext, line: Waiting, holder: str
   if (line.lockWait?.holder !== holder) await save(job, line, { holder });
 }
 
-/** A job does not report that it got the lock. One that runs much longer than it took to be refused has it. */
+/** A job does not report that it got the lock. Assume so once it has run much longer than the refused attempt did. */
 export async function endLockWaitIfRunning(job: StackContext, line: Waiting, attempt: ToolRecord): Promise<void> {
   const refusedAfter = line.lockWait?.attemptMs;
   if (refusedAfter === undefined || job.ports.clock.now() - attempt.started > 2 * refusedAfter + 10_000)

@@ -26,7 +26,7 @@ export function progressFields(
   if (!isLong(failure)) return Object.keys(notes).length > 0 ? { notes } : {};
   const deleted = new Set(planned.filter(({ actions }) => actions.includes('delete')).map(({ address }) => address));
   const ordered = (addresses: readonly string[] = []): string[] =>
-    addresses.toSorted((one, other) => Number(deleted.has(other)) - Number(deleted.has(one)));
+    addresses.toSorted((left, right) => Number(deleted.has(right)) - Number(deleted.has(left)));
   return {
     notes: {
       ...partialApplyNotes({ done: ordered(failure.done), notDone: ordered(failure.notDone) }),

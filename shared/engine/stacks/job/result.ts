@@ -67,7 +67,7 @@ const watchWarnings = ({ watched }: StackSettings): ToolWarning[] =>
     ? [{ code: 'TOOL_WARNING', message: `\`when_changed\` cannot skip this stack: ${watched.reason}.` }]
     : [];
 
-/** A plan without changes is right whatever the values were. */
+/** A plan without changes needs no warning: it is right whatever values the stand-ins had. */
 function standInWarnings({ inexact }: StackSettings, plan: Pick<StackPlan, 'changes'> | undefined): Problem[] {
   if (!inexact || plan?.changes.length === 0) return [];
   const message = `Planned without the real value of ${listed(inexact)}, so changes to this stack and its dependants may differ after the merge.`;

@@ -6,19 +6,21 @@ import type { ToolJobResult } from '../../../iac/jobs/stop-job.ts';
 import { advanceToolJob, type ToolRecordStore } from '../../../iac/jobs/tool-job.ts';
 import { closeSlot, readInput } from '../../../iac/jobs/worker-mailbox.ts';
 import type { StateFacts } from '../../../model/iac/state-facts.ts';
-import type { RetryHistory, ToolRecord } from '../../../model/iac/tool-record.ts';
+import { isJobOpen, type RetryHistory, type ToolRecord } from '../../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../../model/iac/tool-work.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
 import { runScope } from '../../../model/run/run-scope.ts';
 import { all, equal, has, lacks } from '../../../ports/condition.ts';
-import { readLedgerLine, saveLedgerLine } from '../../../store/ledger/ledger-line.ts';
+import { readClaimByHash } from '../../../store/lease/claim.ts';
+import { isLive, readLease } from '../../../store/lease/lease.ts';
+import { readLedger, readLedgerLine, saveLedgerLine } from '../../../store/ledger/ledger-line.ts';
 import { logEvent } from '../../../store/runs/run-log.ts';
+import { readIntactLine } from '../../../store/runs/run-store.ts';
 import { type LeasedLine, ledgerRecordStore, planRecordStore } from '../../../store/tool-jobs/record-stores.ts';
 import { storeUnsavedState } from '../../../store/tool-jobs/unsaved-state.ts';
 import { lineKey } from '../../../table/keys.ts';
 import { write } from '../../../table/write.ts';
 import { secondsUntil } from '../../../time/timestamps.ts';
-import { applyAhead } from './apply-ahead.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
 import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait } from './lock-wait.ts';
 import { announceProgress, dropProgress, keepProgress, relayProgress } from './relay-progress.ts';
@@ -210,3 +212,28 @@ function shouldRetry(
 /** The failure of a job that found the tool's lock taken. */
 const lockedOut = (ended: ToolJobResult): ToolFailure | undefined =>
   'outcome' in ended && ended.outcome.did === 'failed' && ended.outcome.cause === 'busy' ? ended.outcome : undefined;
+
+/**
+ * The id of another run that has a tool job open in this scope, or on this stack in the scope that owns it. Any job of
+ * this scope counts, because a line that was renamed or moved to another folder keeps its state.
+ * This tells a state lock that one of Lockkeeper's own applies holds from a foreign one, which may be stale.
+ * @param stack the stack's identity hash.
+ */
+async function applyAhead(job: StackContext, stack: string): Promise<string | undefined> {
+  const scope = runScope(job.run);
+  const inScope = await applyingRun(job, scope);
+  const owner = inScope === undefined ? (await readClaimByHash(job.ports, stack))?.scope : undefined;
+  return owner === undefined || owner === scope ? inScope : applyingRun(job, owner, stack);
+}
+
+/** Ignores jobs under an expired lease: polls renew the lease, so no worker is left to close their records. */
+async function applyingRun({ ports, run }: StackContext, scope: string, stack?: string): Promise<string | undefined> {
+  const lease = await readLease(ports, scope);
+  if (!lease || lease.holder === run.id || !isLive(lease, ports.clock.now())) return undefined;
+  for (const { line, external } of await readLedger(ports.table, scope)) {
+    if (!isJobOpen(external) || (stack !== undefined && external.stack !== stack)) continue;
+    // A line that is itself trying to get the lock does not hold it.
+    if ((await readIntactLine(ports.table, external.run, line))?.lockWait?.holder === undefined) return external.run;
+  }
+  return undefined;
+}

@@ -12,8 +12,8 @@ export type StateChange = 'same' | 'unrelated' | 'emptied' | 'missing' | 'outdat
 export const hasMoved = (was: KnownState, found: KnownState): boolean =>
   was.location !== undefined && found.location !== undefined && was.location !== found.location;
 
-const hasSameLineage = (one: KnownState, other: KnownState): boolean =>
-  one.lineage !== undefined && one.lineage === other.lineage && !(one.fixed && hasMoved(one, other));
+const hasSameLineage = (left: KnownState, right: KnownState): boolean =>
+  left.lineage !== undefined && left.lineage === right.lineage && !(left.fixed && hasMoved(left, right));
 
 /** `init -migrate-state` and `state push` give the copy a new lineage on remote backends, so the resources' ids count as evidence too. */
 const holdsMostOf = (was: KnownState, found: KnownState): boolean =>
@@ -57,11 +57,11 @@ function compareLineages(was: KnownState, found: StateFacts): StateChange {
   return isEmptyState(found) && found.serial !== was.serial ? 'emptied' : 'same';
 }
 
-/** Locations can look alike, as in two clusters. Two lineages with resources prove that they are not. */
-const isInSamePlace = (one: KnownState, other: KnownState): boolean =>
-  one.location !== undefined &&
-  one.location === other.location &&
-  (one.lineage === other.lineage || isEmptyState(one) || isEmptyState(other));
+/** Different places can have the same location, as in two clusters. Two lineages that both have resources tell them apart. */
+const isInSamePlace = (left: KnownState, right: KnownState): boolean =>
+  left.location !== undefined &&
+  left.location === right.location &&
+  (left.lineage === right.lineage || isEmptyState(left) || isEmptyState(right));
 
 /** Whether `found` is another line's state, or a whole copy of it. The halves of a split state keep its lineage, and are not. */
 export function isStateOf(other: KnownState, found: StateFacts): boolean {
@@ -80,10 +80,10 @@ export const continues = (retired: KnownState, found: StateFacts): boolean =>
     compareStates(retired, found) === 'same');
 
 /** Whether destroying one state could delete a resource of the other. */
-export function mayOverlap(one: KnownState, other: KnownState): boolean {
-  if (isInSamePlace(one, other)) return true;
-  if (!hasSameLineage(one, other)) return false;
+export function mayOverlap(left: KnownState, right: KnownState): boolean {
+  if (isInSamePlace(left, right)) return true;
+  if (!hasSameLineage(left, right)) return false;
   return (
-    one.resources === undefined || other.resources === undefined || sharedPart(one.resources, other.resources) !== 0
+    left.resources === undefined || right.resources === undefined || sharedPart(left.resources, right.resources) !== 0
   );
 }

@@ -62,8 +62,7 @@ export function begunEntry(
     run: before?.run ?? run.id,
     fence: before?.fence ?? lease.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
-    ...(before?.updatedBy === undefined ? {} : { updatedBy: before.updatedBy }),
-    ...(before?.cleanAt === undefined ? {} : { cleanAt: before.cleanAt }),
+    ...definedFields({ updatedBy: before?.updatedBy, cleanAt: before?.cleanAt }),
     record: {
       ...encryptInputs(ports, resolved),
       ...encryptFormerSecrets(job, resolved),
@@ -122,7 +121,7 @@ export function withReleasedInputs(entry: StackEntry, found: StateFacts | undefi
     // A release is removed by its name, with the newest credential.
     !found.fixed &&
     released.location === found.location &&
-    found.providers.every((one) => released.providers.includes(one));
+    found.providers.every((provider) => released.providers.includes(provider));
   return suffices ? untouchedEntry(entry) : entry;
 }
 

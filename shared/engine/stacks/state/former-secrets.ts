@@ -21,7 +21,7 @@ import { readInputs } from './inputs.ts';
 type Keys = Pick<WorkerPorts, 'keys'>;
 type PlannedKind = 'secrets' | 'credentials';
 
-/** They share the ledger item with the stack's variables. */
+/** Limit for the stored secrets, which share the ledger item with the stack's variables. */
 const maxCharacters = 32 * 1024;
 
 const secretsOf = (stack: Omit<StackLine, 'tool' | 'root'>): string[] => [
@@ -71,7 +71,7 @@ export function withFormerSecrets(
   const plannedCredentials = plannedSecrets(ports, 'credentials', resolved.given.saved);
   for (const secret of [...masks, ...plannedCredentials])
     ports.redactor.register(secret, 'an earlier secret of a stack');
-  // Unmerged code must not receive them.
+  // Unmerged code must not receive the earlier secrets.
   return traitsOf(run).hasReadOnlyAccess ? resolved : { ...resolved, masks, plannedCredentials };
 }
 

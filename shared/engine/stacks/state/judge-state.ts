@@ -6,8 +6,7 @@ import { isEmptyState, type StateFacts, stateId } from '../../../model/iac/state
 import { stackEntriesIn, stackEntryOf } from '../../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { identityHash } from '../../../model/ledger/identity.ts';
-import type { KnownState, StackEntry } from '../../../model/ledger/stack-entry.ts';
-import { knownState } from '../../../model/ledger/stack-entry.ts';
+import { type KnownState, knownState, type StackEntry } from '../../../model/ledger/stack-entry.ts';
 import { isScan } from '../../../model/run/purpose/run-kind.ts';
 import { isOutsideSelection } from '../../../model/run/purpose/selection.ts';
 import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../../store/lease/state-index.ts';
@@ -85,15 +84,8 @@ export async function judgeState(
     change !== 'unrelated' &&
     (latest === own || !(await isFromOtherScope(job, latest)))
   )
-    return stateChanged(
-      run,
-      (stackEntryOf(ledger, latest) ? undefined : latest.takenFrom) ?? line.spec.id,
-      stackLabel(resolved.stack),
-      change,
-    );
-  const candidates = others
-    .filter(({ entry }) => continues(stateOf(entry), found))
-    .sort((a, b) => (stateSequence(a.entry) < stateSequence(b.entry) ? 1 : -1));
+    return stateChanged(run, lineHolding(job, latest), stackLabel(resolved.stack), change);
+  const candidates = others.filter(({ entry }) => continues(stateOf(entry), found)).sort(latestFirst);
   for (const from of candidates) if (await isRetired(job, from)) return { is: 'moved', from };
   return { is: isEmptyState(found) ? 'empty' : 'foreign' };
 }
@@ -111,18 +103,10 @@ async function judgeRelease(
 ): Promise<StateOrigin | Problem> {
   const change = own?.record.observed && compareStates(stateOf(own), found);
   if (change === 'same') return { is: 'own' };
-  const label = stackLabel(resolved.stack);
   if (own && change === 'elsewhere')
-    return stateChanged(
-      job.run,
-      (stackEntryOf(job.ledger, own) ? undefined : own.takenFrom) ?? job.line.spec.id,
-      label,
-      change,
-    );
+    return stateChanged(job.run, lineHolding(job, own), stackLabel(resolved.stack), change);
   if (isEmptyState(found)) return { is: 'empty' };
-  const earlier = others
-    .filter(({ entry }) => compareStates(stateOf(entry), found) === 'same')
-    .sort((a, b) => (stateSequence(a.entry) < stateSequence(b.entry) ? 1 : -1));
+  const earlier = others.filter(({ entry }) => compareStates(stateOf(entry), found) === 'same').sort(latestFirst);
   for (const from of earlier) if (await isRetired(job, from)) return { is: 'moved', from };
   // mutation-point: cluster.foreign-release
   return mayAdopt(job, resolved) ? { is: 'foreign' } : adoptRequired(job, resolved, []);
@@ -165,3 +149,10 @@ async function isFromOtherScope({ ports, run }: Context, entry: StackEntry): Pro
     entry.record.observed?.scope ?? (await readIntactRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
   return recordedIn !== undefined && recordedIn !== run.scope;
 }
+
+const latestFirst = (left: StateHolder, right: StateHolder): number =>
+  stateSequence(left.entry) < stateSequence(right.entry) ? 1 : -1;
+
+/** An entry that the line is about to inherit is still in its former line. */
+const lineHolding = ({ ledger, line }: Context, entry: StackEntry): string =>
+  (stackEntryOf(ledger, entry) ? undefined : entry.takenFrom) ?? line.spec.id;

@@ -40,7 +40,9 @@ const isWorthKeeping = ({ run }: Context, { kind }: KnownEdit): boolean =>
 async function reportedEdits(job: Context, stack: string, plan: StackPlan): Promise<KnownEdit[]> {
   const { drift, changes } = await withPartsOfLedger(job, plan);
   const moved = new Map(changes.map(({ address, previousAddress = address }) => [address, previousAddress]));
-  const records = drift.map((one) => withoutIgnored(one, stack, job.line.spec.ignores ?? []).record).filter(hasDrifted);
+  const records = drift
+    .map((record) => withoutIgnored(record, stack, job.line.spec.ignores ?? []).record)
+    .filter(hasDrifted);
   const reported = new Map(records.map((record) => [moved.get(record.address) ?? record.address, record]));
   return (plan.edits ?? []).map((edit) => {
     const record = reported.get(edit.address);

@@ -35,7 +35,7 @@ export function saveEntry(
 function replaced(ledger: LedgerLine, resolved: ResolvedStack, entry: StackEntry | undefined): Entry[] {
   const wanted = identityHash(resolved.identity);
   return withRoomForValues([
-    ...ledger.entries.filter((one) => identityHash(one) !== wanted),
+    ...ledger.entries.filter((held) => identityHash(held) !== wanted),
     ...(entry ? [entry] : []),
   ]);
 }
@@ -54,7 +54,7 @@ export async function recordNoWrites(
     entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
   const entry = stackEntryOf(job.ledger, resolved.identity);
   const claim = entry && isNew(entry) ? await readClaim(ports, resolved.identity) : undefined;
-  await recordJobEnd(job, record, (one) => (isNew(one) ? undefined : untouchedEntry(one, released)));
+  await recordJobEnd(job, record, (current) => (isNew(current) ? undefined : untouchedEntry(current, released)));
   if (claim?.scope === scope && claim.line === line.spec.id) await dropClaim(ports, resolved.identity, claim);
 }
 
@@ -69,7 +69,7 @@ export async function recordJobEnd(
 ): Promise<void> {
   const entry = stackEntryOf(ledger, resolved.identity);
   const entries = entry ? { entries: replaced(ledger, resolved, next(entry)) } : {};
-  const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
+  const external = closedRecord(ports, record);
   if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;
   await saveLedgerLine(ports, scope, lease, run.id, ledger, {
     ...entries,
@@ -77,3 +77,9 @@ export async function recordJobEnd(
     ...(ledger.left ? { left: null } : {}),
   });
 }
+
+export const closedRecord = (
+  ports: StackApplyContext['ports'],
+  record: ToolRecord | undefined,
+): Partial<Pick<LedgerLine, 'external'>> =>
+  record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};

@@ -4,7 +4,7 @@ import type { SavedPlanArtifact } from '../../../model/run/lines/stack-job.ts';
 import { type ResolvedStack, requireToolPorts, type StackContext } from '../job/job.ts';
 import { encryptPlannedSecrets } from './former-secrets.ts';
 
-/** Undefined if the tool saved none. */
+/** Undefined if the tool saved no plan. */
 export async function storeSavedPlan(
   job: StackContext,
   resolved: ResolvedStack,

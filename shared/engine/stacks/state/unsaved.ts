@@ -15,7 +15,7 @@ const maxRemembered = 5;
 export const hasCreates = (changes: readonly StackChange[]): boolean =>
   changes.some(({ type, actions }) => type !== 'output' && actions.includes('create'));
 
-/** A push may yet fill an empty state, which is then still this stack's. */
+/** Marks an empty state as unsure: a user may still push the unsaved copy, and the state then remains this stack's. */
 function withList(entry: StackEntry, list: readonly UnsavedApply[]): StackEntry {
   const { unsaved: _unsaved, ...stack } = entry.record;
   if (list.length === 0) return { ...entry, record: stack };
@@ -25,7 +25,7 @@ function withList(entry: StackEntry, list: readonly UnsavedApply[]): StackEntry 
 }
 
 /**
- * Records such an apply. A cluster is searched for its objects instead.
+ * Records an apply whose state was not saved. Not for a line in a cluster, whose jobs search for its objects instead.
  * @param line the line of the run that has a copy of the state, if one was kept.
  */
 export function withUnsaved(entry: StackEntry, run: string, commit: string, line?: string): StackEntry {
@@ -36,7 +36,7 @@ export function withUnsaved(entry: StackEntry, run: string, commit: string, line
     serial: observed?.serial ?? 0,
     ...((!observed || observed.unsure) && { mayBeLater: true as const }),
   };
-  const isKnown = unsaved.some((one) => one.run === run);
+  const isKnown = unsaved.some((apply) => apply.run === run);
   // The push of the missing state would look like an apply outside Lockkeeper.
   return withList(withoutValues(entry), isKnown ? unsaved : [...unsaved, { run, commit, ...copy }]);
 }
@@ -55,7 +55,7 @@ export interface LaterJob {
   readonly completed?: string | undefined;
 }
 
-/** Only a write from outside, the push, can have raised the serial since. */
+/** Whether the unsaved copy was pushed. Nothing else can have raised the serial since that apply. */
 const isPushed = ({ serial, mayBeLater }: UnsavedApply, found = 0): boolean =>
   serial !== undefined && !mayBeLater && found > serial;
 
@@ -66,11 +66,11 @@ const isPushed = ({ serial, mayBeLater }: UnsavedApply, found = 0): boolean =>
 export function afterLaterJob(entry: StackEntry, { from, createdNothing, completed }: LaterJob): StackEntry {
   const { unsaved, observed } = entry.record;
   if (!unsaved) return entry;
-  const open = unsaved.flatMap((one): UnsavedApply[] => {
-    const { run, commit, serial } = one;
-    if (isPushed(one, from) || (createdNothing && commit !== undefined && commit === completed)) return [];
+  const open = unsaved.flatMap((apply): UnsavedApply[] => {
+    const { run, commit, serial } = apply;
+    if (isPushed(apply, from) || (createdNothing && commit !== undefined && commit === completed)) return [];
     if (!createdNothing) return [{ run }];
-    return [serial === (observed?.serial ?? 0) ? one : { run, ...definedFields({ commit }) }];
+    return [serial === (observed?.serial ?? 0) ? apply : { run, ...definedFields({ commit }) }];
   });
   return withList(entry, open);
 }

@@ -3,6 +3,7 @@
 import { type AttributePath, parseFieldPattern, valueAt } from '../../../json/attribute-path.ts';
 import { isList, isMap, type Json, memberOf } from '../../../json/json-value.ts';
 import type { ClusterLine } from '../../../model/iac/cluster-work.ts';
+import { matchesGlob } from '../../../policy/name-glob.ts';
 import { isAtomic, type Managed, managedFields, managedItem, managedMember } from '../managed-fields.ts';
 import type { Versions } from '../merge.ts';
 import { groupKindOf, isSecret, type KubeObject, listAt, mapAt, textAt } from '../object.ts';
@@ -13,11 +14,7 @@ type Setting = NonNullable<ClusterLine['controllerFields']>;
 /** Whether a key, `<kind>/<name>`, names the object. The kind may have its group, and the name one `*`. */
 function namesObject(key: string, object: KubeObject): boolean {
   const [kind, name = ''] = key.split('/');
-  const [start = '', end] = name.split('*');
-  const actual = object.metadata.name;
-  const isNamed =
-    end === undefined ? actual === name : actual.startsWith(start) && actual.slice(start.length).endsWith(end);
-  return isNamed && (kind === object.kind || kind === groupKindOf(object));
+  return matchesGlob(name, object.metadata.name) && (kind === object.kind || kind === groupKindOf(object));
 }
 
 export const leftPaths = (setting: Setting | undefined, object: KubeObject): AttributePath[] =>

@@ -9,7 +9,7 @@ import { contentOf } from '../compare-object.ts';
 import { managedFields, managersOf } from '../managed-fields.ts';
 import { helmName, helmNamespace, ownerMark } from '../manifests/ownership.ts';
 import { mergeObject } from '../merge.ts';
-import { groupOf, type KubeObject, mapAt, textAt } from '../object.ts';
+import { groupOf, type KubeObject, mapAt, refOf, textAt } from '../object.ts';
 import { createdMark } from '../rollout/namespace-content.ts';
 import { isNamespace } from '../rollout/retention.ts';
 import { lastApplied } from '../secret-data.ts';
@@ -151,4 +151,18 @@ function obsoleteFields(live: KubeObject, { desired, takeover, manager }: ClaimR
   return [...migration, ...marks, ...defaults].filter(
     (field) => !firstAbsent(live, field) && firstAbsent(desired, field),
   );
+}
+
+/**
+ * The part of a declaration that others have set and no line holds. For an object that is handed over, it stands in for
+ * the former line's declaration, so that an edit is still drift.
+ */
+export function contestedPart(desired: KubeObject, live: KubeObject): KubeObject {
+  const { lines = [], others = [] } = Object.groupBy(managersOf(live), (entry) =>
+    isLineManager(managerName(entry)) ? 'lines' : 'others',
+  );
+  const all = others.flatMap(managedBy);
+  const fields = withoutHeld(all, [...lines.flatMap(managedBy), ...all.map((field) => field.slice(0, -1))]);
+  const part = fields.length === 0 ? {} : mapAt(partIn(desired, fields));
+  return { ...part, ...refOf(desired), metadata: { ...mapAt(part, 'metadata'), ...refOf(desired).metadata } };
 }

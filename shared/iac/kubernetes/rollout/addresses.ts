@@ -1,6 +1,5 @@
 import { compareTexts } from '../../../text/compare.ts';
-import { groupKindOf, type KubeObject, listAt, textAt } from '../object.ts';
-import { numberAt } from './number-at.ts';
+import { groupKindOf, type KubeObject, listAt, numberAt, textAt } from '../object.ts';
 
 export const hasAddress = (object: KubeObject): boolean =>
   ['Service', 'Ingress.networking.k8s.io'].includes(groupKindOf(object));

@@ -1,7 +1,6 @@
 /** How a Job ended that the cluster has deleted since. Only the Job controller's events still tell. */
 import { compareTexts } from '../../../text/compare.ts';
-import { type KubeObject, textAt } from '../object.ts';
-import { numberAt } from './number-at.ts';
+import { type KubeObject, numberAt, textAt } from '../object.ts';
 import type { Unready } from './readiness.ts';
 
 /** The reasons of a Job's `Failed` condition, which the controller repeats in an event. */

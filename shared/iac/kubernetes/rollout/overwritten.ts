@@ -6,9 +6,8 @@ import { type Comparison, compareObject } from '../compare-object.ts';
 import { isZero } from '../equivalent.ts';
 import { byHand, managersOf } from '../managed-fields.ts';
 import type { Edit } from '../merge.ts';
-import { type KubeObject, mapAt, textAt } from '../object.ts';
+import { type KubeObject, mapAt, numberAt, textAt } from '../object.ts';
 import { isTerminating } from '../terminating.ts';
-import { numberAt } from './number-at.ts';
 import { expires } from './readiness.ts';
 
 /** An applied object, with how it differed from the cluster before the apply. */

@@ -1,7 +1,6 @@
 import { valueAt } from '../../../json/attribute-path.ts';
 import type { Json } from '../../../json/json-value.ts';
-import { groupKindOf, type KubeObject, listAt, textAt } from '../object.ts';
-import { numberAt } from './number-at.ts';
+import { groupKindOf, type KubeObject, listAt, numberAt, textAt } from '../object.ts';
 import { isCustom } from './retention.ts';
 
 /** Why an object is not ready. `reason` is our own text, and never holds a value of the object. */

@@ -1,5 +1,6 @@
+import { readDriftStream } from '../../../drift/readers/drift-v1.ts';
+import type { DriftReading, ReaderContext } from '../../../drift/readers/parsing/reading.ts';
 import { isUnknownSection } from '../../../drift/readers/parsing/unknown-sections.ts';
-import { readPlungeStream } from '../../../drift/readers/plunge-stream.ts';
 import { inputBytes } from '../../../json/input-bytes.ts';
 import { childNode, mapIn, rootNode } from '../../../json/json-node.ts';
 import { parseJson } from '../../../json/parse-json.ts';
@@ -100,4 +101,16 @@ function refusal(
     .slice(0, maxErrorLength)
     .toWellFormed();
   return `\`plunge ${command}\` failed (${exit})${error === '' ? '' : `: ${error.replace(/\.$/, '')}`}.`;
+}
+
+/**
+ * Reads `plunge drift --resource <urn> --stream`, which already uses Lockkeeper's stream format. Records keep their status and get the
+ * caller's member and graph nodes.
+ * @throws UnreadableError if the stream is malformed or inconsistent.
+ */
+function readPlungeStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
+  const reading = readDriftStream(bytes, context);
+  if (reading.records.some(({ engine }) => engine !== 'plunge'))
+    throw new UnreadableError('it is a drift stream from an engine other than plunge');
+  return reading;
 }

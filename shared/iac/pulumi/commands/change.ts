@@ -1,9 +1,8 @@
+import { fingerprintJson } from '../../../drift/readers/parsing/disclose.ts';
 import { parseShowPattern } from '../../../drift/readers/parsing/show.ts';
 import { type AttributePath, differences, formatAttributePath } from '../../../json/attribute-path.ts';
-import { canonicalJson } from '../../../json/canonical-json.ts';
-import { type Json, jsonEquals, memberOf, toPlainJson } from '../../../json/json-value.ts';
+import { type Json, jsonEquals, memberOf } from '../../../json/json-value.ts';
 import type { StackChange } from '../../../model/iac/tool-work.ts';
-import { fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import { attributeDiffs, type Mask, type ResourceValues } from '../../diff/attributes.ts';
 import { publicValues } from '../../diff/public-values.ts';
@@ -167,14 +166,13 @@ function outputChanges(rootEnd: PulumiStep, display: DisplayOptions): StackChang
   return outputsOf(rootEnd).flatMap(({ name, was, is, values }) => {
     if (jsonEquals(was, is) && !rootEnd.rotated?.includes(name)) return [];
     const action = was === undefined ? 'create' : is === undefined ? 'delete' : 'update';
-    const mac = (value: Json) => fingerprint(key, canonicalJson(toPlainJson(value)));
     return {
       address: `output.${name}`,
       type: outputType,
       actions: [action],
       paths: [],
-      ...(was === undefined ? {} : { before: mac(was) }),
-      ...(is === undefined ? {} : { after: mac(is) }),
+      ...(was === undefined ? {} : { before: fingerprintJson(key, was) }),
+      ...(is === undefined ? {} : { after: fingerprintJson(key, is) }),
       ...disclosed({ type: outputType, paths: [] }, values, display),
     };
   });

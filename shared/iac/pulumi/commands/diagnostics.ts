@@ -49,11 +49,7 @@ export function diagnosticsOf(
       ...positionIn?.(message),
     }),
   );
-  const seen = new Set<string>();
-  return all.filter((diagnostic) => {
-    const id = JSON.stringify(diagnostic);
-    return !seen.has(id) && seen.add(id) !== undefined;
-  });
+  return [...new Map(all.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }
 
 /** Fallback for a failure without an error event. */

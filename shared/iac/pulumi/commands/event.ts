@@ -16,7 +16,7 @@ import {
   tokenPattern,
   unreadable,
 } from '../../../json/json-node.ts';
-import { isMap, type Json, memberOf } from '../../../json/json-value.ts';
+import { isMap, type Json } from '../../../json/json-value.ts';
 import { resourceAt } from '../refresh/findings.ts';
 import { type PulumiState, stateAt } from './state.ts';
 
@@ -72,12 +72,7 @@ export type PulumiEvent =
 export function parsePulumiEvent(value: Json): PulumiEvent | undefined {
   const root = rootNode(value);
   const map = mapIn(root);
-  if (
-    memberOf(map, 'steps') !== undefined ||
-    memberOf(map, 'changeSummary') !== undefined ||
-    memberOf(map, 'duration') !== undefined
-  )
-    return documentAt(root);
+  if (['steps', 'changeSummary', 'duration'].some((key) => Object.hasOwn(map, key))) return documentAt(root);
   const [kind, ...more] = Object.keys(map).filter((key) => key.endsWith('Event'));
   if (kind === undefined || more.length > 0) throw unreadable(root, 'expected exactly one event type');
   const body = childNode(root, kind);

@@ -43,9 +43,7 @@ export const deleteOps: ReadonlySet<string> = new Set(['delete', 'delete-replace
  * @throws UnreadableError for an unknown operation, a replacement without its steps, or conflicting steps.
  */
 export function foldSteps(steps: readonly PulumiStep[]): ResourceActions[] {
-  const byUrn = new Map<string, PulumiStep[]>();
-  for (const step of steps) byUrn.set(step.urn, [...(byUrn.get(step.urn) ?? []), step]);
-  return [...byUrn.values()].flatMap(foldResource);
+  return [...Map.groupBy(steps, ({ urn }) => urn).values()].flatMap(foldResource);
 }
 
 function foldResource(steps: readonly PulumiStep[]): ResourceActions[] {

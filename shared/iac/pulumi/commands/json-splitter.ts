@@ -2,6 +2,7 @@ import { inputLines } from '../../../json/input-bytes.ts';
 import type { Json } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
 import { UnreadableError } from '../../../json/unreadable.ts';
+import { onLine } from '../refresh/stream.ts';
 
 export interface JsonSplitter {
   /** Feeds the next line of output. */
@@ -17,7 +18,7 @@ const maxValueLength = 32_000_000;
  * Splits Pulumi's output into JSON values by tracking nesting depth. Pulumi mixes single-line events with multi-line documents and events.
  * @throws UnreadableError from `take`, with the line number, for invalid JSON.
  */
-export function createJsonSplitter(onValue: (value: Json, line: number) => void): JsonSplitter {
+export function createJsonSplitter(onValue: (value: Json) => void): JsonSplitter {
   let [line, start, depth, size] = [0, 0, 0, 0];
   let parts: string[] = [];
 
@@ -36,7 +37,7 @@ export function createJsonSplitter(onValue: (value: Json, line: number) => void)
     const value = parts.join('\n');
     parts = [];
     [depth, size] = [0, 0];
-    onValue(parseAtLine(value, start), start);
+    onValue(onLine(start, () => parseJson(Buffer.from(value))));
   }
 
   return {
@@ -68,12 +69,4 @@ function nesting(line: string): number {
     else if (char === '}' || char === ']') depth--;
   }
   return depth;
-}
-
-function parseAtLine(text: string, line: number): Json {
-  try {
-    return parseJson(Buffer.from(text));
-  } catch (thrown) {
-    throw thrown instanceof UnreadableError ? thrown.onLine(line) : thrown;
-  }
 }

@@ -11,7 +11,8 @@ import { childNode, hasValue, type JsonNode, optionalChild, rootNode } from '../
 import { parseJson } from '../../../json/parse-json.ts';
 import { overlaps } from '../../../model/iac/edited-paths.ts';
 import type { KnownEdit } from '../../../model/iac/known-edit.ts';
-import { exactJson, expectedOf, isBack, segmentsOf } from '../../values/expected-value.ts';
+import { expectedOf, isBack, segmentsOf } from '../../values/expected-value.ts';
+import { exactJson } from '../../values/output-value.ts';
 import {
   differsIn,
   driftedFinding,

@@ -1,7 +1,7 @@
-import { canonicalJson } from '../../../json/canonical-json.ts';
+import { fingerprintJson } from '../../../drift/readers/parsing/disclose.ts';
 import { hasValue, type JsonNode, mapIn, optionalChild } from '../../../json/json-node.ts';
-import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf, toPlainJson } from '../../../json/json-value.ts';
-import { type Fingerprint, fingerprint } from '../../../secrets/fingerprint.ts';
+import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf } from '../../../json/json-value.ts';
+import type { Fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import { isSecret } from '../refresh/findings.ts';
 import { optionsOf } from './options.ts';
@@ -10,7 +10,6 @@ import { optionsOf } from './options.ts';
 export interface PulumiState {
   readonly urn: string;
   readonly id: string;
-  readonly custom: boolean;
   /** Properties set by the program. */
   readonly inputs: JsonMap;
   /** Properties returned by the provider. */
@@ -34,7 +33,6 @@ export function stateAt(node: JsonNode): PulumiState | undefined {
   return {
     urn: text('urn'),
     id: text('id'),
-    custom: memberOf(state, 'custom') === true,
     inputs: propertiesAt(optionalChild(node, 'inputs')),
     outputs: propertiesAt(optionalChild(node, 'outputs')),
     deposed: memberOf(state, 'delete') === true,
@@ -89,8 +87,8 @@ export function matchesPlanned(planned: Json | undefined, actual: Json | undefin
 }
 
 export const fingerprintBefore = (key: FingerprintKey, { id, inputs, outputs }: PulumiState): Fingerprint =>
-  fingerprint(key, canonicalJson(toPlainJson({ id, inputs, outputs })));
+  fingerprintJson(key, { id, inputs, outputs });
 
 /** Covers inputs only, because outputs are unknown before the update. */
 export const fingerprintAfter = (key: FingerprintKey, { inputs }: PulumiState): Fingerprint =>
-  fingerprint(key, canonicalJson(toPlainJson({ inputs })));
+  fingerprintJson(key, { inputs });

@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { rootNode } from '../../../json/json-node.ts';
 import type { Json } from '../../../json/json-value.ts';
-import { findDeviations } from './deviations.ts';
 import type { ExportedState } from './exported-state.ts';
 import { managedUrns, parseExportedState, updateProgress } from './exported-state.ts';
 import { parsePreviewOutput } from './preview.ts';
 import { event, type Held, recording, root, stream, summary, urn } from './pulumi.fixture.ts';
 import { stateAt } from './state.ts';
-import { createUpdateReader } from './update.ts';
+import { createUpdateReader, findDeviations } from './update.ts';
 
 const read = (output: Uint8Array) => {
   const reader = createUpdateReader(() => undefined);
@@ -32,7 +31,6 @@ describe('the update reader', () => {
     expect(
       output.done.filter(({ op }) => op !== 'same').map(({ op, urn: of }) => `${op} ${of.split('::').at(-1)}`),
     ).toEqual(['update secretive']);
-    expect([...output.failed]).toEqual([]);
   });
 
   it.each(['up-violates-plan.ndjson', 'up-secret-moved.ndjson', 'up-plan-already-applied.ndjson'])(
@@ -49,7 +47,7 @@ describe('the update reader', () => {
     expect(reader.snapshot()).toMatchObject({ unread: true, wrote: true });
   });
 
-  it('lists failed and unfinished steps, and does not count reads as writes', () => {
+  it('counts failed and unfinished steps as writes, but not reads', () => {
     const output = read(
       stream(
         event('begun', 'same', urn('s'), {}, {}),
@@ -61,7 +59,6 @@ describe('the update reader', () => {
         event('begun', 'update', urn('c'), {}, {}),
       ),
     );
-    expect([...output.failed]).toEqual([urn('b'), urn('c')]);
     expect(output).toMatchObject({ wrote: true, summary: undefined });
     expect(
       read(stream(event('begun', 'same', urn('s'), {}, {}), event('begun', 'read', urn('r'), undefined, {}))),

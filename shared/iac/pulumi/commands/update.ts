@@ -1,13 +1,14 @@
 import { UnreadableError } from '../../../json/unreadable.ts';
+import { rootType } from './change.ts';
 import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
+import { deleteOps, foldSteps } from './fold.ts';
 import { createJsonSplitter } from './json-splitter.ts';
+import { matchesPlanned } from './state.ts';
 
 /** The parsed output of an update or destroy so far. */
 export interface UpdateOutput {
   /** Successful write steps, in order. Excludes reads, refreshes and preview steps. */
   readonly done: readonly PulumiStep[];
-  /** URNs of steps that failed or never finished. */
-  readonly failed: ReadonlySet<string>;
   /** Whether any write may have started. */
   readonly wrote: boolean;
   readonly messages: readonly PulumiMessage[];
@@ -36,8 +37,7 @@ export type OnStep = (
 export function createUpdateReader(onMessage: (message: PulumiMessage) => void, onStep?: OnStep): UpdateReader {
   const done: PulumiStep[] = [];
   const refreshed: PulumiStep[] = [];
-  const open = new Map<string, PulumiStep>();
-  const failed = new Set<string>();
+  const open = new Set<string>();
   const messages: PulumiMessage[] = [];
   let [summary, wrote, unread]: [Summary | undefined, boolean, boolean] = [undefined, false, false];
   const values = createJsonSplitter((value) => {
@@ -47,7 +47,7 @@ export function createUpdateReader(onMessage: (message: PulumiMessage) => void, 
     else if (event.kind === 'document') event.messages.forEach(addMessage);
     else if (event.planning) return;
     else if (event.kind === 'begun') {
-      open.set(keyOf(event.step), event.step);
+      open.add(keyOf(event.step));
       wrote ||= !readOnlyOps.has(event.step.op);
       if (!readOnlyOps.has(event.step.op)) onStep?.(event.step, 'begun');
     } else if (event.kind === 'ended') {
@@ -60,10 +60,8 @@ export function createUpdateReader(onMessage: (message: PulumiMessage) => void, 
         done.push(event.step);
         onStep?.(event.step, 'done');
       }
-    } else if (event.kind === 'failed') {
-      failed.add(event.urn);
-      onStep?.(event, 'failed');
-    } else if (event.kind === 'summary') summary = event.summary;
+    } else if (event.kind === 'failed') onStep?.(event, 'failed');
+    else if (event.kind === 'summary') summary = event.summary;
   });
 
   function addMessage(received: PulumiMessage): void {
@@ -83,15 +81,7 @@ export function createUpdateReader(onMessage: (message: PulumiMessage) => void, 
 
   function snapshot(): UpdateOutput {
     const incomplete = unread || (summary !== undefined && countsMore(summary, [...done, ...refreshed]));
-    const begun = [...open.values()].filter(({ op }) => !readOnlyOps.has(op)).map(({ urn }) => urn);
-    return {
-      done,
-      failed: new Set([...failed, ...begun]),
-      wrote: wrote || incomplete,
-      messages,
-      summary,
-      unread: incomplete,
-    };
+    return { done, wrote: wrote || incomplete, messages, summary, unread: incomplete };
   }
 
   return { take, snapshot };
@@ -108,3 +98,30 @@ function countsMore({ counts }: Summary, ended: readonly PulumiStep[]): boolean 
 }
 
 const keyOf = ({ op, urn }: PulumiStep): string => `${op} ${urn}`;
+
+/** Returns the addresses where an update deviated from its preview. Unknown values match anything, and steps that never ran are ignored. */
+export function findDeviations(planned: readonly PulumiStep[], done: readonly PulumiStep[]): string[] {
+  const expected = new Map(foldSteps(planned).map((change) => [change.address, change]));
+  return foldSteps(done)
+    .filter(
+      ({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'none' && action !== 'read'),
+    )
+    .filter(({ address, actions, step }) => {
+      const change = expected.get(address);
+      return (
+        change === undefined ||
+        change.actions.join() !== actions.join() ||
+        !matchesPlanned(change.step.now?.inputs, step.now?.inputs)
+      );
+    })
+    .map(({ address }) => address);
+}
+
+/** The new resources whose type and id a later step deleted. Some providers give every resource the same id, so they may still exist. */
+export function createdThenDeleted(done: readonly PulumiStep[]): string[] {
+  const created = new Map<string, string>();
+  return done.flatMap(({ op, urn, type, old, now }) => {
+    if (now?.id && ['create', 'create-replacement'].includes(op)) created.set(`${type} ${now.id}`, urn);
+    return deleteOps.has(op) && !old?.retained ? (created.get(`${type} ${old?.id}`) ?? []) : [];
+  });
+}

@@ -141,7 +141,7 @@ function unknownIn(event: JsonMap, kind: string): string[] {
 }
 
 /** Adds the line number to parse errors thrown by `read`. */
-function onLine<T>(line: number, read: () => T): T {
+export function onLine<T>(line: number, read: () => T): T {
   try {
     return read();
   } catch (thrown) {

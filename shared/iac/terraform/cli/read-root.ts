@@ -6,8 +6,11 @@ import { graphOfPlan } from '../../../drift/readers/terraform-graph.ts';
 import { readTerraformPlan } from '../../../drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../drift/readers/terraform-state.ts';
 import { orUndefined } from '../../../errors/or-undefined.ts';
+import { valueAt } from '../../../json/attribute-path.ts';
 import { inputBytes } from '../../../json/input-bytes.ts';
+import type { Json } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
+import { tryParseJson } from '../../../json/try-parse.ts';
 import { UnreadableError } from '../../../json/unreadable.ts';
 import type { CommandOutcome } from '../../../ports/command-outcome.ts';
 import type { ToolRead, ToolReadResult } from '../../definition/drift-reader.ts';
@@ -22,7 +25,6 @@ import {
   workspaceListArgs,
   workspacesIn,
 } from '../commands/arguments.ts';
-import { summarizeFailure } from '../commands/failure-summary.ts';
 import { withEarlyVariables } from '../commands/variables.ts';
 import { readAttributeUses } from '../configuration/module-folders.ts';
 import { otherBackendSettings, varFilesOf, writeValues } from './line-inputs.ts';
@@ -156,4 +158,37 @@ function isOtherWorkspaceSelected(folder: string, given: string | undefined): bo
   const text = (name: string): string => orUndefined(() => readFileSync(join(data, name), 'utf8').trim()) ?? '';
   const selected = text('environment');
   return selected !== '' && selected !== 'default' && !/"type":\s*"(?:cloud|remote)"/.test(text('terraform.tfstate'));
+}
+
+/** The publishable facts about a Terraform or OpenTofu failure. Excludes the error text, which may contain secrets. */
+interface FailureSummary {
+  /** The tool asks for `init` because a module, provider or backend is not initialized. */
+  readonly needsInit: boolean;
+  /** The resource that an error is about. */
+  readonly address?: string;
+  /** File and line of the same error, as `main.tf:3`. */
+  readonly position?: string;
+}
+
+/** @param printed `-json` events, possibly mixed with plain text. */
+function summarizeFailure(printed: string): FailureSummary {
+  const errors = printed.split('\n').flatMap(errorOn);
+  const about = errors.find((error) => error.address ?? error.position);
+  // Plain-text errors have box-drawing borders and can wrap anywhere.
+  const plain = printed.replace(/[│╷╵\s]+/g, ' ');
+  return { needsInit: /\b(?:terraform|tofu) init\b/.test(plain), ...about };
+}
+
+function errorOn(line: string): Omit<FailureSummary, 'needsInit'>[] {
+  if (!line.startsWith('{')) return [];
+  const event = (tryParseJson(line) ?? null) as Json;
+  const field = (...segments: string[]): Json | undefined => valueAt(event, ['diagnostic', ...segments]);
+  if (field('severity') !== 'error') return [];
+  const [address, file, row] = [field('address'), field('range', 'filename'), field('range', 'start', 'line')];
+  return [
+    {
+      ...(typeof address === 'string' ? { address } : {}),
+      ...(typeof file === 'string' && typeof row === 'number' ? { position: `${file}:${row}` } : {}),
+    },
+  ];
 }

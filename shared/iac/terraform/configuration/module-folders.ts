@@ -1,12 +1,19 @@
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { parseEmbeddedJson } from '../../../drift/format/sensitive-key.ts';
-import type { AttributeUses } from '../../../drift/readers/refresh/refreshed.ts';
+import type { AttributeUse, AttributeUses } from '../../../drift/readers/refresh/refreshed.ts';
 import { blockOf } from '../../../drift/readers/terraform-graph.ts';
 import { orUndefined } from '../../../errors/or-undefined.ts';
 import { parseHcl } from '../../hcl/parse.ts';
-import { type Body, blocksOf, mergeBodies } from '../../hcl/syntax.ts';
-import { attributeUse } from './attribute-use.ts';
+import {
+  type Block,
+  type Body,
+  blocksOf,
+  constantOf,
+  type Expression,
+  mergeBodies,
+  namesOf,
+} from '../../hcl/syntax.ts';
 import { optionalText, readModuleFiles } from './module-files.ts';
 
 const manifest = z.object({ Modules: z.array(z.object({ Key: z.string().optional(), Dir: z.string() })) });
@@ -38,3 +45,22 @@ export function readAttributeUses(root: string, data: string, tool: string): Att
     return attributeUse(blocksOf(bodies.get(folder) ?? bodyOf(folder), 'resource', ...labels), attribute);
   };
 }
+
+/** @param blocks a resource's block and its overrides. In JSON syntax, a provider's nested blocks are attributes. */
+function attributeUse(blocks: readonly Block[], name: string): AttributeUse {
+  if (blocks.length === 0) return 'unknown';
+  const body = mergeBodies(blocks);
+  const ignored = blocksOf(body, 'lifecycle').flatMap(({ attributes }) => ignoredBy(attributes.get('ignore_changes')));
+  if (ignored.includes(name) || ignored.includes('all')) return 'ignores';
+  const value = body.attributes.get(name);
+  const isSet =
+    (value !== undefined && !(value.kind === 'literal' && value.text === 'null')) ||
+    blocksOf(body, name).length + blocksOf(body, 'dynamic', name).length > 0;
+  return isSet ? 'sets' : 'omits';
+}
+
+/** The attribute that each entry starts with. The JSON syntax and Terraform 0.11 quote the entries. */
+const ignoredBy = (value: Expression | undefined): (string | undefined)[] =>
+  (value?.kind === 'list' ? value.items : [value]).map(
+    (entry) => namesOf(entry)[0] ?? constantOf(entry)?.split(/\W/, 1)[0],
+  );

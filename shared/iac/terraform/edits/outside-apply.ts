@@ -8,8 +8,7 @@ import type { StackChange, ToolWork } from '../../../model/iac/tool-work.ts';
 import type { ResourceValues } from '../../diff/attributes.ts';
 import { isUnknown, unknownIn } from '../plan/unknown.ts';
 import { recordedDigests } from '../state/applied-values.ts';
-import { parseStateFile } from '../state/state-file.ts';
-import { parseStateVersion } from '../state/state-version.ts';
+import { parseStateFile, parseStateVersion } from '../state/state-file.ts';
 import {
   leavesOf,
   type ResourceDigests,

@@ -1,6 +1,16 @@
 import { childNode, hasValue, itemsIn, type JsonNode, textIn, textOrNone } from '../../../json/json-node.ts';
 import type { StackAction } from '../../../model/iac/tool-work.ts';
-import { UnsupportedPlanError } from '../../values/unsupported-plan.ts';
+
+/** The tool's plan uses a feature that this version cannot display, so it must not be approved or applied. */
+export class UnsupportedPlanError extends Error {
+  readonly address: string | undefined;
+
+  /** @param message must not quote values from the plan. */
+  constructor(message: string, address?: string) {
+    super(message);
+    this.address = address;
+  }
+}
 
 /** The action lists used by Terraform 1.5 to 1.14 and OpenTofu 1.6 to 1.12, in execution order. */
 const known: Readonly<Record<string, readonly StackAction[]>> = {

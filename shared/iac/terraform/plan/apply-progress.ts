@@ -1,6 +1,6 @@
 import { deposedAddress } from '../../../drift/readers/parsing/reading.ts';
 import { objectsOfState } from '../../../drift/readers/terraform.ts';
-import { childNode, hasValue, itemsIn, type JsonNode, optionalChild, rootNode } from '../../../json/json-node.ts';
+import { childNode, itemsIn, type JsonNode, optionalChild, rootNode } from '../../../json/json-node.ts';
 import { isMap, type Json, jsonEquals } from '../../../json/json-value.ts';
 import type { StackAction, StackChange } from '../../../model/iac/tool-work.ts';
 import { unknownIn } from './unknown.ts';
@@ -65,9 +65,8 @@ interface StateObject {
 
 function stateObjects(state: Json): Map<string, StateObject> {
   const values = optionalChild(rootNode(state), 'values');
-  const objects = hasValue(values) ? objectsOfState(values) : [];
   return new Map(
-    objects.map(({ at, address }) => [
+    objectsOfState(values).map(({ at, address }) => [
       address,
       { values: childNode(at, 'values').value, tainted: childNode(at, 'tainted').value === true },
     ]),

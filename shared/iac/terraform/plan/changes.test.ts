@@ -6,7 +6,7 @@ import { parseJson } from '../../../json/parse-json.ts';
 import { UnreadableError } from '../../../json/unreadable.ts';
 import type { StackChange } from '../../../model/iac/tool-work.ts';
 import { fingerprintKey } from '../../../secrets/keys.ts';
-import { UnsupportedPlanError } from '../../values/unsupported-plan.ts';
+import { UnsupportedPlanError } from './actions.ts';
 import { type ChangeContext, changesOfPlan } from './changes.ts';
 
 const recordings = join(import.meta.dirname, '../../../../test/recordings');

@@ -1,11 +1,12 @@
 import { createMasking } from '../../../drift/format/masking.ts';
+import { fingerprintJson } from '../../../drift/readers/parsing/disclose.ts';
 import { deposedAddress } from '../../../drift/readers/parsing/reading.ts';
 import type { ShowPattern } from '../../../drift/readers/parsing/show.ts';
 import { isEmpty, isSameDocument } from '../../../drift/readers/refresh/equivalence.ts';
-import { addressIn, evidenceOf } from '../../../drift/readers/terraform.ts';
+import { addressIn, evidenceOf, objectsOfState } from '../../../drift/readers/terraform.ts';
 import { markPlan } from '../../../drift/readers/terraform-plan.ts';
 import { type AttributePath, differences, formatAttributePath, valueAt } from '../../../json/attribute-path.ts';
-import { canonicalJson } from '../../../json/canonical-json.ts';
+import { definedFields } from '../../../json/defined-fields.ts';
 import {
   childNode,
   flagIn,
@@ -14,20 +15,19 @@ import {
   type JsonNode,
   mapIn,
   membersIn,
+  optionalChild,
   rootNode,
   textIn,
   textOf,
   textOrNone,
   tokenPattern,
 } from '../../../json/json-node.ts';
-import { isList, isMap, type Json, jsonEquals, toPlainJson } from '../../../json/json-value.ts';
+import { isList, isMap, type Json, jsonEquals } from '../../../json/json-value.ts';
 import type { StackAction, StackChange } from '../../../model/iac/tool-work.ts';
-import { type Fingerprint, fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import type { Mask, ResourceValues } from '../../diff/attributes.ts';
 import { publicValues } from '../../diff/public-values.ts';
-import { UnsupportedPlanError } from '../../values/unsupported-plan.ts';
-import { actionsOf, previousAddressOf } from './actions.ts';
+import { actionsOf, previousAddressOf, UnsupportedPlanError } from './actions.ts';
 import { configuredUnknowns } from './configured-unknown.ts';
 import { isUnknown, unknownIn } from './unknown.ts';
 
@@ -184,28 +184,14 @@ function replacePathsOf(change: JsonNode): string[] {
  * Fingerprints the whole resource before and after, keeping unknown values distinct from known ones. Secrets are included, so a rotation
  * counts as a change.
  */
-function fingerprintsOf(
-  change: JsonNode,
-  key: FingerprintKey,
-): { readonly before?: Fingerprint; readonly after?: Fingerprint } {
+function fingerprintsOf(change: JsonNode, key: FingerprintKey): Pick<StackChange, 'before' | 'after'> {
   const [before, after, unknown] = ['before', 'after', 'after_unknown'].map((name) => childNode(change, name).value);
   const unknownParts = unknownIn(unknown);
   const known = after === null && unknownParts !== undefined ? undefined : after;
+  const isRemoved = known === null && unknownParts === undefined;
   return {
-    ...(before === null || before === undefined
-      ? {}
-      : { before: fingerprint(key, canonicalJson(toPlainJson(before))) }),
-    ...(known === null && unknownParts === undefined
-      ? {}
-      : {
-          after: fingerprint(
-            key,
-            canonicalJson({
-              ...(known === undefined ? {} : { known: toPlainJson(known) }),
-              ...(unknownParts === undefined ? {} : { unknown: toPlainJson(unknownParts) }),
-            }),
-          ),
-        }),
+    ...(before !== null && before !== undefined && { before: fingerprintJson(key, before) }),
+    ...(!isRemoved && { after: fingerprintJson(key, definedFields({ known, unknown: unknownParts })) }),
   };
 }
 
@@ -223,4 +209,15 @@ function outputChange(name: string, change: JsonNode, key: FingerprintKey): Stac
       `output.${name}`,
     );
   return { address: `output.${name}`, type: 'output', actions: [known], paths: [], ...fingerprintsOf(change, key) };
+}
+
+/** Every resource in `show -json` of a plan, changed or not. Data sources that were read are only in its state. */
+export function addressesOfPlan(document: Json): string[] {
+  const root = rootNode(document);
+  const state = optionalChild(optionalChild(root, 'prior_state'), 'values');
+  const planned = itemsIn(childNode(root, 'resource_changes'))
+    .flatMap((row) => [childNode(row, 'address'), childNode(row, 'previous_address')])
+    .filter(hasValue)
+    .map(textIn);
+  return [...planned, ...objectsOfState(state).map(({ address }) => address)];
 }

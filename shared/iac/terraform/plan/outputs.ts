@@ -39,17 +39,11 @@ export function outputNamesOfPlan(document: Json): OutputNames | undefined {
   };
 }
 
-const outputsIn = (outputs: JsonNode): Record<string, StackOutput> =>
-  Object.fromEntries(
-    membersIn(outputs).flatMap(([name, output]) => {
-      const { value } = childNode(output, 'value');
-      return value === undefined && hasValue(childNode(output, 'type')) === false
-        ? []
-        : [
-            [
-              name,
-              { ...outputValue(value ?? null), sensitive: childNode(output, 'sensitive').value === true },
-            ] as const,
-          ];
-    }),
-  );
+function outputsIn(outputs: JsonNode): Record<string, StackOutput> {
+  const entries = membersIn(outputs).flatMap(([name, output]): [string, StackOutput][] => {
+    const { value } = childNode(output, 'value');
+    if (value === undefined && !hasValue(childNode(output, 'type'))) return [];
+    return [[name, { ...outputValue(value ?? null), sensitive: childNode(output, 'sensitive').value === true }]];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,8 +1,7 @@
 /** Keeps the digests of what Lockkeeper has applied. A later job tells from them what somebody else has written to the state. */
 import { type AppliedValues, maxDigestsLength } from '../../../model/iac/state-facts.ts';
 import type { ToolWork } from '../../../model/iac/tool-work.ts';
-import { parseStateFile } from './state-file.ts';
-import { parseStateVersion } from './state-version.ts';
+import { parseStateFile, parseStateVersion } from './state-file.ts';
 import {
   type Digester,
   decodeDigests,

@@ -12,8 +12,8 @@ import {
 } from '../../../model/iac/state-facts.ts';
 import { credentialParts } from '../../../redact/credentials.ts';
 import { type Backend, isHcp, locatesState } from '../configuration/backend.ts';
+import { parseStateVersion } from './state-file.ts';
 import { instancesIn } from './state-parts.ts';
-import { parseStateVersion } from './state-version.ts';
 
 const instance = z.object({
   index_key: z.unknown().optional(),

@@ -5,6 +5,8 @@ import { orUndefined } from '../../../errors/or-undefined.ts';
 import { inputBytes } from '../../../json/input-bytes.ts';
 import { isPlainMap, type Json, type JsonMap, jsonEquals } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
+import { tryParseObject } from '../../../json/try-parse.ts';
+import type { StateVersion } from '../../../model/iac/tool-work.ts';
 
 const instance = z.looseObject({
   index_key: z.union([z.number(), z.string()]).optional(),
@@ -67,3 +69,15 @@ export function outlineOf({ outputs, resources }: StateFile): Json | undefined {
   );
   return { values: { outputs, root_module: { resources: objects } } };
 }
+
+/** Extracts lineage and serial from `state pull`. Returns undefined for empty output (no state yet) or invalid output. */
+export function parseStateVersion(pulled: string): StateVersion | undefined {
+  const { lineage, serial } = tryParseObject(pulled) ?? {};
+  return typeof lineage === 'string' && lineage !== '' && typeof serial === 'number' && Number.isSafeInteger(serial)
+    ? { lineage, serial }
+    : undefined;
+}
+
+/** Two absent states count as the same. */
+export const sameState = (first: StateVersion | undefined, other: StateVersion | undefined): boolean =>
+  first?.lineage === other?.lineage && first?.serial === other?.serial;

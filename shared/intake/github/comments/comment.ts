@@ -1,16 +1,27 @@
 import { noDigest } from '../../../../events/comments/comment-commands.ts';
 import type { InboundEventOf } from '../../../../events/inbound-event.ts';
 import { authorizeActor } from '../../../approvals/decisions/authorize.ts';
-import { type Problem, problemOf } from '../../../errors/error.ts';
+import type { Problem } from '../../../errors/error.ts';
+import { hasEnded } from '../../../model/phase/phase.ts';
+import type { Run } from '../../../model/run/run.ts';
+import { mainScope } from '../../../plan/scope.ts';
 import { isProtected } from '../../../policy/policy.ts';
 import { hasWriteAccess, type Repository } from '../../../ports/code-host.ts';
-import { editedText, onlyFirstText, renderReply, unclearText } from '../../../render/github/comment-reply.ts';
+import {
+  type Choices,
+  editedText,
+  onlyFirstText,
+  renderReply,
+  unclearText,
+} from '../../../render/github/comment-reply.ts';
 import { linkedComment } from '../../../render/github/console-links.ts';
 import { inConsole } from '../../../render/text/console-page.ts';
 import type { Ports } from '../../../runtime/ports.ts';
-import { loadPolicy } from '../../../store/repositories/load-policy.ts';
+import { listPendingApprovals, openRequestOf } from '../../../store/approvals/find-request.ts';
+import { policyIfValid } from '../../../store/repositories/load-policy.ts';
+import { latestRuns } from '../../../store/runs/latest-runs.ts';
+import { unlessTransient } from '../../requests/transient.ts';
 import { verifyComment } from '../../requests/verify-comment.ts';
-import { listChoices } from './choices.ts';
 import { handleDecisionComment } from './decision.ts';
 import { handleHandoverComment } from './handover.ts';
 import { handleHoldComment, handleUnholdComment, holdInsteadOfRejecting } from './hold.ts';
@@ -55,11 +66,11 @@ export async function handleComment(
 
 /** Returns the reply, if the command needs one. */
 async function answer(ports: Ports, request: CommentRequest): Promise<string | undefined> {
-  let reply: string | undefined;
-  const problem = await attempt(async () => {
-    reply = await execute(ports, request);
-  });
-  return problem ? refusal(ports, request, problem) : reply;
+  try {
+    return await execute(ports, request);
+  } catch (error) {
+    return refusal(ports, request, unlessTransient(error));
+  }
 }
 
 async function execute(ports: Ports, request: CommentRequest): Promise<string | undefined> {
@@ -94,14 +105,47 @@ const noWriteAccess = (login: string): Problem => ({
 
 /** The policy may list approvers who have no write access. */
 async function isApprover(ports: Ports, repository: Repository, name: string): Promise<boolean> {
-  const policy = await loadPolicy(ports, repository).catch((error: unknown) => {
-    if (problemOf(error).code !== 'POLICY_INVALID') throw error;
-  });
+  const policy = await policyIfValid(ports, repository);
   if (!policy) return false;
   const by = { name, through: 'github' } as const;
-  for (const environment of Object.keys(policy.environments).filter((one) => isProtected(policy, one))) {
+  for (const environment of Object.keys(policy.environments).filter((name) => isProtected(policy, name))) {
     const refused = await attempt(() => authorizeActor(ports, by, { repository, policy, environments: [environment] }));
     if (!refused) return true;
   }
   return false;
+}
+
+const maxChoices = 30;
+
+/** The digests or runs that a command without its argument could name: those of this pull request and of the default branch. */
+async function listChoices(
+  ports: Pick<Ports, 'table'>,
+  { event, repository }: CommentRequest,
+  verb = '',
+): Promise<Choices | undefined> {
+  const isRelevant = ({ pullRequest, scope }: Run): boolean =>
+    pullRequest === undefined ? scope === mainScope : pullRequest === event.comment.pullRequest;
+  if (['approve', 'reject', 'withdraw'].includes(verb)) {
+    const pending = (await listPendingApprovals(ports, repository.id)).filter(({ run }) => isRelevant(run));
+    const previews = await listOpenPreviews(ports, repository.id, event.comment.pullRequest);
+    const items = [...previews, ...pending].slice(0, maxChoices).map(({ digest, run }) => ({ id: digest, run }));
+    return { of: 'digest', items };
+  }
+  if (verb !== 'cancel' && verb !== 'undo') return undefined;
+  const runs = (await latestRuns(ports, repository.id)).filter(
+    (run) => isRelevant(run) && (verb === 'cancel' ? !hasEnded(run) : hasEnded(run) && run.kind === 'apply'),
+  );
+  return { of: 'run', items: runs.slice(0, maxChoices).map((run) => ({ id: run.id, run })) };
+}
+
+async function listOpenPreviews(
+  ports: Pick<Ports, 'table'>,
+  repository: string,
+  pullRequest: number,
+): Promise<{ readonly digest: string; readonly run: Run }[]> {
+  const runs = (await latestRuns(ports, repository)).filter(
+    ({ approval }) => approval.review?.pullRequest === pullRequest,
+  );
+  const requests = await Promise.all(runs.map(async (run) => ({ run, request: await openRequestOf(ports, run) })));
+  return requests.flatMap(({ run, request }) => (request ? [{ run, digest: request.digest }] : []));
 }

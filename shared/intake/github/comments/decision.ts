@@ -1,4 +1,4 @@
-import type { InboundEventOf } from '../../../../events/inbound-event.ts';
+import type { CommentCommand } from '../../../../events/comments/comment-commands.ts';
 import { storedReason } from '../../../approvals/decisions/stored-reason.ts';
 import { whyIgnored } from '../../../approvals/evaluate-request.ts';
 import { withHoldHint } from '../../../approvals/holds/hold-instead.ts';
@@ -20,10 +20,9 @@ import { latestRuns } from '../../../store/runs/latest-runs.ts';
 import { isoTime } from '../../../time/timestamps.ts';
 import { recordGitHubDecision } from '../../requests/submit-decision.ts';
 import { unlessTransient } from '../../requests/transient.ts';
-import { type CommentRequest, refusal, writtenAt } from './request.ts';
+import { type CommentEvent, type CommentRequest, commenterOf, refusal, writtenAt } from './request.ts';
 
-type CommentEvent = InboundEventOf<'issue_comment'>;
-type CommentDecision = NonNullable<CommentEvent['comment']['answered']>;
+type CommentDecision = NonNullable<CommentCommand['answered']>;
 
 /** Handles the comment `approve|reject <digest>` for this pull request, its merge commit, or the partial runs and rollbacks that it shows. */
 export async function handleDecisionComment(
@@ -55,7 +54,7 @@ async function countsLate(
   );
   if (!run || (await checkPullRequest(ports, event, { ...run.approval.request, run }, repository))) return false;
   const reason = posted.reason && storedReason(ports, posted.reason);
-  return holdLateRejection(ports, run, { verdict, person: personOf(event), at, ...(reason && { reason }) });
+  return holdLateRejection(ports, run, { verdict, person: commenterOf(event), at, ...(reason && { reason }) });
 }
 
 async function decide(
@@ -67,7 +66,8 @@ async function decide(
   if (found === 'answered') return undefined;
   if ('code' in found) return found;
   // The policy may list approvers who have no write access.
-  const ignored = canPush ? undefined : await whyIgnored(ports, found.run, decisionOf(event, verdict));
+  const decision = { verdict, person: commenterOf(event), at: event.receivedAt };
+  const ignored = canPush ? undefined : await whyIgnored(ports, found.run, decision);
   if (ignored) return { code: ignored.code, message: `${event.sender.login} cannot ${verdict} this plan.` };
   const at = Date.parse(posted.at);
   const later = await checkCommentTime(ports, found, at);
@@ -77,13 +77,6 @@ async function decide(
   const reason = posted.reason && storedReason(ports, posted.reason);
   return recordGitHubDecision(ports, { ...event, receivedAt }, found.run, found, verdict, 'comment', reason);
 }
-
-const personOf = ({ sender }: CommentEvent) => ({ name: sender.login, through: 'github', via: 'comment' }) as const;
-const decisionOf = (event: CommentEvent, verdict: CommentDecision['verdict']) => ({
-  verdict,
-  person: personOf(event),
-  at: event.receivedAt,
-});
 
 /** Returns `answered` if the user already gave the same decision here and the run has continued. */
 async function findPendingRequest(
@@ -99,10 +92,10 @@ async function findPendingRequest(
     const problem = unlessTransient(error);
     const before =
       problem.code === 'QUESTION_UNKNOWN'
-        ? await findPreviousDecision(ports, repository.id, digest, { person: personOf(event) })
+        ? await findPreviousDecision(ports, repository.id, digest, { person: commenterOf(event) })
         : undefined;
     if (before?.decision.verdict !== verdict) return problem;
-    // On another pull request, the user has pasted an old digest and takes the plan there for decided.
+    // A user who pastes an old digest on another pull request needs the error, or would think that its plan was decided.
     return (await checkPullRequest(ports, event, before, repository)) ? problem : 'answered';
   }
 }
@@ -116,9 +109,9 @@ async function checkCommentTime(
   { run, q, digest }: PendingApproval,
   posted: number,
 ): Promise<Problem | undefined> {
-  const commandText = await listRequestsForPlan(table, digest);
-  const askedAt = Date.parse(commandText.find((one) => one.run === run.id && one.q === q)?.askedAt ?? '');
-  const [second, isRepeated] = [1000, commandText.length > 1];
+  const requests = await listRequestsForPlan(table, digest);
+  const askedAt = Date.parse(requests.find((asked) => asked.run === run.id && asked.q === q)?.askedAt ?? '');
+  const [second, isRepeated] = [1000, requests.length > 1];
   // GitHub timestamps have one-second precision.
   const from = isRepeated ? askedAt + timing.skew : Math.floor(askedAt / second) * second;
   if (posted >= from) return undefined;

@@ -1,4 +1,4 @@
-import type { InboundEventOf } from '../../../../events/inbound-event.ts';
+import type { CommentCommand } from '../../../../events/comments/comment-commands.ts';
 import { authorizeRemoval } from '../../../approvals/decisions/authorize.ts';
 import { type LockkeeperError, usageError } from '../../../errors/error.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
@@ -20,8 +20,7 @@ import { formerPlan, listedPlan, storedPlans } from '../../requests/stored-plans
 import type { CommentRequest } from './request.ts';
 import { findTarget, refuseNamesInText, startOf } from './scopes.ts';
 
-type CommentEvent = InboundEventOf<'issue_comment'>;
-type Command = NonNullable<CommentEvent['comment']['handover']>;
+type Command = NonNullable<CommentCommand['handover']>;
 
 /**
  * Handles `forget` and `move` for the pull request's own scope, in each environment. They are authorized like a prune,

@@ -24,10 +24,7 @@ import { answerOf, type HoldResult } from '../../requests/hold-command.ts';
 import type { NewHold } from '../../requests/record-hold.ts';
 import { listedPlan } from '../../requests/stored-plans.ts';
 import { findMergeCommit } from './hotfix.ts';
-import { attempt, type CommentRequest, writtenAt } from './request.ts';
-
-const personOf = ({ event }: CommentRequest) =>
-  ({ name: event.sender.login, through: 'github', via: 'comment' }) as const;
+import { attempt, type CommentRequest, commenterOf, writtenAt } from './request.ts';
 
 export async function handleHoldComment(ports: Ports, request: CommentRequest): Promise<string> {
   const policy = await loadPolicy(ports, request.repository);
@@ -52,7 +49,7 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
   return hold(ports, request, policy, environments, { commit: merged?.commit, reason });
 }
 
-/** A word that names an environment selects it. Read as the reason, it would hold another one. @throws LockkeeperError USAGE */
+/** In `hold staging`, the word selects the environment. Taking it for the reason would hold a different environment. @throws LockkeeperError USAGE */
 function holdArguments({ event, posted }: CommentRequest, policy: Policy): { env: string | undefined; reason: string } {
   const [env, { ifEnvironment, reason = '' }] = [event.comment.only?.env, posted];
   const named = environmentsIn(policy).find((name) => name.toLowerCase() === ifEnvironment?.word.toLowerCase());
@@ -61,7 +58,7 @@ function holdArguments({ event, posted }: CommentRequest, policy: Policy): { env
   throw usageError(`The comment names ${named}, and another environment in --env.`, 'Post one comment for each.');
 }
 
-/** Turns a `reject` without a digest into a hold. Returns undefined if the commit has a request, or is going nowhere. */
+/** Turns a `reject` without a digest into a hold. Returns undefined if the commit has a request, or no environment still has to release it. */
 export async function holdInsteadOfRejecting(ports: Ports, request: CommentRequest): Promise<string | undefined> {
   const { event, repository, posted } = request;
   const commit = (await mergedCommit(ports, request))?.commit;
@@ -73,7 +70,7 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
   const reason = /[\p{L}\p{N}]/u.test(posted.reason ?? '') ? posted.reason : undefined;
   const why = reason ?? `rejected on pull request #${event.comment.pullRequest}`;
   const lead = `Commit ${commit.slice(0, 7)} has no approval request to reject yet, so Lockkeeper set a hold.`;
-  // As with a rejected request, that is all that the commit would write there, also for earlier commits.
+  // As after a rejected request, the hold refuses every value that is new since the last release, including those of earlier commits.
   const refuse = async (plan: PlanSource, environment: string): Promise<string[]> =>
     newlyDeclared(
       ports,
@@ -113,9 +110,9 @@ export async function handleUnholdComment(ports: Ports, request: CommentRequest)
   const at = writtenAt(request);
   const environments = env === undefined ? await heldEnvironments(ports, request, policy, at) : [env];
   if (environments.length === 0) return holdReplyText(event, ['No environment is held. Nothing changed.']);
-  const vote = { person: personOf(request), at, plan };
+  const vote = { person: commenterOf(event), at, plan };
   return inEach(ports, request, environments, (environment) =>
-    voteAndAnnounce(ports, { repository, policy, environment }, { ...vote, covers: (one) => one.at <= at }),
+    voteAndAnnounce(ports, { repository, policy, environment }, { ...vote, covers: (held) => held.at <= at }),
   );
 }
 
@@ -128,7 +125,7 @@ function hold(
   lead: readonly string[] = [],
 ): Promise<string> {
   const { event, repository } = request;
-  const asked = { person: personOf(request), start: event.id, plan: event.comment.only?.plan, ...what };
+  const asked = { person: commenterOf(event), start: event.id, plan: event.comment.only?.plan, ...what };
   const set = (environment: string) => holdAndAnnounce(ports, { repository, policy, environment }, asked);
   return inEach(ports, request, environments, set, lead);
 }
@@ -192,12 +189,14 @@ async function heldEnvironments(
   policy: Policy,
   at: string,
 ): Promise<string[]> {
-  const all = await Promise.all(environmentsIn(policy).map((one) => listHolds(table, repository.id, one)));
+  const all = await Promise.all(
+    environmentsIn(policy).map((environment) => listHolds(table, repository.id, environment)),
+  );
   const holds = all
     .flat()
-    .filter((one) => one.scope === mainScope)
+    .filter((held) => held.scope === mainScope)
     .filter(
-      (one) => isActive(one) || one.votes.some((vote) => vote.at === at && vote.person.name === event.sender.login),
+      (held) => isActive(held) || held.votes.some((vote) => vote.at === at && vote.person.name === event.sender.login),
     );
   const environments = [...new Set(holds.map(({ environment }) => environment))];
   if (environments.length <= 1 || new Set(holds.map(({ id }) => id)).size === 1) return environments;

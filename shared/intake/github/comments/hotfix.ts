@@ -19,7 +19,7 @@ import { recentRuns } from '../../../store/runs/latest-runs.ts';
 import { readIntactRun } from '../../../store/runs/run-store.ts';
 import { listed } from '../../../text/quoted.ts';
 import { gatesAhead, recordHotfix } from '../../requests/record-hotfix.ts';
-import type { CommentRequest } from './request.ts';
+import { type CommentRequest, commenterOf } from './request.ts';
 
 /**
  * Handles the comment `hotfix [<run>] <reason>`. Without a run, it covers the pull request's commit in one environment.
@@ -32,7 +32,7 @@ export async function handleHotfixComment(
   const { event, repository, posted } = request;
   const policy = await loadPolicy(ports, repository);
   const runs = named ? [await findRun(ports, repository.id, named)] : await waitingRuns(ports, policy, request);
-  const person = { name: event.sender.login, through: 'github', via: 'comment' } as const;
+  const person = commenterOf(event);
   const hotfix = { person, reason: posted.reason ?? '', skip, at: event.receivedAt, start: event.id };
   const started = [];
   for (const run of runs) started.push({ id: await recordHotfix(ports, policy, run, hotfix), run });
@@ -53,7 +53,7 @@ async function waitingRuns(ports: Ports, policy: Policy, request: CommentRequest
 
 const maxNamedRuns = 3;
 
-/** Names what does wait, such as an undo or the release of a later commit. Covering it unasked could release what the approver has not seen. */
+/** The error lists other waiting runs, such as an undo. They get no hotfix, because it could release what the approver has not seen. */
 async function nothingWaits(ports: Ports, policy: Policy, { event, repository }: CommentRequest): Promise<Error> {
   const { pullRequest, only: { env } = {} } = event.comment;
   const isMerged = (await ports.codeHost.pullRequest(repository, pullRequest))?.merged;
@@ -117,7 +117,7 @@ export async function findMergeCommit(
   // GitHub also names the pull request for its head and its inner commits, which a preview or a user may have run.
   const pushedFirst = recent
     .filter((run) => run.scope === mainScope && !traitsOf(run).isUnmerged)
-    .toSorted((one, other) => Number(followsBranch(other)) - Number(followsBranch(one)));
+    .toSorted((left, right) => Number(followsBranch(right)) - Number(followsBranch(left)));
   const releases = new Map(pushedFirst.map((run) => [run.commit, run]));
   for (const { repository, commit } of [...releases.values()].slice(0, maxCommitsSearched))
     if ((await ports.codeHost.mergedPullRequest(repository, commit)) === pullRequest) return commit;

@@ -35,7 +35,7 @@ function canGoOn(link: Link, commit: string): boolean {
   return position.outcome === 'failed' && !isDenied;
 }
 
-/** The run that a retry means. For one that promotion held back, that is the release before it. */
+/** The run to retry. If promotion held this run back, that is the release that the environment admitted last. */
 export async function releaseToRetry({ table }: Pick<Ports, 'table'>, run: Run): Promise<Run> {
   const admitted = isHeldBack(run) ? (await readStage(table, run)).admitted : undefined;
   return (admitted && (await readRun(table, admitted.run))) ?? run;

@@ -53,7 +53,7 @@ export async function handleReleaseComment(
   return replyOf(request, target, started);
 }
 
-/** A plan of a branch keeps its limits. */
+/** A partial merge preview keeps its purpose, and with it its read-only access. */
 function partialPurpose(verb: 'plan' | 'apply', whole: Purpose, selected: Selected): Purpose {
   if (verb === 'apply') return { name: 'partial-release', ...selected };
   return 'branch' in whole ? { ...whole, ...selected } : { name: 'plan', ...selected };

@@ -13,14 +13,19 @@ import { isoTime } from '../../../time/timestamps.ts';
 import { unlessTransient } from '../../requests/transient.ts';
 import type { VerifiedComment } from '../../requests/verify-comment.ts';
 
+export type CommentEvent = InboundEventOf<'issue_comment'>;
+
 /** A comment command that GitHub has confirmed. */
 export interface CommentRequest extends InConsole {
-  readonly event: InboundEventOf<'issue_comment'>;
+  readonly event: CommentEvent;
   readonly repository: Repository;
   readonly posted: VerifiedComment;
   /** Whether the author has write access. */
   readonly canPush: boolean;
 }
+
+export const commenterOf = ({ sender }: CommentEvent) =>
+  ({ name: sender.login, through: 'github', via: 'comment' }) as const;
 
 /** The latest time at which the comment can have been written. GitHub's times are whole seconds, and it may deliver much later. */
 export const writtenAt = ({ event, posted }: Pick<CommentRequest, 'event' | 'posted'>): string =>

@@ -80,7 +80,7 @@ async function withoutFormerPlans<T extends RunTarget>(
 ): Promise<readonly T[]> {
   if (new Set(targets.map(({ plan }) => plan.name)).size < 2) return targets;
   const isFormer = formerPlans(ports, repository);
-  const former = await together(targets.map((one) => isFormer(runAddress(one))));
+  const former = await together(targets.map((target) => isFormer(runAddress(target))));
   return former.includes(false) ? targets.filter((_, at) => !former[at]) : targets;
 }
 

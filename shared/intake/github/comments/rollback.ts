@@ -15,7 +15,7 @@ import type { ScopeAddress } from '../../../table/keys.ts';
 import { listed } from '../../../text/quoted.ts';
 import { startRollback } from '../../requests/start-rollback.ts';
 import { mergedCommit } from './hold.ts';
-import { type CommentRequest, writtenAt } from './request.ts';
+import { type CommentRequest, commenterOf, writtenAt } from './request.ts';
 
 const usage =
   'It takes `--env NAME`, `--plan NAME`, `--to COMMIT`, `--include LINE`, `--exclude LINE` and `--reconcile`. Put remarks below the command.';
@@ -42,7 +42,7 @@ export async function handleRollbackComment(
   const policy = await loadPolicy(ports, repository);
   const place = { repository, policy, environment: env ?? (await onlyEnvironment(ports, repository.id)) };
   const origin = {
-    person: { name: event.sender.login, through: 'github', via: 'comment' },
+    person: commenterOf(event),
     start: event.id,
     replyTo: event.comment.pullRequest,
     check: (run: NewRun) => checkRun(ports, request, run, flags.to === undefined ? merge : undefined),

@@ -1,4 +1,4 @@
-import type { InboundEventOf } from '../../../../events/inbound-event.ts';
+import type { RunComment } from '../../../../events/comments/comment-commands.ts';
 import { authorizeActor } from '../../../approvals/decisions/authorize.ts';
 import { givenBefore, withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
 import { authorizeHold } from '../../../approvals/holds/hold-voters.ts';
@@ -7,25 +7,21 @@ import { affectedEnvironments, cancelRun } from '../../../lifecycle/control/canc
 import { retryRun } from '../../../lifecycle/control/retry.ts';
 import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
 import { followsBranch } from '../../../model/run/run.ts';
-import type { Repository } from '../../../ports/code-host.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { loadPolicy } from '../../../store/repositories/load-policy.ts';
 import { findRun } from '../../../store/runs/find-run.ts';
 import { logEvent } from '../../../store/runs/run-log.ts';
 import { undoRun } from '../../../store/runs/undo.ts';
-import { attempt, type CommentRequest, refusal } from './request.ts';
-
-type CommentEvent = InboundEventOf<'issue_comment'>;
-type CommentCommand = NonNullable<CommentEvent['comment']['runCommand']>;
+import { attempt, type CommentRequest, commenterOf, refusal } from './request.ts';
 
 /** Handles the comment `withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
 export async function handleRunComment(
   ports: Ports,
   request: CommentRequest,
-  { verb, of }: CommentCommand,
+  { verb, of }: RunComment,
 ): Promise<string | undefined> {
   const problem = await attempt(() =>
-    verb === 'withdraw' ? withdraw(ports, request, of) : actOnRun(ports, request.event, verb, of, request.repository),
+    verb === 'withdraw' ? withdraw(ports, request, of) : actOnRun(ports, request, verb, of),
   );
   return problem && refusal(ports, request, problem, verb === 'withdraw' ? { digest: of } : { run: of });
 }
@@ -40,22 +36,18 @@ async function withdraw(ports: Ports, { event, repository, posted }: CommentRequ
 /** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
 async function actOnRun(
   ports: Ports,
-  { id, sender, comment }: CommentEvent,
+  { event, repository }: CommentRequest,
   verb: 'cancel' | 'undo' | 'retry',
   of: string,
-  repository: Repository,
 ): Promise<void> {
+  const { id, sender, comment } = event;
   const run = await findRun(ports, repository.id, of);
   const policy = await loadPolicy(ports, repository);
   // Like "Re-run" on its check, retrying an event's run needs only write access.
   const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
   await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
   if (verb === 'retry' && hasPurpose(run, 'rollback'))
-    await authorizeHold(
-      ports,
-      { repository, policy, environment: run.environment },
-      { name: sender.login, through: 'github', via: 'comment' },
-    );
+    await authorizeHold(ports, { repository, policy, environment: run.environment }, commenterOf(event));
   if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
   if (verb === 'undo') {
     const undo = { start: id, restore: comment.runCommand?.restore, triggeredBy: sender.login };

@@ -133,12 +133,12 @@ export function selectScopes<Scope extends Pick<NewRun, 'plan' | 'environment'>>
     throw usageError('This pull request’s latest commit has no run.', 'Push a commit or re-run the checks.');
   const { plan, env } = event.comment.only ?? {};
   const selected = all.filter(
-    (one) =>
-      (env ?? one.environment) === one.environment &&
-      (plan === undefined || [one.plan.name, one.plan.path].includes(plan)),
+    (scope) =>
+      (env ?? scope.environment) === scope.environment &&
+      (plan === undefined || [scope.plan.name, scope.plan.path].includes(plan)),
   );
   if (selected.length > 0) return selected;
-  const names = all.map((one) => `${one.plan.name} in ${one.environment}`).join(', ');
+  const names = all.map((scope) => `${scope.plan.name} in ${scope.environment}`).join(', ');
   const hint = 'Correct --plan or --env.';
   throw usageError(`No plan and environment match the flags. This comment can act on ${names}.`, hint);
 }
@@ -153,7 +153,7 @@ export async function refuseNamesInText(
   const words = posted.trailing?.map((word) => word.toLowerCase()).filter((word) => word !== line) ?? [];
   for (const run of words.length === 0 ? [] : scopes) {
     const ledger = await readLedger(ports.table, runScope(run));
-    const names = [run.environment, run.plan.name, run.plan.path, ...ledger.map((one) => one.line)];
+    const names = [run.environment, run.plan.name, run.plan.path, ...ledger.map((recorded) => recorded.line)];
     await attempt(async () => names.push(...(await loadPlan(ports, run)).lines.map(({ id }) => id)));
     const named = names.find((name) => words.includes(name.toLowerCase()));
     if (named !== undefined)

@@ -1,14 +1,14 @@
 import type { InboundEventOf } from '../../../../events/inbound-event.ts';
 import { resumeById } from '../../../lifecycle/control/resume.ts';
-import { scopeName } from '../../../plan/scope.ts';
-import { type EventRun, policyOf, runsFor } from '../../../policy/policy.ts';
+import { mainScope, scopeName } from '../../../plan/scope.ts';
+import { type EventRun, runsFor } from '../../../policy/policy.ts';
 import type { Repository } from '../../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../../runtime/ports.ts';
 import { type Head, noteEvent, readIntactHead } from '../../../store/ledger/head.ts';
 import { queueStep } from '../../../store/runs/phase.ts';
 import { readIntactRun } from '../../../store/runs/run-store.ts';
 import { scopeKey } from '../../../table/keys.ts';
-import { policyIfAny } from '../../requests/policy.ts';
+import { policyOrDefaults } from '../../requests/policy.ts';
 import { listScopeAddresses } from '../../requests/scopes.ts';
 
 /** Vercel sends `inactive` for a build that it skips. */
@@ -27,7 +27,7 @@ export async function handleDeployment(
   if (!finished.has(state)) return;
   const note = `deployment:${sha}:${state}`;
   const { defaultBranch } = repository;
-  const policy = (await policyIfAny(ports, repository)) ?? policyOf();
+  const policy = await policyOrDefaults(ports, repository);
   const scopes = (scope: string, named: readonly EventRun[]) =>
     listScopeAddresses(ports, repository, scope, named).then((found) => found.map(scopeKey));
 
@@ -39,8 +39,7 @@ export async function handleDeployment(
     }
   }
   const isTip = (await ports.codeHost.branchTip(repository, defaultBranch)) === sha;
-  const main = scopeName({ pullRequest: undefined, branch: defaultBranch, defaultBranch });
-  for (const key of await scopes(main, runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch }))) {
+  for (const key of await scopes(mainScope, runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch }))) {
     if (isTip || (await hasOpenRunOf(ports, key, sha))) await notifyScope(ports, key, note);
   }
 }

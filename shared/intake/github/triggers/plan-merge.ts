@@ -1,25 +1,36 @@
+import { applyRules } from '../../../approvals/rules/apply-rules.ts';
+import { firstAction } from '../../../approvals/rules/first-action.ts';
+import { opsOf } from '../../../approvals/rules/line-facts.ts';
 import { readPlanLines } from '../../../engine/plan-file/plan-lines.ts';
 import { lineOfProblem } from '../../../errors/details.ts';
 import { type Problem, problemOf } from '../../../errors/error.ts';
+import { definedFields } from '../../../json/defined-fields.ts';
 import { credentialVariables } from '../../../lifecycle/prepare/store-secrets.ts';
+import type { LineFacts } from '../../../model/approval/plan-facts.ts';
+import type { Ruling } from '../../../model/approval/ruling.ts';
 import type { ActiveLine } from '../../../model/config/plan.ts';
 import type { Policy } from '../../../model/config/policy.ts';
+import { runScope } from '../../../model/run/run-scope.ts';
 import { planFileAt } from '../../../plan/plan-path.ts';
 import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../../policy/after-merge.ts';
 import { policyDenials } from '../../../policy/authorize/denials.ts';
+import { environmentPolicy } from '../../../policy/policy.ts';
 import { concernsPlan } from '../../../policy/previews.ts';
 import { reviewsOnce } from '../../../policy/review-once.ts';
 import type { Repository } from '../../../ports/code-host.ts';
 import { afterMergeName, type DeferredLine, renderPlannedLater } from '../../../render/github/after-merge.ts';
+import { renderForeseenDenials } from '../../../render/github/denial-comment.ts';
 import { renderInvalidAfterMerge } from '../../../render/github/merge-group.ts';
 import { renderUnconcerned } from '../../../render/github/neutral-checks.ts';
+import { showDenial } from '../../../reporting/publish/github/denial-comment.ts';
 import { completedCheck, postCheck } from '../../../reporting/publish/outbox/outbox-check.ts';
 import { isStack, maskProblem } from '../../../runtime/line-call.ts';
 import type { Ports } from '../../../runtime/ports.ts';
+import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../../store/runs/create-run.ts';
+import { isoNow } from '../../../time/timestamps.ts';
 import { isTransientProblem } from '../../requests/transient.ts';
 import { buildDefaultBranchRun, type RunTrigger } from '../../requests/trigger.ts';
-import { foreseeDenials } from './foresee-denials.ts';
 
 const externalId = (commit: string): string => `after-merge-${commit}`;
 /** Whether the id belongs to this commit's check listing the lines that are planned only after the merge. */
@@ -38,7 +49,7 @@ export async function planMerge(
 ): Promise<void> {
   let changed: Promise<readonly string[] | undefined> | undefined;
   const isConcerned = async (name: string): Promise<boolean> => {
-    const plan = policy.plans.find((one) => one.name === name);
+    const plan = policy.plans.find((listed) => listed.name === name);
     if (!plan?.paths) return true;
     changed ??= ports.codeHost.changedFiles?.(repository, commit, repository.defaultBranch);
     return concernsPlan(plan, await changed);
@@ -100,4 +111,43 @@ async function linesOrProblem(ports: Ports, run: NewRun): Promise<{ lines: reado
     const isAbsent = problem.code === 'PLAN_MISSING' || problem.code === 'ENV_UNKNOWN';
     return { lines: [], ...(!isAbsent && { problem: maskProblem(ports, problem) }) };
   }
+}
+
+/**
+ * Applies the rules to a merge that the policy does not let Lockkeeper plan, and comments on the pull request if they deny it. Only new
+ * lines can be judged.
+ * @param whyUnplanned the reason to give for a line that no rule denies yet.
+ */
+async function foreseeDenials(
+  ports: Ports,
+  run: NewRun,
+  policy: Policy,
+  lines: readonly ActiveLine[],
+  whyUnplanned: (line: ActiveLine) => string,
+): Promise<Ruling | undefined> {
+  const { environment, scope, plan, commit } = run;
+  if (!environmentPolicy(policy, environment).rules) return undefined;
+  const [ledger, ids] = [await readLedger(ports.table, runScope(run)), new Set(lines.map(({ id }) => id))];
+  const factsOf = (line: ActiveLine): LineFacts => ({
+    environments: [environment],
+    ops: opsOf(line),
+    unplanned: whyUnplanned(line),
+    // With several plans, a line can come from another one.
+    ...(policy.plans.length === 1 && definedFields({ firstAction: firstAction(ports.registry, line, ids, ledger) })),
+  });
+  const document = {
+    environment,
+    scope,
+    lines: lines.map(({ id, adapter, op }) => ({ id, adapter, op, effects: [] })),
+  };
+  const ruling = applyRules(
+    ports.registry,
+    policy,
+    document,
+    Object.fromEntries(lines.map((line) => [line.id, factsOf(line)])),
+  );
+  const section = renderForeseenDenials(plan.name, environment, commit, ports.redactor.maskJson(ruling.denials));
+  const at = isoNow(ports.clock);
+  await showDenial(ports, run, section, { run: commit, startedAt: at, progress: 0, at }, ruling.verdict === 'deny');
+  return ruling;
 }

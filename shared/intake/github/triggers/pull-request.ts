@@ -4,14 +4,7 @@ import { afterRemovalOf } from '../../../lifecycle/control/make-way.ts';
 import type { Policy } from '../../../model/config/policy.ts';
 import { planFileAt } from '../../../plan/plan-path.ts';
 import { scopeName } from '../../../plan/scope.ts';
-import {
-  type EventRun,
-  environmentPolicy,
-  isExcludedBot,
-  isProtected,
-  policyOf,
-  runsFor,
-} from '../../../policy/policy.ts';
+import { type EventRun, environmentPolicy, isExcludedBot, isProtected, runsFor } from '../../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../../ports/code-host.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { hasHead } from '../../../store/ledger/head.ts';
@@ -20,7 +13,7 @@ import { closedState, pullRequestState } from '../../../store/repositories/handl
 import { createRun, type NewRun } from '../../../store/runs/create-run.ts';
 import { scopeKey } from '../../../table/keys.ts';
 import { handleState, isRecovered } from '../../requests/handled-state.ts';
-import { findPolicy, policyIfAny, showBrokenPolicy } from '../../requests/policy.ts';
+import { findPolicy, policyOrDefaults, showBrokenPolicy } from '../../requests/policy.ts';
 import { listScopeAddresses } from '../../requests/scopes.ts';
 import { planOfScope } from '../../requests/stored-plans.ts';
 import { type RunTrigger, triggerOf } from '../../requests/trigger.ts';
@@ -157,7 +150,7 @@ async function startCleanupRuns(
   repository: Repository,
   at: PullRequestCommit,
 ): Promise<void> {
-  const policy = (await policyIfAny(ports, repository)) ?? policyOf();
+  const policy = await policyOrDefaults(ports, repository);
   const named = runsFor(policy, { kind: 'pull_request' });
   for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), named)) {
     const { plan, environment } = address;

@@ -2,18 +2,21 @@ import type { InboundEventOf } from '../../../../events/inbound-event.ts';
 import type { Policy } from '../../../model/config/policy.ts';
 import { planFileAt } from '../../../plan/plan-path.ts';
 import { mainScope } from '../../../plan/scope.ts';
-import { hasDashboard, runsFor } from '../../../policy/policy.ts';
+import { environmentPolicy, hasDashboard, runsFor } from '../../../policy/policy.ts';
 import type { Repository } from '../../../ports/code-host.ts';
 import { reportInvalidPolicy } from '../../../reporting/publish/invalid-policy.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { markDashboardDisabled } from '../../../store/dashboard/mark-dirty.ts';
 import { branchState } from '../../../store/repositories/handled-refs.ts';
 import { createRun } from '../../../store/runs/create-run.ts';
+import { readDriftStates } from '../../../store/scans/drift-state.ts';
+import { startScan } from '../../../store/scans/start-scan.ts';
 import { syncScanSchedules } from '../../../store/scans/update-schedule.ts';
+import { scopeKey } from '../../../table/keys.ts';
 import { handleState } from '../../requests/handled-state.ts';
 import { findPolicy, showBrokenPolicy } from '../../requests/policy.ts';
 import { buildDefaultBranchRun, type RunTrigger } from '../../requests/trigger.ts';
-import { rescanDrifted } from '../../schedule/rescan-drifted.ts';
+import { plansReleasedIn } from '../../schedule/start-scheduled-scans.ts';
 import { showNothingToDo, showStillManaged } from './skipped-checks.ts';
 
 /** `repository` comes from GitHub's API, so the payload cannot choose the default branch. */
@@ -55,4 +58,21 @@ export async function startDefaultBranchRuns(
   }
   await rescanDrifted(ports, repository, policy, commit);
   return policy;
+}
+
+/** After a push, rescans only the lines that had drifted or failed to scan, so that their findings reflect the new commit. */
+async function rescanDrifted(ports: Ports, repository: Repository, policy: Policy, commit: string): Promise<void> {
+  for (const environment of Object.keys(policy.environments)) {
+    if (!environmentPolicy(policy, environment).drift.enabled) continue;
+    for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {
+      const address = { repository: repository.id, plan: name, environment, scope: mainScope };
+      const known = await readDriftStates(ports, scopeKey(address));
+      const lines = [...known.values()]
+        .filter((one) => one.drifted !== undefined || one.failed !== undefined)
+        .map(({ line }) => line);
+      if (lines.length === 0 || !(await planFileAt(ports.codeHost, repository, path, commit))) continue;
+      const scan = { by: 'push', slot: commit, lines } as const;
+      await startScan(ports, { repository, plan: { name, path }, environment, commit, scan });
+    }
+  }
 }

@@ -1,7 +1,7 @@
 import type { Policy } from '../../../model/config/policy.ts';
 import { runScope } from '../../../model/run/run-scope.ts';
 import { mergeRuns } from '../../../policy/after-merge.ts';
-import { policyOf, runsFor } from '../../../policy/policy.ts';
+import { runsFor } from '../../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../../ports/code-host.ts';
 import { afterMergeName } from '../../../render/github/after-merge.ts';
 import { type Check, checkName, renderStillManaged } from '../../../render/github/check.ts';
@@ -10,7 +10,7 @@ import type { OutboxPorts } from '../../../reporting/publish/outbox/outbox.ts';
 import { completedCheck, postCheck } from '../../../reporting/publish/outbox/outbox-check.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import type { NewRun } from '../../../store/runs/create-run.ts';
-import { policyIfAny } from '../../requests/policy.ts';
+import { policyOrDefaults } from '../../requests/policy.ts';
 
 /** External id of the checks published for a commit that starts no run. */
 const externalId = (commit: string): string => `still-managed-${commit}`;
@@ -53,7 +53,7 @@ export async function showNothingToDo(
 
 /** Publishes each expected check with a note that pull requests from forks are skipped. */
 export async function showFork(ports: OutboxPorts, repository: Repository, commit: string): Promise<void> {
-  const policy = (await policyIfAny(ports, repository)) ?? policyOf();
+  const policy = await policyOrDefaults(ports, repository);
   for (const { plan, environment } of runsFor(policy, { kind: 'pull_request' }))
     await show(ports, repository, commit, renderFork(plan, environment));
 }

@@ -38,7 +38,7 @@ export async function checkOutside(
   const [here = [], onCopy = []] = withoutClaimed(context, now.outside, [sinceRun, sinceFork]);
   return definedFields({
     outside: now.outside.length > 0 ? packMigrations(now.outside) : undefined,
-    // A first run has nothing else to compare with, and a failed run's note is soon replaced.
+    // Includes changes since the fork: a first run has no record to compare with, and a failed run's note is soon replaced.
     outsideNote: outsideNote([...onCopy, ...here]),
     onSameDatabase: warnOfOutside(id, here),
     // A rebuild may not apply an edit either.

@@ -20,7 +20,7 @@ export function filesClaimedBy(
 ): Set<string> {
   const paths = [...lines].flatMap((line) => {
     const command = registry.find(line.adapter, line.op)?.command?.of(line.params);
-    // Without variables, another command has no database.
+    // A command with neither `migrations` nor `env` has no database.
     if (!command || !(command.migrations || line.params['env'])) return [];
     return [...namedBy(tree, command), ...(findLoaded(tree, command, literalVariables(line))?.files ?? [])];
   });

@@ -51,8 +51,8 @@ export function soleDatabase(ports: Registry, plan: LinesById, line: Line): Line
 const linesBehindRelays = (ports: Registry, plan: LinesById, line: Line): string[] =>
   outputsIn(envOf(line))
     .flatMap((output) => plan.get(output.line) ?? [])
-    .filter((one) => lineTraitsOf(opOf(ports, one)).runsFiles)
-    .flatMap((one) => [...upstreamOf(plan, one)]);
+    .filter((producer) => lineTraitsOf(opOf(ports, producer)).runsFiles)
+    .flatMap((producer) => [...upstreamOf(plan, producer)]);
 
 /** Tells each command its databases. One that may be rebuilt counts for every command that comes after it. */
 export function withDatabases(ports: Registry, plan: LinesById, lines: readonly PhaseLine[]): PhaseLine[] {
@@ -65,10 +65,10 @@ export function withDatabases(ports: Registry, plan: LinesById, lines: readonly 
     // A seed may copy rows from another database.
     const used = once ? databasesBehind(ports, plan, envOf(spec)) : usedDatabases(ports, plan, spec);
     const relayed = migrations && used.length === 0 ? linesBehindRelays(ports, plan, spec) : [];
-    const mayUse = (one: Line) => (once || relayed.includes(one.id)) && opOf(ports, one).databases;
+    const mayUse = (candidate: Line) => (once || relayed.includes(candidate.id)) && opOf(ports, candidate).databases;
     const upstream = [...upstreamOf(plan, spec)]
       .flatMap((id) => plan.get(id) ?? [])
-      .filter((one) => used.includes(one.id) || migrated.has(one.id) || mayUse(one))
+      .filter((candidate) => used.includes(candidate.id) || migrated.has(candidate.id) || mayUse(candidate))
       .map(({ id }) => id);
     const settings = { ...spec.settings, databases: { used, upstream } };
     return upstream.length === 0 ? line : { ...line, spec: { ...spec, settings } };

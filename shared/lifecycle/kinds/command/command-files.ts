@@ -47,7 +47,7 @@ export const literalVariables = (spec: Pick<LineSpec, 'params'>): string[] =>
 /** For each of the line's patterns, the files and folders that it matches. */
 export const matchesOf = (tree: SourceTree, { path, watches = [] }: CommandLine): string[][] =>
   watches.map((pattern) =>
-    matchAcrossFolders(tree, resolvePath(tree, '.', path) ?? path, pattern).flatMap((one) => expand(tree, one)),
+    matchAcrossFolders(tree, resolvePath(tree, '.', path) ?? path, pattern).flatMap((match) => expand(tree, match)),
   );
 
 type TrackedTree = Required<SourceTree>;
@@ -77,18 +77,18 @@ function watchFiles(
 ): LineSpec {
   const { path, watches = [] } = command;
   const matches = matchesOf(tree, command);
-  const paths = [...new Set([...matches.flat(), ...loaded])].filter((one) => !tree.folders.has(one));
+  const paths = [...new Set([...matches.flat(), ...loaded])].filter((file) => !tree.folders.has(file));
   const unmatched = watches.find((_pattern, at) => matches[at]?.length === 0);
-  const gap = paths.find((one) => tree.gaps.has(one));
+  const gap = paths.find((file) => tree.gaps.has(file));
   if (unmatched !== undefined)
     return unwatched(
       spec,
       `\`${unmatched}\` matches no file. Patterns are relative to ${path === '.' ? 'the repository root' : path}`,
     );
   if (gap !== undefined) return unwatched(spec, `the content of ${foreignText(gap.slice(0, 200))} is unavailable`);
-  const isListed = paths.reduce((size, one) => size + Buffer.byteLength(one) + 14, 0) <= maxListBytes;
+  const isListed = paths.reduce((size, file) => size + Buffer.byteLength(file) + 14, 0) <= maxListBytes;
   const files = isListed && {
-    files: Object.fromEntries(paths.map((one) => [one, digestFiles(tree, [one]).slice(0, 7)])),
+    files: Object.fromEntries(paths.map((file) => [file, digestFiles(tree, [file]).slice(0, 7)])),
   };
   return {
     ...spec,

@@ -1,4 +1,8 @@
 import { readKeptCheckout } from '../../../engine/commands/records/kept-checkout.ts';
+import { fileOf } from '../../../engine/migrations/model/migration.ts';
+import { listOutside } from '../../../engine/migrations/watch/outside-files.ts';
+import { digestFiles } from '../../../iac/checkout/file-sets.ts';
+import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import type { CommandsPolicy } from '../../../model/config/policy.ts';
 import type { EncryptedArtifact } from '../../../model/iac/encrypted-artifact.ts';
 import { commandEntryIn } from '../../../model/kinds/command.ts';
@@ -6,20 +10,28 @@ import type { Teardown } from '../../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../../model/ledger/teardown.ts';
 import type { CommandLine } from '../../../model/op/kinds.ts';
+import { asKind } from '../../../model/op/line-kind.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import { modeOf } from '../../../model/run/mode.ts';
 import { isSecretAllowed } from '../../../policy/authorize/authorize-lines.ts';
 import { commandsOf } from '../../../policy/environment-defaults.ts';
 import { environmentPolicy, policyOf } from '../../../policy/policy.ts';
+import { opOf } from '../../../runtime/line-call.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';
 import { protectedByPolicy } from '../../plan/protected-by-policy.ts';
-import type { ControllerKind, RemovalContext, RemovalNeeds } from '../definition/controller-kind.ts';
-import { withoutPreparation } from '../definition/controller-kind.ts';
+import {
+  type ControllerKind,
+  type PlanContext,
+  type RemovalContext,
+  type RemovalNeeds,
+  withoutPreparation,
+} from '../definition/controller-kind.ts';
+import { filesClaimedBy } from './claimed-files.ts';
+import { withCommandFiles } from './command-files.ts';
 import { findHeirs } from './find-heirs.ts';
 import { passTeardowns, withPassedTeardowns } from './pass-teardowns.ts';
 import { withMigrations } from './prepare-migrations.ts';
-import { watchCommands } from './watch-files.ts';
 
 export const commandController: ControllerKind = {
   ...withoutPreparation,
@@ -104,4 +116,20 @@ async function readableCheckouts(
     if (archive && modeOf(ports).readsCheckout) archives.set(name, archive);
   }
   return { kept, archives };
+}
+
+/** Uses all of the plan's lines, because `--only` must not change what a line watches. */
+function watchCommands({ ports, loaded }: PlanContext, open: () => SourceTree): (spec: LineSpec) => LineSpec {
+  let whole: string | undefined;
+  let claimed: ReadonlySet<string> | undefined;
+  return (spec) => {
+    if (spec.kind !== 'command') return spec;
+    const tree = open();
+    whole ??= digestFiles(tree, tree.files.keys());
+    const own = asKind('command', opOf(ports, spec)).command.of(spec.params);
+    const near = own.migrations ? listOutside(tree, own).map(fileOf) : [];
+    if (near.length > 0) claimed ??= filesClaimedBy(ports, tree, [...loaded.lines, ...(loaded.leftOut ?? [])]);
+    const outside = near.filter((path) => !claimed?.has(path));
+    return withCommandFiles(tree, whole, spec, own, outside);
+  };
 }

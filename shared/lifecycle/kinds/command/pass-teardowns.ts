@@ -48,9 +48,9 @@ export async function passTeardowns(
     if (!transfers) return undefined;
     const found = await findRest();
     const together = found.filter(isPassed).filter(({ heir }) => heir.scope === scope);
-    for (const one of together) {
-      await copyToHeir(transfers.toOther, run, one, neededCopies(one, together, selected));
-      passed.set(one.from.holder.line, one);
+    for (const inheritance of together) {
+      await copyToHeir(transfers.toOther, run, inheritance, neededCopies(inheritance, together, selected));
+      passed.set(inheritance.from.holder.line, inheritance);
     }
     if (scope !== runScope(run)) await releaseAndWake(ports, run, scope);
     rest = found.filter(({ from }) => !passed.has(from.holder.line));
@@ -62,13 +62,17 @@ const isPassed = (fate: Fate): fate is Inheritance => fate.is === 'passed';
 
 const markOf = ({ from, heir }: Inheritance): string => sha256(`${from.entry.sequence} ${heir.sequence}`).slice(0, 6);
 
-const copyIdOf = (one: Inheritance): string =>
-  `${one.from.entry.record.inherited?.line ?? one.from.holder.line}-${markOf(one)}`;
+const copyIdOf = (inheritance: Inheritance): string =>
+  `${inheritance.from.entry.record.inherited?.line ?? inheritance.from.holder.line}-${markOf(inheritance)}`;
 
 /** When several `destroy` commands move to another scope, their copies there depend on each other as the originals did. */
-function neededCopies(one: Inheritance, together: readonly Inheritance[], ledger: readonly LedgerLine[]): string[] {
-  const needed = reachable(one.from.holder.needs, (id) => ledger.find(({ line }) => line === id)?.needs);
-  return together.filter((other) => other !== one && needed.has(other.from.holder.line)).map(copyIdOf);
+function neededCopies(
+  inheritance: Inheritance,
+  together: readonly Inheritance[],
+  ledger: readonly LedgerLine[],
+): string[] {
+  const needed = reachable(inheritance.from.holder.needs, (id) => ledger.find(({ line }) => line === id)?.needs);
+  return together.filter((other) => other !== inheritance && needed.has(other.from.holder.line)).map(copyIdOf);
 }
 
 /** The copy is a line of its own, which is removed before the heir. A teardown that the heir has already is left out. */
@@ -83,7 +87,9 @@ async function copyToHeir(transfer: Transfer, run: Run, passed: Inheritance, nee
     const isLeaving = isOwn && (other?.orphan || line.line === holder.line);
     return other && !isLeaving ? teardownsOf(other.record) : [];
   });
-  const teardowns = teardownsOf(entry.record).filter((one) => !held.some((other) => isSameTeardown(ports, one, other)));
+  const teardowns = teardownsOf(entry.record).filter(
+    (teardown) => !held.some((other) => isSameTeardown(ports, teardown, other)),
+  );
   if (teardowns.length === 0) return;
   const origin = entry.record.inherited ?? { line: holder.line, scope: run.scope };
   const { adapter, op, writes, wrote } = holder;
@@ -99,7 +105,9 @@ async function copyToHeir(transfer: Transfer, run: Run, passed: Inheritance, nee
   const key = `command:inherited:${markOf(passed)}`;
   const copy: CommandEntry = {
     ...kept,
-    ...(ledger.some(({ entries }) => entries.some((one) => one.sequence === heir.sequence && one.orphan)) && {
+    ...(ledger.some(({ entries }) =>
+      entries.some((candidate) => candidate.sequence === heir.sequence && candidate.orphan),
+    ) && {
       orphan: true,
     }),
     key,

@@ -2,16 +2,24 @@ import { watchStack } from '../../../engine/stacks/files/stack-files.ts';
 import { kubeconfigSecret } from '../../../engine/stacks/state/inputs.ts';
 import { advised } from '../../../errors/advice.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
+import type { ActiveLine } from '../../../model/config/plan.ts';
+import { reachable } from '../../../model/config/reachable.ts';
 import { stackEntriesIn } from '../../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
 import { asKind } from '../../../model/op/line-kind.ts';
+import type { StackLinks } from '../../../model/run/lines/stack-job.ts';
+import { outputsIn } from '../../../plan/references.ts';
 import { isSecretAllowed } from '../../../policy/authorize/authorize-lines.ts';
 import { policyOf } from '../../../policy/policy.ts';
 import { isStack, opOf } from '../../../runtime/line-call.ts';
-import type { ControllerKind, RemovalContext, RemovalNeeds } from '../definition/controller-kind.ts';
-import { withoutPreparation } from '../definition/controller-kind.ts';
-import { stackLinks } from './links.ts';
+import type { Ports } from '../../../runtime/ports.ts';
+import {
+  type ControllerKind,
+  type RemovalContext,
+  type RemovalNeeds,
+  withoutPreparation,
+} from '../definition/controller-kind.ts';
 import { releasesOfRemoval, withScopeReleases } from './scope-releases.ts';
 import { stackSecrets, withStackSettings, withStacks } from './settings.ts';
 
@@ -74,4 +82,22 @@ async function prepareRemoval({ ports, run, selected, readPolicy }: RemovalConte
       return configured.map((line) => withStackSettings(line, releases));
     },
   };
+}
+
+/** The links of each stack, by line id. */
+function stackLinks(ports: Pick<Ports, 'registry'>, lines: readonly ActiveLine[]): ReadonlyMap<string, StackLinks> {
+  const stacks = lines.filter((line) => isStack(ports, line));
+  const needs = new Map(lines.map((line) => [line.id, line.needs]));
+  const references = lines.flatMap(({ params }) => outputsIn(params));
+  const linked = stacks.map(({ id, dependsOn }) => {
+    const reached = reachable(dependsOn ?? [], (needed) => needs.get(needed));
+    return { id, upstream: stacks.map((stack) => stack.id).filter((other) => reached.has(other)) };
+  });
+  const awaited = new Set(linked.flatMap(({ upstream }) => upstream));
+  const usedOf = (id: string): string[] => [
+    ...new Set(references.filter(({ line }) => line === id).map(({ output }) => output)),
+  ];
+  return new Map(
+    linked.map(({ id, upstream }) => [id, { upstream, hasDownstream: awaited.has(id), usedOutputs: usedOf(id) }]),
+  );
 }

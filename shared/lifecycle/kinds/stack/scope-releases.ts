@@ -84,7 +84,7 @@ const storeReleases = (ports: Ports, run: Run, all: ScopeReleases): Promise<Encr
   storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), Buffer.from(JSON.stringify(all)));
 
 const isAlone = ({ declared: [own, ...others], recorded, unreadable }: ScopeReleases): boolean =>
-  others.length + unreadable.length === 0 && recorded.every((one) => own && isSameOwner(one, own));
+  others.length + unreadable.length === 0 && recorded.every((release) => own && isSameOwner(release, own));
 
 interface Plans {
   readonly listed: readonly PlanSource[];
@@ -105,7 +105,9 @@ async function readScopeReleases(
     const lines = isOwn && own ? own : await linesOfPlan(ports, run, plan, commit);
     if (lines === 'unreadable') return { declared: [], recorded: [], unreadable: [plan.path] };
     const scopes = [scopeKey({ ...runAddress(run), plan: plan.name }), ...(isOwn && predecessor ? [predecessor] : [])];
-    const ledger = (await together(scopes.map((one) => readIntactLedger(ports, one)))).flatMap((one) => one.lines);
+    const ledger = (await together(scopes.map((scope) => readIntactLedger(ports, scope)))).flatMap(
+      (intact) => intact.lines,
+    );
     return {
       declared: lines.flatMap((line) => declaredRelease(ports, line, ledger) ?? []),
       recorded: ledger.flatMap(stackEntriesIn).flatMap((entry) => recordedRelease(entry) ?? []),
@@ -113,9 +115,9 @@ async function readScopeReleases(
     };
   });
   return {
-    declared: found.flatMap((one) => one.declared),
-    recorded: found.flatMap((one) => one.recorded),
-    unreadable: found.flatMap((one) => one.unreadable),
+    declared: found.flatMap((ofPlan) => ofPlan.declared),
+    recorded: found.flatMap((ofPlan) => ofPlan.recorded),
+    unreadable: found.flatMap((ofPlan) => ofPlan.unreadable),
   };
 }
 
@@ -141,9 +143,9 @@ function declaredRelease(ports: Ports, line: ActiveLine, ledger: readonly Ledger
   const { namespace, name, chart, manifests, secret } = stack.cluster;
   const tool = chart ? 'helm' : 'kubectl';
   const applied = ledger
-    .flatMap((one) => (one.line === line.id ? stackEntriesIn(one) : []))
+    .flatMap((holder) => (holder.line === line.id ? stackEntriesIn(holder) : []))
     .flatMap((entry) => (isOrphan(entry) ? [] : (recordedRelease(entry) ?? [])))
-    .find((one) => mayBeOwner({ tool, namespace, name }, one));
+    .find((release) => mayBeOwner({ tool, namespace, name }, release));
   return {
     ...{ line: line.id, tool, variables, valuesFiles: root.varFiles },
     namespace: applied?.namespace ?? namespace,

@@ -3,8 +3,10 @@ import { savedPlanOf } from '../../../engine/stacks/changes/effects.ts';
 import { targetingOf } from '../../../engine/stacks/state/targeting.ts';
 import { backendId, splitInitArgs } from '../../../iac/terraform/configuration/backend.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
+import type { ClusterLimits, ReservedNamespace } from '../../../model/config/cluster-limits.ts';
 import type { Policy } from '../../../model/config/policy.ts';
-import { asStackSpec, stackJobOf } from '../../../model/kinds/stack.ts';
+import { asStackSpec, stackEntriesIn, stackJobOf } from '../../../model/kinds/stack.ts';
+import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
 import { stackOpOf } from '../../../model/op/line-kind.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
@@ -12,14 +14,19 @@ import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
 import { notSavedNote } from '../../../model/run/report.ts';
 import type { Run } from '../../../model/run/run.ts';
 import { secretsIn } from '../../../plan/references.ts';
+import { mainScope } from '../../../plan/scope.ts';
 import { inexactInputs } from '../../../policy/after-merge.ts';
-import { environmentPolicy, isProtected } from '../../../policy/policy.ts';
+import { environmentPolicy, environmentsIn, isProtected } from '../../../policy/policy.ts';
+import type { Table } from '../../../ports/table.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import type { LeasePorts } from '../../../store/lease/lease.ts';
 import { listEarlierStacks } from '../../../store/lease/state-index.ts';
+import { listHeads } from '../../../store/ledger/head.ts';
+import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';
 import { readRunLines } from '../../../store/runs/run-store.ts';
-import { clusterLimits } from './cluster-limits.ts';
+import { inBatches } from '../../../table/in-batches.ts';
+import { type ScopeAddress, scopeKey } from '../../../table/keys.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
 function stackSettings(policy: Policy, run: Pick<Run, 'environment' | 'request'>): StackSettings {
@@ -116,3 +123,43 @@ export async function withStacks(
 
 export const withStackSettings = (line: PhaseLine, more: Partial<StackSettings>): PhaseLine =>
   line.spec.kind === 'stack' ? { ...line, spec: { ...line.spec, settings: { ...line.spec.settings, ...more } } } : line;
+
+/** The policy's limits for a run's lines in a cluster, with the namespaces that protected environments name or use. */
+async function clusterLimits(
+  table: Table,
+  policy: Policy,
+  { environment, repository }: Pick<Run, 'environment' | 'repository'>,
+): Promise<ClusterLimits> {
+  const limits = { ...environmentPolicy(policy, environment).stacks?.kubernetes, environment };
+  if (isProtected(policy, environment)) return limits;
+  return { ...limits, reserved: [...namedByPolicy(policy), ...(await released(table, policy, repository.id))] };
+}
+
+/** A lone `*` lifts a limit and names nothing. */
+const namedByPolicy = (policy: Policy): ReservedNamespace[] =>
+  environmentsIn(policy)
+    .filter((environment) => isProtected(policy, environment))
+    .flatMap((environment) =>
+      (environmentPolicy(policy, environment).stacks?.kubernetes?.namespaces ?? [])
+        .filter((namespace) => /[^*]/.test(namespace))
+        .map((namespace) => ({ namespace, environment })),
+    );
+
+/** The ledger knows a namespace that has no label: its release may not set one, or was not protected at the time. */
+async function released(table: Table, policy: Policy, repository: string): Promise<ReservedNamespace[]> {
+  const scopes = (await listHeads(table, repository, mainScope))
+    .map(({ address }) => address as ScopeAddress)
+    .filter(({ environment }) => isProtected(policy, environment));
+  const found = await inBatches(scopes, async (address) => {
+    const entries = (await readLedger(table, scopeKey(address))).flatMap(stackEntriesIn);
+    return entries.flatMap((entry) => reservationOf(entry, address.environment) ?? []);
+  });
+  // mutation-point: cluster.released-namespaces
+  return found.flat();
+}
+
+function reservationOf({ record }: StackEntry, environment: string): ReservedNamespace | undefined {
+  const [namespace, name] = record.root.name?.split('/') ?? [];
+  const location = record.observed?.location;
+  return namespace && name && location ? { namespace, environment, release: { name, location } } : undefined;
+}

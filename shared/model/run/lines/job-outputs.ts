@@ -2,7 +2,7 @@
 import type { EncryptedObjectRef } from '../../iac/tool-work.ts';
 import { type RunLine, storedToolOutput } from './run-line.ts';
 
-/** A run that waits for events can plan again without end. */
+/** Limited, because a run that waits for events can plan again without end. */
 const maxJobOutputs = 20;
 
 /** The outputs of the line's latest jobs, oldest first. */
@@ -13,7 +13,7 @@ export function jobOutputsOf(line: RunLine): readonly EncryptedObjectRef[] {
   return !own || jobOutputs.some(({ object }) => object === own.object) ? jobOutputs : withJobOutput(jobOutputs, own);
 }
 
-/** Adds what a job has reported that still runs, or whose end no worker saw. */
+/** Also includes the output so far of a job that is still running, or whose end no worker saw. */
 export const outputsSoFar = (line: RunLine): readonly EncryptedObjectRef[] =>
   line.progress?.output ? withJobOutput(jobOutputsOf(line), line.progress.output) : jobOutputsOf(line);
 

@@ -7,11 +7,11 @@ import type { RunLine } from './run-line.ts';
 /** Whether approvers who were shown `shown` saw this edit, with its present values. */
 export const isShownIn = (shown: readonly Overwrite[], { line, key, kind, fingerprints }: Overwrite): boolean =>
   shown.some(
-    (one) =>
-      one.line === line &&
-      one.key === key &&
-      one.kind === kind &&
-      fingerprints.every((id) => one.fingerprints.includes(id)),
+    (seen) =>
+      seen.line === line &&
+      seen.key === key &&
+      seen.kind === kind &&
+      fingerprints.every((id) => seen.fingerprints.includes(id)),
   );
 
 /** The drift that planned lines write over. Drift that they leave in place, such as accepted drift, is not listed. */
@@ -25,7 +25,7 @@ export const overwritesOf = (lines: readonly RunLine[]): Overwrite[] =>
       const change = { ...changeOfEffect(effect), ...(rechecked && { paths: [''] }) };
       const written = overwrittenPaths({ isMissing: kind === 'missing', paths: edited }, change);
       if (!written) return [];
-      const [paths, fingerprints] = [written.map((one) => one.path), written.map((one) => one.fingerprint)];
+      const [paths, fingerprints] = [written.map((edit) => edit.path), written.map((edit) => edit.fingerprint)];
       const { action } = effect;
       return [
         { line: spec.id, key, label, kind, action, paths, fingerprints, ...definedFields({ scannedAt, rechecked }) },

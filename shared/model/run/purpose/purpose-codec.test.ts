@@ -10,7 +10,7 @@ import type { Run } from '../run.ts';
 import { encodeChange } from '../run-change.ts';
 import { decodeRun, encodeRun, parseRun } from '../run-codec.ts';
 import type { Purpose } from './purpose.ts';
-import { purposeNames } from './purpose-traits.ts';
+import { purposeTraits } from './purpose-traits.ts';
 
 const selection = { only: ['net'], target: ['thing.a'] };
 const selected = { selection, replyTo: 7 };
@@ -82,7 +82,7 @@ async function created(run: NewRun): Promise<Item> {
 
 describe('a stored purpose', () => {
   it('has an example here', () => {
-    expect(new Set(released.map(([{ name }]) => name))).toEqual(new Set(purposeNames));
+    expect(new Set(released.map(([{ name }]) => name))).toEqual(new Set(Object.keys(purposeTraits)));
   });
 
   it.each(released)('%j has its released intent, flags and format', async (purpose, intent, flags, format) => {

@@ -134,7 +134,5 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
   recover: { ...repairsLedger, intent: 'recover', format: 2, word: 'recover', check: 'none' },
 };
 
-export const purposeNames = Object.keys(purposeTraits) as readonly PurposeName[];
-
 /** A release becomes a destroy if its pull request is closed. Its traits stay, so also check `run.kind` where that matters. */
 export const traitsOf = ({ request }: WithPurpose): PurposeTraits => purposeTraits[request.purpose.name];

@@ -56,7 +56,7 @@ export interface StayingLine extends Stay {
   readonly usedBy?: readonly string[];
 }
 
-/** Otherwise the line goes back, and only its `subjects` stay. */
+/** Whether the whole line stays. Otherwise it goes back, and only its `subjects` stay. */
 export const isWholeLine = ({ reason }: Stay): boolean => reason !== 'added' && reason !== 'newer-outputs';
 
 const maxSubjects = 10;
@@ -108,7 +108,7 @@ export interface LineRollback {
   readonly follows?: readonly string[];
 }
 
-/** Until the line is planned, only its role tells. */
+/** Until the line is planned, its role decides whether it stays. */
 export const isStaying = (line: LineRollback | undefined): boolean =>
   line?.planned ? line.planned.stays !== undefined : line?.role === 'excluded' || line?.role === 'forward-only';
 

@@ -37,6 +37,6 @@ export const isOutsideSelection = (coverage: Coverage | undefined, line: string)
   coverage !== undefined && !coverage.removed.includes(line);
 
 /** Whether two runs cover the same lines and resources. */
-export const isSameSelection = (one: Selection | undefined, other: Selection | undefined): boolean =>
-  JSON.stringify([one?.only, one?.target, one?.replace]) ===
-  JSON.stringify([other?.only, other?.target, other?.replace]);
+export const isSameSelection = (left: Selection | undefined, right: Selection | undefined): boolean =>
+  JSON.stringify([left?.only, left?.target, left?.replace]) ===
+  JSON.stringify([right?.only, right?.target, right?.replace]);

@@ -10,7 +10,7 @@ export type AskedApprovals = Pick<
 
 /** GitHub logins are case-insensitive. */
 export const among = (logins: readonly string[], login: string): boolean =>
-  logins.some((one) => one.toLowerCase() === login.toLowerCase());
+  logins.some((other) => other.toLowerCase() === login.toLowerCase());
 
 /** The listed people and teams without those who are barred. Undefined if the policy lists none. */
 export const candidatesOf = ({ approvers, barred = [] }: AskedApprovals): string[] | undefined =>
@@ -22,11 +22,11 @@ export function stillNeeded(request: AskedApprovals): MissingApprovals[] {
   const needed: readonly MissingApprovals[] = waitsFor ?? [{ missing: required - approvedBy.length }];
   return needed
     .filter(({ missing }) => missing > 0)
-    .map((one) => {
-      const approvers = (one.approvers ?? request.approvers)?.filter(
+    .map((approvals) => {
+      const approvers = (approvals.approvers ?? request.approvers)?.filter(
         (name) => !among([...barred, ...approvedBy], name),
       );
-      return approvers ? { ...one, approvers } : one;
+      return approvers ? { ...approvals, approvers } : approvals;
     });
 }
 

@@ -50,7 +50,8 @@ export function githubApp(key: AppKey, send: GithubSend): GithubApp {
     hook: () => request('GET /app/hook/config', {}, hookResponse),
     async deliveriesSince(moment) {
       const found: Delivery[] = [];
-      for await (const one of appDeliveries(key, send).since(moment)) if (found.push(one) >= maxDeliveriesRead) break;
+      for await (const delivery of appDeliveries(key, send).since(moment))
+        if (found.push(delivery) >= maxDeliveriesRead) break;
       return found;
     },
     installations: () => request('GET /app/installations', { per_page: 100 }, installationsResponse),

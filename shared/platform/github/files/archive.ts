@@ -41,7 +41,7 @@ interface FetchContext extends GithubAccess {
 /** No blob or submodule is started after this, so that the controller has time to pack and store the rest. */
 const FETCH_MS = 40_000;
 
-/** The packed checkout of a commit: Downloads the commit's tarball, then adds the files and submodules that it omits, with its submodules. */
+/** The packed checkout of a commit. Downloads its tarball, then adds the files and submodules that the tarball omits. */
 export async function archiveOf(access: GithubAccess, repository: Repository, commit: string): Promise<Uint8Array> {
   const { send, identity, clock } = access;
   // Submodules are read with this repository's token: `.gitmodules` must not reach into another account's installation.

@@ -4,6 +4,7 @@ import { ResponseTooLarge } from '../../../input/read-bytes.ts';
 import type { Repository } from '../../../ports/code-host.ts';
 import type { RepositoryApi } from '../client/api.ts';
 import type { GithubSend } from '../client/send.ts';
+import { isSecureUrl } from '../client/urls.ts';
 import { repositoryAt } from './repository.ts';
 
 /** Allows for 64 MB, which GitHub compresses while sending. */
@@ -25,11 +26,11 @@ export async function tarballOf(
   const renamed =
     first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
   const to = renamed ? await downloadUrl(of(renamed), commit) : first;
-  if (to?.protocol !== 'https:' && !isLoopback(to))
+  if (!to || !isSecureUrl(to))
     throw codedError('CODE_HOST', `GitHub did not return a valid download URL for ${owner}/${name}.`);
   try {
     const displayName = `the files of ${owner}/${name}`;
-    const route = `GET ${escapeBraces(to as URL)}` as const;
+    const route = `GET ${escapeBraces(to)}` as const;
     const limits = { maxBytes: maxSourceBytes, timeoutMs: DOWNLOAD_MS };
     return (await send({ route, displayName, accept: '*/*', idempotent: true, ...limits })).bytes;
   } catch (thrown) {
@@ -40,12 +41,8 @@ export async function tarballOf(
 
 async function downloadUrl(api: RepositoryApi, commit: string): Promise<URL | undefined> {
   const { location } = await api.send({ route: 'GET /tarball/{commit}', parameters: { commit }, manualRedirect: true });
-  return location === undefined || !URL.canParse(location) ? undefined : new URL(location);
+  return URL.parse(location ?? '') ?? undefined;
 }
-
-/** Plain HTTP is allowed only on loopback, for the fake GitHub. */
-const isLoopback = (to: URL | undefined): boolean =>
-  to?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(to.hostname);
 
 /** Octokit would treat braces as a URL template. */
 const escapeBraces = (to: URL): `http${string}` =>

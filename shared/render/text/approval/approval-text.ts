@@ -220,7 +220,7 @@ export function decisionTexts(
   const all = [
     ...stops.flatMap((stop) => [
       ...allowedTexts({ ...stop, digest: stop.approved }),
-      ...(stop.decisions ?? []).map((one) => decisionText(one, { digest: stop.approved })),
+      ...(stop.decisions ?? []).map((decision) => decisionText(decision, { digest: stop.approved })),
     ]),
     ...(approvalRequest ? allowedTexts(approvalRequest) : []),
     ...decisions.map((decision) => decisionText(decision, approvalRequest)),

@@ -6,7 +6,9 @@ import { formatUtc } from '../../../time/timestamps.ts';
 
 /** For example "`test` failed; `image` from `github-actions` has not started". */
 export const unmetText = (unmet: readonly UnmetCheck[]): string =>
-  unmet.map((one) => `${quoted(one.name)}${one.app ? ` from ${quoted(one.app)}` : ''} ${stateText(one)}`).join('; ');
+  unmet
+    .map((check) => `${quoted(check.name)}${check.app ? ` from ${quoted(check.app)}` : ''} ${stateText(check)}`)
+    .join('; ');
 
 function stateText({ state, running, after }: UnmetCheck): string {
   if (running) return `has no final result while CI is running${running.length > 0 ? ` ${listed(running)}` : ''}`;
@@ -22,7 +24,7 @@ export const checkWaitTitle = ({ unmet }: CheckWait): string =>
 
 /** The title, with what may explain a long wait. */
 export function checkWaitProgress(wait: CheckWait): string {
-  const running = [...new Set(wait.unmet.flatMap((one) => one.running ?? []))];
+  const running = [...new Set(wait.unmet.flatMap((check) => check.running ?? []))];
   const [label, names] = wait.found?.length ? ['found', wait.found] : ['CI is running', running];
   return `${checkWaitTitle(wait)}${names.length > 0 ? ` (${label}: ${names.join(', ')})` : ''}`;
 }

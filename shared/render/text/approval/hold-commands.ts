@@ -8,7 +8,7 @@ import { count } from '../labels.ts';
 
 type HeldPlan = Pick<Hold, 'environment' | 'plan' | 'cause'>;
 
-/** Without a plan, a vote would also lift the holds of other plans. Without a policy, there may be some. */
+/** The step names the plan unless it is known to be the only one held, because a vote without `--plan` covers every plan's holds. */
 export function unholdStep({ environment, plan, cause }: HeldPlan, policy?: Policy): Step {
   const coversAll = (cause.is === 'person' && cause.everyPlan) || policy?.plans.every(({ name }) => name === plan);
   return {
@@ -50,13 +50,13 @@ export const barredAuthors = (policy: Policy, { environment, authors }: Hold): r
   quorumOf(policy, [environment]).allowSelf ? [] : authors;
 
 /** Who has voted, and who still must. Votes are counted again with each new one. */
-export function liftingAdvice(policy: Policy, one: Hold): Advice {
-  const voters = votersOf(one);
-  const missing = Math.max(1, quorumOf(policy, [one.environment]).required - voters.length);
-  const needed = votersText(missing, barredAuthors(policy, one), voters.length > 0);
+export function liftingAdvice(policy: Policy, hold: Hold): Advice {
+  const voters = votersOf(hold);
+  const missing = Math.max(1, quorumOf(policy, [hold.environment]).required - voters.length);
+  const needed = votersText(missing, barredAuthors(policy, hold), voters.length > 0);
   return [
     voters.length > 0 ? `${voters.join(', ')} voted to lift it. It needs ${needed}.` : `Lifting it needs ${needed}.`,
-    ...voteAdvice(policy, one),
+    ...voteAdvice(policy, hold),
   ];
 }
 
@@ -64,7 +64,7 @@ export const votersOf = ({ votes }: Hold): string[] => [
   ...new Map(votes.map(({ person }) => [person.name.toLowerCase(), person.name])).values(),
 ];
 
-/** For a hold that came too late for its commit. Empty for any other. */
+/** How to take back a commit that was already live when its hold was set. Empty for any other hold. */
 export function liveAdvice(policy: Policy, { cause, commit, environment, plan }: Hold): Advice {
   if (cause.is !== 'person' || !cause.live || commit === undefined) return [];
   const { run } = cause.live;
@@ -79,7 +79,7 @@ export function liveAdvice(policy: Policy, { cause, commit, environment, plan }:
   );
 }
 
-/** For a refusal that a user gets while trying to stop a commit. */
+/** Suggests a hold to a user whose attempt to stop a commit was refused. */
 export const holdStep = (environment: string): Step => ({
   verb: 'hold',
   scope: { environment },

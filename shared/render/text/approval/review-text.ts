@@ -19,7 +19,7 @@ export function onlyDifference<R extends RunReport>(report: R): R {
     if (!differing.has(line.id)) return line.problem ? [line] : [];
     const resources = differing.get(line.id);
     const changes = line.changes.filter(({ key }) => resources?.has(key));
-    // A resource that no change names must not go unseen.
+    // If a differing resource has no change of its own, the whole line is shown, so that approvers miss nothing.
     return [resources && changes.length >= resources.size ? { ...line, changes } : line];
   });
   return { ...report, lines };

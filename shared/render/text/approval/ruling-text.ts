@@ -22,7 +22,7 @@ export interface VerdictRow {
   readonly reason: string;
 }
 
-/** With more equal verdicts in a line, only the first is named. */
+/** If a line has more verdicts with the same action and reason, they become one row that names the first. */
 const maxEqualRows = 5;
 
 /** Whether the report is about a plan that is yet to be applied, or that a rule stopped. */
@@ -32,9 +32,9 @@ const isUndecided = ({ kind, status, ruling }: RunReport): boolean =>
 /** The ruling in force, then that of any unmerged rules. The receipt of an applied plan shows who allowed it instead. */
 export function shownRulings(report: RunReport, listsAll = false): ShownRuling[] {
   const { ruling, draftRuling } = report;
-  const shown = (heading: string, one: Ruling | undefined): ShownRuling[] =>
-    one && one.effects.length > 0
-      ? [{ title: `${heading}: ${summaryOfRuling(one)}`, rows: rowsOf(one.effects, listsAll) }]
+  const shown = (heading: string, judged: Ruling | undefined): ShownRuling[] =>
+    judged && judged.effects.length > 0
+      ? [{ title: `${heading}: ${summaryOfRuling(judged)}`, rows: rowsOf(judged.effects, listsAll) }]
       : [];
   return [
     ...shown(draftRuling ? 'Rules of the default branch' : 'Rules', isUndecided(report) ? ruling : undefined),

@@ -113,7 +113,7 @@ function outcomeOfStatus(report: RunReport): Outcome {
 }
 
 const waitingTitle = (report: RunReport): string =>
-  windowTitle(report) ?? (blockingFreeze(report) ? 'Approved, but frozen' : awaitingTitle(report));
+  windowTitle(report) ?? (blockingFreeze(report) ? 'Approved, but frozen' : ofKind(report, 'Waiting for approval'));
 
 function verificationTitle(report: RunReport): string | undefined {
   if (report.status === 'failed') return `Verification failed${cause(report)}`;
@@ -168,8 +168,6 @@ const labelOf = (report: RunReport): string | undefined => (report.rollback ? 'R
 /** What the run does to resources, as in `nothing is deleted`. */
 export const effectOf = (report: RunReport): string =>
   report.forgets ? 'forgotten' : report.movesTo !== undefined ? 'moved' : removalOf(report) ? 'deleted' : 'applied';
-
-const awaitingTitle = (report: RunReport): string => ofKind(report, 'Waiting for approval');
 
 /** Prefixes a title with the kind of removal, as in `Destroy rejected`. */
 function ofKind(report: RunReport, words: string): string {

@@ -45,7 +45,7 @@ export function failureSummary(report: RunReport): string {
   return nothingApplied(report);
 }
 
-/** The list has one entry for a whole stack or command, so its length is then no count of updates. */
+/** `notUndone` has one entry for a whole stack or command, so the summary gives no number if one of those ran. */
 function notUndoneSummary({ lines, notUndone }: RunReport): string {
   const ran = lines.filter(({ status, earlier }) => status === 'applied' || status === 'failed' || earlier);
   const hasTool = ran.some((line) => isToolLine(line) || line.adapter === 'command');

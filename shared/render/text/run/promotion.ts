@@ -81,8 +81,8 @@ function nextTexts(report: ReadReport, { next }: PromotionStatus, quote: Quote, 
   if (report.status !== 'complete' && report.status !== 'failed') return [];
   const isUnpushed = ({ environment }: Destination): boolean =>
     report.promotion?.soak?.unpushed?.includes(environment) === true;
-  const groups = Map.groupBy(next, (one) =>
-    JSON.stringify([one.position, one.isAutomatic, one.holds, isUnpushed(one)]),
+  const groups = Map.groupBy(next, (destination) =>
+    JSON.stringify([destination.position, destination.isAutomatic, destination.holds, isUnpushed(destination)]),
   );
   const texts = [...groups.values()].flatMap((group) => {
     const environments = group.map(({ environment }) => environment);
@@ -92,7 +92,7 @@ function nextTexts(report: ReadReport, { next }: PromotionStatus, quote: Quote, 
   return [...soakTexts(report, next, quote, say), ...new Set(texts)];
 }
 
-/** All environments wait for the same soak. It promises only those that get a release unasked. */
+/** All environments wait for the same soak. The text names only those whose release starts automatically and is not held. */
 function soakTexts({ promotion }: ShownReport, next: readonly Destination[], quote: Quote, say: Quote): string[] {
   const waiting = next.filter(({ position }) => soakOf(position));
   const soak = waiting[0] && soakOf(waiting[0].position);

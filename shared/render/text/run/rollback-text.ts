@@ -74,9 +74,9 @@ function rollbackItems(report: RunReport): Advice {
     (line) =>
       isOpen &&
       !['applied', 'unchanged'].includes(line.status) &&
-      !stays.some((one) => one.line === line.id && isWholeLine(one)),
+      !stays.some((stay) => stay.line === line.id && isWholeLine(stay)),
   );
-  // A line that waits for such a stack may have to stay with it.
+  // A stack that is not planned yet may turn out to stay, and so may the lines that wait for it.
   const later = new Set<string>();
   for (const line of open)
     if (line.status === 'pending' && (isToolLine(line) || later.has(line.waitingOn ?? ''))) later.add(line.id);

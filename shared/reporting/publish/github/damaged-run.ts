@@ -55,7 +55,7 @@ const repositoryIdOf = (item: Item): string | undefined =>
 
 const isRepository = record({ id: text, owner: text, name: text });
 
-/** Stands in for a damaged `commit`. The check of an earlier commit holds up nothing. */
+/** Stands in for a damaged `commit` with the current head. An unfinished check on an earlier commit blocks no merge. */
 async function currentCommit(
   { codeHost }: Ports,
   { repository, pullRequest, branch }: Item,

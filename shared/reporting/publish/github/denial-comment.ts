@@ -10,7 +10,7 @@ import { type Origin, originOfReport } from '../outbox/origin.ts';
 import { tryPublish, withInstallationName } from '../outbox/published.ts';
 import { readSection, showSection } from './plans-comment.ts';
 
-/** A pull request has no run of its own for a plan and environment that it previews, so their comment is free. */
+/** Uses the `result` comment. No other run writes this section, because the pull request only previews the merge there. */
 export async function showDenial(
   ports: Ports,
   { repository, environment, commit }: Pick<RunTarget, 'repository' | 'environment' | 'commit'>,

@@ -81,16 +81,18 @@ export async function showSection(
   const items = await ports.table.query(key.pk, commentRead(at).prefix);
   const known = items.find(({ sk }) => sk === key.sk) as PlansItem | undefined;
   const stored = sectionItems(items);
-  const earlier = stored.find((one) => one.section.plan === section.plan);
+  const earlier = stored.find((item) => item.section.plan === section.plan);
   if (isOvertaken(origin, earlier?.origin)) return undefined;
   const wasDropped = earlier !== undefined && !isShown(earlier.section);
   if (wasDropped && (await isFormer(section.plan))) return undefined;
-  // Only a section that has missed a whole run of this plan is in doubt, so most results need no policy.
+  // `isFormer` reads the policy, so it is asked only about sections that have not changed since this plan's previous run started.
   const { startedAt } = (!wasDropped && earlier?.origin) || origin;
   const others: PlanSection[] = [];
-  for (const one of stored.filter((each) => each !== earlier)) {
-    const isDue = isShown(one.section) && (one.origin?.at ?? '') < startedAt && (await isFormer(one.section.plan));
-    others.push(isDue ? await saveSection(ports, key, { ...one.section, texts: [] }, one.origin, one) : one.section);
+  for (const item of stored.filter((each) => each !== earlier)) {
+    const isDue = isShown(item.section) && (item.origin?.at ?? '') < startedAt && (await isFormer(item.section.plan));
+    others.push(
+      isDue ? await saveSection(ports, key, { ...item.section, texts: [] }, item.origin, item) : item.section,
+    );
   }
   const request = { type: 'plans' as const, repository, place, latest: section.commit };
   const [own, claimed] = await together([
@@ -98,7 +100,7 @@ export async function showSection(
     claimWith(ports, key, known, request),
   ]);
   if (!claimed) return void (await deferWith(ports, key, known, request));
-  return sendClaimed(ports, claimed, (item) => sendSections(ports, item, [own, ...others]));
+  return sendClaimed(ports, claimed, () => sendSections(ports, claimed, [own, ...others]));
 }
 
 const isShown = ({ texts }: PlanSection): boolean => texts.length > 0;

@@ -29,7 +29,7 @@ import { submitDeployments } from '../outbox/outbox-deployments.ts';
 import { logRefusal, tryPublish } from '../outbox/published.ts';
 import { formerPlans } from './former-plans.ts';
 
-/** A deployment says that a commit is what the environment runs. After a partial release or a repair, it is not. */
+/** A GitHub deployment says that the environment runs the whole commit, which is not true after a partial release or a repair. */
 const deploysCommit = (run: Run): boolean =>
   (traitsOf(run).releasesCommit && !traitsOf(run).isPartial) || hasPurpose(run, 'rollback');
 
@@ -81,10 +81,10 @@ export async function endDeployments(ports: Ports, run: Run, report: RunReport, 
   await tryPublish(ports, run, () => endFormerPlans(ports, run));
   const end = async (status: DeploymentStatus, ends: (record: DeploymentRecord) => boolean): Promise<void> =>
     logRefusal(ports, run, await submitDeployments(ports, run, (all) => withEnded(all, status, ends)));
-  if (report.kind === 'destroy') return end(removed, (one) => one.fence <= fence);
-  if (report.undoes !== undefined) return end(undone, (one) => one.deployment.run === report.undoes);
+  if (report.kind === 'destroy') return end(removed, (record) => record.fence <= fence);
+  if (report.undoes !== undefined) return end(undone, (record) => record.deployment.run === report.undoes);
   if (appliesPlan(report.kind) && deploysCommit(run) && !run.settings.deployment)
-    return end(replaced, (one) => one.fence < fence);
+    return end(replaced, (record) => record.fence < fence);
 }
 
 /** A renamed plan's resources have passed to its new name, and no run under the old one will come. */

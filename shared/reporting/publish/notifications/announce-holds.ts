@@ -11,21 +11,21 @@ export async function announceHolds(
   repository: Repository,
   holds: readonly Hold[],
 ): Promise<void> {
-  for (const one of holds) await publishHoldEvent(ports, repository, one);
-  for (const { environment, id } of new Map(holds.map((one) => [`${one.id} ${one.environment}`, one])).values())
+  for (const hold of holds) await publishHoldEvent(ports, repository, hold);
+  for (const { environment, id } of new Map(holds.map((hold) => [`${hold.id} ${hold.environment}`, hold])).values())
     await showHoldNotice(ports, repository, { environment, id });
 }
 
 /** A vote that does not lift the hold has no event. */
-async function publishHoldEvent(ports: AnnouncePorts, repository: Repository, one: Hold): Promise<void> {
-  const { id, plan, environment, scope, state, votes, lifted } = one;
+async function publishHoldEvent(ports: AnnouncePorts, repository: Repository, hold: Hold): Promise<void> {
+  const { id, plan, environment, scope, state, votes, lifted } = hold;
   const about = {
     repository: { id: repository.id, owner: repository.owner, name: repository.name },
     plan,
     environment,
     scope,
   };
-  const fields = { hold: id, ...factsOfHold(one) };
+  const fields = { hold: id, ...factsOfHold(hold) };
   const identity = [repository.id, plan, environment, id];
   if (state === 'active' && votes.length === 0)
     await publishEvent(ports, repository, 'hold.set', identity, about, fields);

@@ -72,18 +72,27 @@ export async function publishEvent(
 ): Promise<PublishedEvent> {
   const id = eventIdOf(detailType, identity);
   const detail = { id, ...about, ...fitted(ports.redactor.maskJson(fields)) };
-  try {
-    await ports.bus.publish(detailType, detail);
-  } catch (error) {
-    ports.log.warn(`could not publish the ${detailType} event`, {
-      ...definedFields({ run: about.run }),
-      code: problemOf(error).code,
-    });
+  if (!(await tryPublishEvent(ports, about.run, { type: detailType, detail }))) {
     const item = { type: 'event' as const, repository, detailType, detail: JSON.stringify(detail) };
     // mutation-point: audit.keep-event
     await deferWith(ports, eventOutboxKey(repository.id, id), undefined, item);
   }
   return { type: detailType, detail };
+}
+
+/** Logs an error of the bus instead of throwing it. Returns whether the bus took the event. */
+export async function tryPublishEvent(
+  ports: Pick<Ports, 'bus' | 'log'>,
+  run: string | undefined,
+  { type, detail }: PublishedEvent,
+): Promise<boolean> {
+  try {
+    await ports.bus.publish(type, detail);
+    return true;
+  } catch (error) {
+    ports.log.warn(`could not publish the ${type} event`, { ...definedFields({ run }), code: problemOf(error).code });
+    return false;
+  }
 }
 
 export const eventIdOf = (type: string, identity: readonly (string | number)[]): string =>
@@ -124,7 +133,8 @@ export function aboutRun(
 function fitted(fields: object): object {
   let truncated = false;
   const cut = (value: unknown): unknown => {
-    if (isPlainMap(value)) return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, cut(one)]));
+    if (isPlainMap(value))
+      return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, cut(member)]));
     if (typeof value !== 'string' && !Array.isArray(value)) return value;
     const whole = typeof value === 'string' ? maskUrlPasswords(value) : value.map(cut);
     const kept =

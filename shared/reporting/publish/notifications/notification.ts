@@ -80,7 +80,7 @@ async function linkWithoutConsole(ports: Ports, run: Run): Promise<string | unde
 /** Local and CI state has no sweep, so each run retries what earlier ones left. Only a job for the same environment has their secrets. */
 export async function retryNotifications(ports: Ports, run: Run): Promise<void> {
   if (modeOf(ports).hasTimers || !ports.receivers || !run.settings.notifies) return;
-  // Whoever only looks at a plan may lack them too.
+  // A user who only plans may lack the receivers' secrets too.
   if (kindOf(run) === 'plan') return;
   const due = await ports.table.list({ index: 'due', partition: unsent, atMost: isoNow(ports.clock) });
   for (const item of due as unknown as NotificationItem[]) {

@@ -144,7 +144,7 @@ function failureOf(attempt: Attempt, { format }: Receiver, url: URL, now: number
   };
 }
 
-/** The address rules name the host and its addresses. */
+/** Why the connection was refused. The error itself may name the host, which can be the secret. */
 function refusalOf({ mode }: PostPorts, { environment }: Sender, url: URL, error: LockkeeperError): string {
   if (error instanceof PrivateAddressError)
     return !modeTraits[mode].reachesPrivateHosts

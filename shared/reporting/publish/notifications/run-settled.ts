@@ -1,6 +1,5 @@
 /** The event `run.settled`, and which of a run's endings are notifications. */
 
-import { problemOf } from '../../../errors/error.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { NotifyTopic } from '../../../model/config/notify.ts';
 import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
@@ -15,7 +14,7 @@ import type { Ports } from '../../../runtime/ports.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import { writtenByLine } from '../../../store/ledger/written-by.ts';
 import { withInstallationName } from '../outbox/published.ts';
-import { aboutRun, eventIdOf } from './announce.ts';
+import { aboutRun, eventIdOf, tryPublishEvent } from './announce.ts';
 import { type PublishedEvent, queueNotification, wantsNotification } from './notification.ts';
 import { loadNotifyPolicy } from './notify-policy.ts';
 
@@ -29,12 +28,7 @@ function settledEvent(ports: Pick<Ports, 'consoleUrl'>, run: Run, report: RunRep
 
 /** The event is informational, so bus errors are only logged. */
 export async function announceRunEnd(ports: Ports, run: Run, report: RunReport): Promise<void> {
-  const { type, detail } = settledEvent(ports, run, report);
-  try {
-    await ports.bus.publish(type, detail);
-  } catch (error) {
-    ports.log.warn('could not publish the run.settled event', { run: run.id, code: problemOf(error).code });
-  }
+  await tryPublishEvent(ports, run.id, settledEvent(ports, run, report));
 }
 
 export async function notifyRunEnd(ports: Ports, run: Run, ended: RunReport): Promise<void> {
@@ -76,7 +70,7 @@ const mayHaveChanged = (report: RunReport): boolean =>
       problem?.code === 'COMMAND_INTERRUPTED',
   );
 
-/** A line whose worker crashed after its write reads as unchanged on the next attempt. The ledger knows better. */
+/** A line whose worker crashed after its write reads as unchanged on the next attempt, so the run's writes are read from the ledger. */
 async function withEarlierWrites({ table }: Pick<Ports, 'table'>, run: Run, report: RunReport): Promise<RunReport> {
   if (hasChanged(report)) return report;
   const written = writtenByLine(run.id, await readLedger(table, runScope(run)));
@@ -86,13 +80,13 @@ async function withEarlierWrites({ table }: Pick<Ports, 'table'>, run: Run, repo
   };
 }
 
-/** These only turn a command away, and its user is told. */
+/** Errors that only refuse a command. Its user sees them, so they are not notified as failures. */
 const refusals: readonly string[] = ['LOCK_HELD', 'ENV_NOT_APPROVED', 'PROMOTION_PENDING', 'USAGE'];
 
 function isFailure(ports: Ports, run: Run, report: RunReport): boolean {
   const { status, problem } = report;
   if (traitsOf(run).onlyReads || refusals.includes(problem?.code ?? '')) return false;
-  // The ledger is read for earlier rounds only if somebody listens.
+  // A cancelled run may have written in an earlier round. The caller checks the ledger, which is worth a read only if there are receivers.
   if (status === 'cancelled') return mayHaveChanged(report) || wantsNotification(ports, run, 'failed');
   return status === 'failed' || status === 'fenced-out' || ranOutOfTime(report);
 }
@@ -101,7 +95,7 @@ function isFailure(ports: Ports, run: Run, report: RunReport): boolean {
 export const ranOutOfTime = ({ status, problem }: RunReport): boolean =>
   status === 'expired' && problem?.code === 'EXPIRED';
 
-/** Only a prepared apply has the policy's answer in its settings. If the policy cannot be read now, the outbox finds out later. */
+/** Only a prepared apply has the topics in its settings, so other runs read the policy. True if that fails: the outbox reads it again. */
 export async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
   if (wantsNotification(ports, run, topic)) return true;
   const isPrepared = appliesPlan(report.kind) && (report.lines.length > 0 || topic === 'released');

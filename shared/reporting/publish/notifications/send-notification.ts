@@ -53,7 +53,9 @@ export async function sendNotification(ports: Ports, item: NotificationItem): Pr
       : await postNotification(posting, { repository, policy, environment }, receiver, message);
     return record(ports, item, receiver, failure);
   };
-  const waiting = receiversOf(policy, environment, topic).filter((one) => !item.served?.has(receiverName(one)));
+  const waiting = receiversOf(policy, environment, topic).filter(
+    (receiver) => !item.served?.has(receiverName(receiver)),
+  );
   const left = (await together(waiting.map(serve))).flatMap((failure) => failure ?? []);
   if (left.length === 0) return {};
   const retryAt = Object.fromEntries(left.map(({ receiver, at }) => [receiver, at]));

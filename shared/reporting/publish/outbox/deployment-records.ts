@@ -47,7 +47,7 @@ const isActive = ({ status }: DeploymentRecord): boolean => status.state === 'su
 export const needsEnding = (record: DeploymentRecord): boolean => isOpen(record) || isActive(record);
 
 /**
- * Adds a run's news to the records, which are oldest first. Any later run ends one that is unfinished, but only a successful one ends
+ * Adds a run's status to the records, which are oldest first. Any later run ends one that is unfinished, but only a successful one ends
  * what is live.
  */
 export function withRecord(records: readonly DeploymentRecord[], next: DeploymentRecord): readonly DeploymentRecord[] {
@@ -55,9 +55,9 @@ export function withRecord(records: readonly DeploymentRecord[], next: Deploymen
   const isLatest = records.every(({ fence }) => fence < next.fence);
   if (!isLatest && !(known?.fence === next.fence && mayChange(known, next))) return records;
   const all = isLatest
-    ? [...records.filter((one) => one !== known), next]
-    : records.map((one) => (one === known ? next : one));
-  return withEnded(all, replaced, (one) => one.fence < next.fence && (isOpen(one) || isActive(next)));
+    ? [...records.filter((record) => record !== known), next]
+    : records.map((record) => (record === known ? next : record));
+  return withEnded(all, replaced, (record) => record.fence < next.fence && (isOpen(record) || isActive(next)));
 }
 
 /** A release stays live if a later round of its run ends without writing. */
@@ -68,4 +68,5 @@ export const withEnded = (
   records: readonly DeploymentRecord[],
   status: DeploymentStatus,
   ends: (record: DeploymentRecord) => boolean,
-): readonly DeploymentRecord[] => records.map((one) => (needsEnding(one) && ends(one) ? { ...one, status } : one));
+): readonly DeploymentRecord[] =>
+  records.map((record) => (needsEnding(record) && ends(record) ? { ...record, status } : record));

@@ -12,7 +12,7 @@ export interface Origin {
   readonly at: string;
 }
 
-/** A run that is at work. */
+/** For content about a round in progress. */
 export const originOfProgress = ({ id, request, round }: Run, now: number): Origin => ({
   run: id,
   startedAt: request.startedAt,

@@ -53,7 +53,7 @@ export async function submitCheck(
     if (!more || (isShown(known, hashOf(check)) && !(await isHidden(ports, known as CheckItem)))) return undefined;
     return { type: 'check' as const, repository, check, ...more };
   };
-  return submit<CheckItem>(ports, key, requestFor, (item) => sendCheck(ports, item));
+  return submit(ports, key, requestFor, sendCheck);
 }
 
 /** Makes the next write of these checks reach GitHub even if their content is unchanged, as a user who asks for a re-run expects. */
@@ -91,7 +91,7 @@ export async function replaceCheck(
     known?.origin?.run !== origin?.run || isShown(known, hashOf(check))
       ? undefined
       : { type: 'check' as const, repository, check };
-  await submit<CheckItem>(ports, { pk, sk }, requestFor, (item) => sendCheck(ports, item));
+  await submit(ports, { pk, sk }, requestFor, sendCheck);
 }
 
 /** Repeats a write. GitHub counts the check run that was created last, so none is created behind a later result of another owner. */

@@ -26,9 +26,7 @@ export async function postComment(
   const body = linkedComment(text, inConsole(ports, repository), run);
   const request = { type: 'comment' as const, repository, issue, comment: { marker, body } };
   const requestFor = async (known: CommentItem | undefined) => (isShown(known, sha256(body)) ? undefined : request);
-  await submit<CommentItem>(ports, commentOutboxKey(repository.id, issue, marker), requestFor, (item) =>
-    sendComment(ports, item),
-  );
+  await submit(ports, commentOutboxKey(repository.id, issue, marker), requestFor, sendComment);
 }
 
 export async function sendComment(

@@ -58,12 +58,12 @@ export function submitDeployments(
     const isUnsent = ({ deployment, status }: DeploymentRecord): boolean =>
       !isDeepStrictEqual(posted[deployment.run]?.status, status);
     const unsent = all.filter(isUnsent).slice(-maxUnsent);
-    // The newest stays, because its fence keeps out the late news of older runs.
-    const records = all.filter((one) => needsEnding(one) || unsent.includes(one) || one === all.at(-1));
+    // The newest stays, because its fence keeps out late updates from older runs.
+    const records = all.filter((kept) => needsEnding(kept) || unsent.includes(kept) || kept === all.at(-1));
     return { type: 'deployments' as const, repository, records };
   };
   const key = deploymentsOutboxKey(repository.id, plan.name, environment, scope);
-  return submit<DeploymentsItem>(ports, key, requestFor, (item) => sendDeployments(ports, item));
+  return submit(ports, key, requestFor, sendDeployments);
 }
 
 /** A release can stay live for much longer than runs are kept. */
@@ -74,10 +74,12 @@ export async function sendDeployments(ports: OutboxPorts, item: DeploymentsItem)
   if (!host) return {};
   const [records, before] = [recordsOf(item), postedOf(item)];
   const posted: Record<string, Posted> = {};
-  for (const one of records) {
-    const known = before[one.deployment.run];
-    const isCurrent = known && !item.unsure && isDeepStrictEqual(known.status, one.status);
-    posted[one.deployment.run] = isCurrent ? known : await sendRecord(ports, host, item, one, known?.id);
+  for (const deploymentRecord of records) {
+    const known = before[deploymentRecord.deployment.run];
+    const isCurrent = known && !item.unsure && isDeepStrictEqual(known.status, deploymentRecord.status);
+    posted[deploymentRecord.deployment.run] = isCurrent
+      ? known
+      : await sendRecord(ports, host, item, deploymentRecord, known?.id);
   }
   return { posted, ...(records.some(needsEnding) && { ttl: epochSeconds(ports.clock.now()) + liveSeconds }) };
 }

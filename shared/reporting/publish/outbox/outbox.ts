@@ -46,7 +46,7 @@ export interface OutboxItem extends Key, OutboxRequest {
 }
 
 /** Writes a claimed item to GitHub, and returns the attributes to remember. */
-export type Send<T extends OutboxItem> = (item: T) => Promise<Partial<T>>;
+export type Send<P, T extends OutboxItem> = (ports: P, item: T) => Promise<Partial<T>>;
 
 export const unsent = 'unsent';
 
@@ -94,11 +94,11 @@ export async function deferWith(
  * @param requestFor returns undefined to leave the item as it is.
  * @returns why GitHub refused the write, which will be repeated.
  */
-export async function submit<T extends OutboxItem>(
-  ports: OutboxPorts,
+export async function submit<P extends OutboxPorts, T extends OutboxItem>(
+  ports: P,
   key: Key,
   requestFor: (known: T | undefined) => Promise<OutboxRequest | undefined>,
-  send: Send<T>,
+  send: Send<P, T>,
 ): Promise<Problem | undefined> {
   // Each repetition follows another writer's successful write.
   for (;;) {
@@ -112,7 +112,11 @@ export async function submit<T extends OutboxItem>(
 }
 
 /** Sends an item that a writer deferred, or that GitHub refused. */
-export async function sendPending<T extends OutboxItem>(ports: OutboxPorts, item: T, send: Send<T>): Promise<void> {
+export async function sendPending<P extends OutboxPorts, T extends OutboxItem>(
+  ports: P,
+  item: T,
+  send: Send<P, T>,
+): Promise<void> {
   if (item.status === undefined) return;
   const seconds = secondsUntilFree(ports, item);
   const claimed = seconds > 0 ? undefined : await claim(ports, keyOf(item), item, {});
@@ -121,14 +125,14 @@ export async function sendPending<T extends OutboxItem>(ports: OutboxPorts, item
 }
 
 /** Sends the item and releases its claim. Returns why GitHub refused it. Table errors are thrown, so that the step is repeated. */
-export async function sendClaimed<T extends OutboxItem>(
-  ports: OutboxPorts,
+export async function sendClaimed<P extends OutboxPorts, T extends OutboxItem>(
+  ports: P,
   item: T,
-  send: Send<T>,
+  send: Send<P, T>,
 ): Promise<Problem | undefined> {
   let remembered: Partial<T>;
   try {
-    remembered = await send(item);
+    remembered = await send(ports, item);
   } catch (error) {
     const problem = problemOf(error);
     await releaseRefused(ports, item, problem);
@@ -171,7 +175,7 @@ async function release(
   });
   if (isDone && (await write(ports, key, change(['status', 'since']), equal('version', item.version))).won) return;
   if ((await write(ports, key, change([]), equal('claim', item.claim as string))).won) return;
-  // This writer stalled past its claim, and may have overwritten its successor's content. Ending that claim too makes the doubt last.
+  // This writer stalled past its claim, and may have overwritten its successor's content. Ending the successor's claim too stops it from clearing `unsure`.
   const again = { status: unsent, since: isoTime(ports.clock.now()), unsure: true };
   await write(ports, key, (version) => ({ set: { ...again, version }, remove: ['claim'] }), present);
   await queueSend(ports, key, item.repository.id, 0);

@@ -13,7 +13,7 @@ const keyOf = (run: Run) => chatKey(run.id, 'failure');
 export const hasFailed = ({ status }: Pick<RunReport, 'status'>): boolean =>
   status === 'failed' || status === 'fenced-out';
 
-/** Saves other runs the read. A release that crashed can be resumed after its failure was posted. */
+/** Spares runs that cannot have a card a table read. Later rounds count, because a crashed release can resume after its failure was posted. */
 export const mayHaveCard = (run: Run, report: RunReport): boolean =>
   (run.settings.slack !== undefined && run.approval.request !== undefined) ||
   (run.pullRequest === undefined && (hasFailed(report) || run.round > 1));

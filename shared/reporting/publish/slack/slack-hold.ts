@@ -63,44 +63,35 @@ export async function showHoldNotice(
   if (!ports.chat || !ports.codeHost.channels) return;
   const key = noticeOutboxKey(repository.id, ownerOf('hold', repository.id, hold.environment, hold.id).id);
   const request = { type: 'hold' as const, repository, hold };
-  await submit<HoldItem>(
-    ports,
-    key,
-    async () => request,
-    (item) => sendHoldNotice(ports, item),
-  );
+  await submit(ports, key, async () => request, sendHoldNotice);
 }
 
 /** Shows the holds as they are now, so a late send never brings back an earlier state. */
 export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Promise<Partial<HoldItem>> {
-  const {
-    repository,
-    hold: { environment, id },
-  } = item;
+  const { repository } = item;
+  const { environment, id } = item.hold;
   const { chat } = ports;
   const policy = await loadPolicy(ports, repository);
   const channel = slackOf(policy, [environment, 'production'])?.channel;
   const all = (await listHolds(ports.table, repository.id, environment)).filter(
-    (one) => one.id === id && one.state !== 'dormant' && (one.scope === mainScope || isProtected(policy, environment)),
+    (hold) =>
+      hold.id === id && hold.state !== 'dormant' && (hold.scope === mainScope || isProtected(policy, environment)),
   );
   // A renamed plan's hold has been copied to its new name.
   const current = all.filter(({ plan }) => policy.plans.some(({ name }) => name === plan));
   const [first, ...others] = current.length > 0 ? current : all;
   if (!chat || channel === undefined || !first) return {};
   const owner = ownerOf('hold', repository.id, environment, id);
-  const notice = (purpose: string) => ({
-    id: blockIdOf(owner, purpose),
-    repository,
-    holds: [first, ...others] as const,
-  });
-  const active = [first, ...others].find(isActive);
+  const holds = [first, ...others] as const;
+  const notice = (purpose: string) => ({ id: blockIdOf(owner, purpose), repository, holds });
+  const active = holds.find(isActive);
   const text = say(
     readerAt(ports, 'slack'),
     holdEffectText(policy, environment),
-    ...liveAdvice(policy, leadingHold([first, ...others])),
+    ...liveAdvice(policy, leadingHold(holds)),
     ...liftingAdvice(policy, active ?? first),
   );
-  const { cause } = leadingHold([first, ...others]);
+  const { cause } = leadingHold(holds);
   const page = consolePage(inConsole(ports, repository), 'run' in cause ? cause.run : undefined);
   const shown = linkedMessage(holdNotice(notice('set'), { text, hasButton: acceptsSlack(policy, environment) }), page);
   await unlessSlackIsOff(ports, owner, async () => {
@@ -152,12 +143,7 @@ export async function showSoakNotices(
     const soak = { candidate, to, channel, run, hasButton: acceptsSlack(policy, to) };
     const request = { type: 'soak' as const, repository, soak };
     const key = noticeOutboxKey(repository.id, soakOwner(repository, soak).id);
-    await submit<SoakItem>(
-      ports,
-      key,
-      async (known) => (known ? undefined : request),
-      (item) => sendSoakNotice(ports, item),
-    );
+    await submit(ports, key, async (known) => (known ? undefined : request), sendSoakNotice);
   }
 }
 

@@ -7,6 +7,7 @@ import { codedError, problemOf } from '../../../errors/error.ts';
 import { decryptObject } from '../../../iac/jobs/encrypted-object.ts';
 import { storeUserReadableObject } from '../../../iac/jobs/stored-object.ts';
 import { sha256 } from '../../../json/sha256.ts';
+import type { EncryptedObjectRef } from '../../../model/iac/tool-work.ts';
 import type { DetailRef } from '../../../model/run/lines/job-record.ts';
 import type { Objects } from '../../../ports/objects.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
@@ -34,13 +35,14 @@ export async function storeDetail(ports: DetailPorts, run: string, detail: unkno
 /** Undefined if the object is missing or altered. @throws LockkeeperError STORE_UNREACHABLE */
 export async function readDetail<T>(ports: Pick<DetailPorts, 'objects'>, ref: DetailRef): Promise<T | undefined> {
   const stored = await bucketOf(ports).get(ref.object);
-  const packed = stored && decrypted(stored.body, ref);
+  const packed = stored && tryDecrypt(stored.body, ref);
   // mutation-point: detail.verify-hash
   if (!packed || sha256(packed) !== ref.sha256) return undefined;
   return JSON.parse(gunzipSync(packed).toString('utf8')) as T;
 }
 
-function decrypted(body: string, ref: DetailRef): Buffer | undefined {
+/** Undefined if the object was altered. */
+export function tryDecrypt(body: string, ref: EncryptedObjectRef): Buffer | undefined {
   try {
     return decryptObject(body, ref);
   } catch (error) {

@@ -1,14 +1,12 @@
 /** The end of a failed command's output that the policy shows. It is stored with the run's details, so its readers need no access to tool output. */
 
-import { hasCode } from '../../../errors/error.ts';
-import { decryptObject } from '../../../iac/jobs/encrypted-object.ts';
 import { type ObjectStorePorts, storeUserReadableObject } from '../../../iac/jobs/stored-object.ts';
 import type { EncryptedObjectRef } from '../../../model/iac/tool-work.ts';
 import { commandJobOf } from '../../../model/kinds/command.ts';
 import type { RunReport } from '../../../model/run/report.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readIntactLines } from '../run-store.ts';
-import { detailPrefix } from './detail.ts';
+import { detailPrefix, tryDecrypt } from './detail.ts';
 
 export interface OutputEnd {
   readonly line: string;
@@ -42,10 +40,5 @@ export async function readShownOutputs(
 
 async function readText(objects: Ports['objects'], reference: EncryptedObjectRef): Promise<string | undefined> {
   const stored = await objects.get(reference.object);
-  try {
-    return stored && decryptObject(stored.body, reference).toString('utf8');
-  } catch (error) {
-    if (!hasCode(error, 'SEAL_UNREADABLE')) throw error;
-    return undefined;
-  }
+  return stored && tryDecrypt(stored.body, reference)?.toString('utf8');
 }

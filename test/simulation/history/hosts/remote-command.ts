@@ -1,8 +1,12 @@
 /** Runs a command's real parser and handler against an in-memory installation. It sends the request and does not wait for the run. */
 import type { Backend, StartRequest, Writer } from '../../../../functions/cli/backends/backend.ts';
-import { anyCheckout, type CommandRequest, sendCommand } from '../../../../functions/cli/backends/remote/command.ts';
+import {
+  anyCheckout,
+  type CommandRequest,
+  holdCommandRequest,
+  sendCommand,
+} from '../../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../../functions/cli/backends/remote/decisions.ts';
-import { holdCommandRequest } from '../../../../functions/cli/backends/remote/hold.ts';
 import type { Installation } from '../../../../functions/cli/backends/remote/installation.ts';
 import { sendRetirement } from '../../../../functions/cli/backends/remote/retire.ts';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';

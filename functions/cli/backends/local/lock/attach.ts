@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type ClientRequest, get, type IncomingMessage } from 'node:http';
+import { get, type IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { tokenHeader } from './holder-endpoint.ts';
 import type { LockRecord } from './lock-record.ts';
@@ -19,7 +19,7 @@ export async function attach({ port, token }: LockRecord): Promise<Attachment | 
   const request = get({ host: '127.0.0.1', port, path: '/attach', headers: { [tokenHeader]: token }, agent: false });
   request.on('error', () => undefined); // handled below as a missing response
   const closed = new Promise<void>((resolve) => request.on('close', resolve));
-  const response = await responseOf(request);
+  const [response] = (await once(request, 'response').catch(() => [])) as [IncomingMessage?];
   if (response?.statusCode !== 200) {
     request.destroy();
     return undefined;
@@ -46,13 +46,4 @@ function firstLine(response: IncomingMessage): Promise<string | undefined> {
     .on('error', () => resolve(undefined))
     .on('close', () => resolve(undefined));
   return promise;
-}
-
-async function responseOf(request: ClientRequest): Promise<IncomingMessage | undefined> {
-  try {
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
-    return response;
-  } catch {
-    return undefined;
-  }
 }

@@ -7,7 +7,7 @@ export interface HolderEndpoint {
   /** Publishes the variables to waiting and future clients. */
   share(environment: Readonly<Record<string, string>>): void;
   attached(): number;
-  /** Resolves when no command is attached. From then on, none can attach. */
+  /** Resolves when no command is attached. From then on none can attach, so the workers can stop. */
   alone(): Promise<void>;
   /** Closes the endpoint and all attachments. */
   close(): Promise<void>;

@@ -8,23 +8,14 @@ import { type HolderEndpoint, openHolderEndpoint } from './holder-endpoint.ts';
 import { type Lock, type LockRecord, placeLock, readLock, releaseLock } from './lock-record.ts';
 
 /** This process holds the state folder's lock. */
-export interface Held {
+export interface Held extends Omit<HolderEndpoint, 'close'> {
   readonly held: true;
-  readonly port: number;
-  /** Publishes variables to attached commands, which wait until then. */
-  share(environment: Readonly<Record<string, string>>): void;
-  attached(): number;
-  /** Resolves when no command is attached and no more can attach, so the workers can stop. */
-  alone(): Promise<void>;
   /** Releases the lock, even if commands are attached. Call it after stopping the workers. */
   release(): Promise<void>;
 }
 
 /** Another process holds the lock, and this one uses its workers. */
-export interface Attached extends Attachment {
-  readonly held: false;
-  readonly holder: LockRecord;
-}
+export interface Attached extends Attachment, HeldByOther {}
 
 export interface HeldByOther {
   readonly held: false;

@@ -4,15 +4,13 @@ import type { Problem } from '../../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../../shared/model/config/policy.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { isProtected, policyOf } from '../../../../../shared/policy/policy.ts';
-import type { Repository } from '../../../../../shared/ports/code-host.ts';
 import { loadPolicy } from '../../../../../shared/store/repositories/load-policy.ts';
 import { checkSide, type EnvironmentUse } from '../../../../../shared/store/sides/environment-side.ts';
 import type { Store } from '../../../../queries/view.ts';
+import type { Checkout } from '../../../checkout/release.ts';
 import type { Session } from '../../../model/session.ts';
 
-interface RoleTarget {
-  readonly repository: Repository;
-  readonly folder: string;
+interface RoleTarget extends Checkout {
   readonly environment: string;
 }
 

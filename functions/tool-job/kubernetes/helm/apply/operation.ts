@@ -13,7 +13,7 @@ import { readObjects } from '../../objects/read-objects.ts';
 import { notReady } from '../../rollout/not-ready.ts';
 import { protectKept, type Removal } from '../../rollout/removal.ts';
 import { isRollback } from '../../rollout/rollback.ts';
-import { showWaiting } from '../../rollout/show-waiting.ts';
+import { showWaiting } from '../../rollout/rollout.ts';
 import { overtaken, rejectOverwritten } from '../../rollout/still-applied.ts';
 import { waitUntilReady } from '../../rollout/wait.ts';
 import { errorsOf, failedHookEvent, helmFailed } from '../client/call.ts';

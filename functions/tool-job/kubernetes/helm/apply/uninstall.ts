@@ -9,7 +9,7 @@ import { isNamespace } from '../../../../../shared/iac/kubernetes/rollout/retent
 import type { StackChange } from '../../../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult } from '../../../stack/driver.ts';
 import { deleteObjects, protectKept, removeNamespaces } from '../../rollout/removal.ts';
-import { showWaiting } from '../../rollout/show-waiting.ts';
+import { showWaiting } from '../../rollout/rollout.ts';
 import { helmOutput } from '../client/call.ts';
 import type { Compared } from '../plan/compare.ts';
 import { isRecordOf } from '../plan/undeclared-objects.ts';

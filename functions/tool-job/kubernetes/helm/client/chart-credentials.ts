@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../../../../shared/json/try-parse.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import type { ToolLog } from '../../../diagnostics/tool-log.ts';
 
@@ -44,14 +45,12 @@ export function loginFor(logins: ReadonlyMap<string, Login>, url: string): Login
 }
 
 function parse(text: string): z.infer<typeof dockerConfig> {
-  try {
-    return dockerConfig.parse(JSON.parse(text));
-  } catch {
-    throw new ToolFailed({
-      cause: 'init-failed',
-      message: '`CHART_CREDENTIALS` must be JSON such as {"auths":{"<host>":{"username":"…","password":"…"}}}.',
-    });
-  }
+  const { data } = dockerConfig.safeParse(tryParseJson(text));
+  if (data) return data;
+  throw new ToolFailed({
+    cause: 'init-failed',
+    message: '`CHART_CREDENTIALS` must be JSON such as {"auths":{"<host>":{"username":"…","password":"…"}}}.',
+  });
 }
 
 function decode(auth: string): Login {

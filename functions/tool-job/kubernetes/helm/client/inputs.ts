@@ -1,10 +1,14 @@
-import { parseDocument } from 'yaml';
+import { readFileSync } from 'node:fs';
+import { Lexer, parseDocument } from 'yaml';
 import { readTar, TarError, type TarFile } from '../../../../../shared/iac/checkout/tar-file.ts';
 import { valuesJson } from '../../../../../shared/iac/kubernetes/line-values.ts';
+import { maxBytes } from '../../../../../shared/input/limits.ts';
 import { sha256, sha256OfParts } from '../../../../../shared/json/sha256.ts';
+import { unicodeEscape } from '../../../../../shared/text/invisible.ts';
+import { pathInSource } from '../../../checkout/source.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import type { StackContext } from '../../../stack/driver.ts';
-import { readValuesFile, withReadableEnd } from './values-file.ts';
+import { checkSize, fileText } from '../../access/file-text.ts';
 
 /** Everything that the line gives Helm. */
 export interface Inputs {
@@ -17,8 +21,7 @@ export interface Inputs {
 /** JSON allows these in a string, but YAML rejects them or takes them for line breaks. */
 const notYaml = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
 
-export const jsonAsYaml = (json: string): string =>
-  json.replace(notYaml, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+export const jsonAsYaml = (json: string): string => json.replace(notYaml, unicodeEscape);
 
 /** @throws ToolFailed `source-unusable` */
 export const readValues = (job: Pick<StackContext, 'work' | 'source' | 'warn'>): string[] =>
@@ -59,3 +62,26 @@ export const hasCrdFolder = (archive: Uint8Array): boolean =>
 
 export const inputsDigest = ({ chart, values }: Inputs): string =>
   sha256(JSON.stringify([chartDigest(Buffer.from(chart, 'base64')), values]));
+
+/** The text of one of a line's `values_files`. Only Helm parses it. @throws ToolFailed `source-unusable` */
+function readValuesFile({ source, warn }: Pick<StackContext, 'source' | 'warn'>, path: string): string {
+  const bytes = readFileSync(pathInSource(source, source, path, 'file'));
+  checkSize(path, bytes.length, maxBytes.valuesFile, 'Keep only the values that differ from the chart’s defaults.');
+  const { text, damagedLine } = fileText(bytes, path);
+  if (damagedLine === undefined) return text;
+  const message = `${path} is not UTF-8 at line ${damagedLine}. Save it as UTF-8.`;
+  // Helm would refuse the file, but a damaged comment changes no value.
+  const isHarmless = [...new Lexer().lex(text)].every((token) => token.startsWith('#') || !token.includes('\uFFFD'));
+  if (!isHarmless) throw new ToolFailed({ cause: 'source-unusable', message });
+  warn({ code: 'TOOL_WARNING', message });
+  return text;
+}
+
+/**
+ * Helm 4 silently drops a last line that has no line break and exactly fills its read buffers of 4,096 bytes. Other
+ * texts stay as they are, because a new digest would render every installed release again.
+ */
+function withReadableEnd(text: string): string {
+  const last = Buffer.byteLength(text.slice(text.lastIndexOf('\n') + 1));
+  return last > 0 && last % 4096 === 0 ? `${text}\n` : text;
+}

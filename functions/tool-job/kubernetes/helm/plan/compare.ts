@@ -1,9 +1,10 @@
 import { importedAddresses } from '../../../../../shared/iac/kubernetes/blocking.ts';
 import { markedOwner } from '../../../../../shared/iac/kubernetes/manifests/object-owner.ts';
 import { helmName } from '../../../../../shared/iac/kubernetes/manifests/ownership.ts';
-import { addressOf, byAddress, type KubeObject, refOf } from '../../../../../shared/iac/kubernetes/object.ts';
+import { addressOf, byAddress, type KubeObject, refOf, textAt } from '../../../../../shared/iac/kubernetes/object.ts';
 import { hasGeneratedName } from '../../../../../shared/iac/kubernetes/parse-objects.ts';
 import { isTerminating } from '../../../../../shared/iac/kubernetes/terminating.ts';
+import { isList, isMap, type Json, jsonEquals, memberOf } from '../../../../../shared/json/json-value.ts';
 import type { Hook } from '../../../../../shared/model/iac/cluster-work.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import { checkObjects } from '../../access/open-cluster.ts';
@@ -25,7 +26,6 @@ import {
 import { hooksOf, isHook, type Rendering, renderingOf } from '../release/rendering.ts';
 import type { Revision } from '../release/revisions.ts';
 import { rollbackNoteOf } from '../release/rollback-note.ts';
-import { stillDeclared } from './baseline.ts';
 import { judgeExisting, missingCrds } from './existing-objects.ts';
 import { compareLeaving } from './undeclared-objects.ts';
 
@@ -148,4 +148,31 @@ function rejectReplacement(release: Release, live: KubeObject): void {
   if ((isHook(live) && !markedOwner(live)) || isMarkedOurs(release, live)) return;
   const message = `A hook would replace ${addressOf(live)}, which the release did not create. Rename one of them.`;
   throw new ToolFailed({ cause: 'owned-by-other', message: release.log.mask(message) });
+}
+
+/**
+ * The objects of the last successful revision, without the fields that a later, failed one may have removed. Their
+ * absence is not drift, and must not block the commit that brings them back.
+ */
+export function stillDeclared(succeeded: readonly KubeObject[], failed: readonly KubeObject[]): KubeObject[] {
+  const later = byAddress(failed);
+  return succeeded.map((object) => common(object, later.get(addressOf(object)) ?? object) as KubeObject);
+}
+
+function common(value: Json, later: Json): Json {
+  if (isMap(value) && isMap(later))
+    return Object.fromEntries(
+      Object.entries(value).flatMap(([key, member]) => {
+        const other = memberOf(later, key);
+        return other === undefined || other === null ? [] : [[key, common(member, other)]];
+      }),
+    );
+  if (!isList(value) || !isList(later)) return value;
+  return value.flatMap((item) => {
+    const name = textAt(item, 'name');
+    const other = later.find((candidate) =>
+      name === undefined ? jsonEquals(candidate, item) : textAt(candidate, 'name') === name,
+    );
+    return other === undefined ? [] : [common(item, other)];
+  });
 }

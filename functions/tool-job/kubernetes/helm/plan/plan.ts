@@ -1,9 +1,12 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { fullDiff } from '../../../../../shared/iac/diff/full-diff.ts';
+import { addressOf, byAddress, isCrd, type KubeObject } from '../../../../../shared/iac/kubernetes/object.ts';
+import { isNamespace, isVolume, reasonToKeep } from '../../../../../shared/iac/kubernetes/rollout/retention.ts';
 import { valueAt } from '../../../../../shared/json/attribute-path.ts';
 import type { Json } from '../../../../../shared/json/json-value.ts';
 import { sha256 } from '../../../../../shared/json/sha256.ts';
 import type { StackAction, StackChange, StackPlan } from '../../../../../shared/model/iac/tool-work.ts';
+import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import type { TakenContent } from '../../objects/taken-content.ts';
 import { namespaceMissing, readNamespace } from '../../rollout/namespaces.ts';
 import { readOutputs, usedSources } from '../../rollout/outputs.ts';
@@ -12,10 +15,9 @@ import { wouldWait } from '../../rollout/wait.ts';
 import { chartVersion, type Inputs, inputsDigest } from '../client/inputs.ts';
 import { hasSucceeded, inputsOf, installation, isOurRevision, isUnchecked } from '../release/history.ts';
 import { keyed, keyedLabel, type Release, stateOf, withRevision } from '../release/release.ts';
-import type { Rendering } from '../release/rendering.ts';
+import { isHook, type Rendering } from '../release/rendering.ts';
 import type { Revision } from '../release/revisions.ts';
 import { rollbackNoteOf, wholeRendering } from '../release/rollback-note.ts';
-import { rejectLossByHook } from './check-hooks.ts';
 import { type Compared, compare } from './compare.ts';
 import { describeHooks } from './hook-changes.ts';
 import { render } from './render.ts';
@@ -163,4 +165,31 @@ async function knownRendering(
   return ours && hasSucceeded(ours) && inputsOf(ours) === inputsLabel(release, inputs)
     ? wholeRendering(ours)
     : undefined;
+}
+
+/**
+ * Before Helm runs a hook, it deletes the existing object of that name, even one that Lockkeeper would keep.
+ * @throws ToolFailed `plan-failed`
+ */
+function rejectLossByHook(release: Release, { contents, hooks, objects }: Compared): void {
+  const running = new Set(hooks.map(({ address }) => address));
+  const deleting = byAddress(contents.hooks.filter((hook) => running.has(addressOf(hook)) && isDeletedByHelm(hook)));
+  for (const { address, live } of objects) {
+    const reason = live && deleting.has(address) ? reasonToSpare(release, live) : undefined;
+    if (reason === undefined) continue;
+    const message = `Helm would delete ${address} to run it as a hook, but ${reason}. Remove the hook annotation, or keep only \`pre-install\`.`;
+    throw new ToolFailed({ cause: 'plan-failed', message: release.log.mask(message) });
+  }
+}
+
+/** Without a policy, Helm uses `before-hook-creation`. It never deletes a CRD. */
+function isDeletedByHelm(hook: KubeObject): boolean {
+  const policy = hook.metadata.annotations?.['helm.sh/hook-delete-policy'];
+  return !isCrd(hook) && (policy === undefined || /before-hook-creation|hook-succeeded|hook-failed/i.test(policy));
+}
+
+/** Charts commonly recreate a hook that has the `keep` annotation, so that counts only on an object that was no hook. */
+function reasonToSpare({ cluster }: Release, live: KubeObject): string | undefined {
+  if (isNamespace(live)) return 'that would delete everything in it';
+  return isHook(live) && !isVolume(live) ? undefined : reasonToKeep(live, cluster);
 }

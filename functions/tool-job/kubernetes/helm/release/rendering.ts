@@ -1,4 +1,5 @@
 import { ManifestError } from '../../../../../shared/iac/kubernetes/manifest-yaml.ts';
+import { helmName, helmNamespace } from '../../../../../shared/iac/kubernetes/manifests/ownership.ts';
 import { addressOf, type KubeObject, serializeObjects } from '../../../../../shared/iac/kubernetes/object.ts';
 import { parseObjects } from '../../../../../shared/iac/kubernetes/parse-objects.ts';
 import type { Hook } from '../../../../../shared/model/iac/cluster-work.ts';
@@ -114,12 +115,10 @@ export const withHidden = (documents: readonly Document[], isHidden: (object: Ku
     }));
   });
 
-const [nameMark, namespaceMark] = ['meta.helm.sh/release-name', 'meta.helm.sh/release-namespace'];
-
 /** The object as Helm applies it. */
 export function withHelmMarks(object: KubeObject, release: { name: string; namespace: string }): KubeObject {
   const { metadata } = object;
   const labels = { ...metadata.labels, 'app.kubernetes.io/managed-by': 'Helm' };
-  const annotations = { ...metadata.annotations, [nameMark]: release.name, [namespaceMark]: release.namespace };
+  const annotations = { ...metadata.annotations, [helmName]: release.name, [helmNamespace]: release.namespace };
   return { ...object, metadata: { ...metadata, labels, annotations } };
 }
