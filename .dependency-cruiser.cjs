@@ -30,7 +30,6 @@ const layers = {
   'shared/engine/commands': 'records inferred-target teardown databases',
   'shared/engine/inspect': 'ownership values rebuild',
   'shared/engine/migrations': 'model tools guesses listing history tables watch checks judge attempts',
-  'shared/engine/migrations/tools': 'node-pg-migrate',
   'shared/engine/stacks': 'changes files job state',
   'shared/iac': 'values diff hcl checkout file-search definition * . usage',
   'shared/iac/kubernetes': '. rollout manifests',

@@ -3,7 +3,7 @@ import type { OutputsRequest, RetireRequest, RunRequest } from '../../events/cli
 import { controlFormat } from '../../events/control/control-format.ts';
 import { usageError } from '../../shared/errors/error.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
-import { absent } from '../../shared/ports/condition.ts';
+import { absent } from '../../shared/ports/table.ts';
 import { runTtl } from '../../shared/store/runs/run-log.ts';
 import { commandIdOf, commandKey } from '../../shared/table/keys.ts';
 import { write } from '../../shared/table/write.ts';

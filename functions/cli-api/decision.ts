@@ -1,19 +1,21 @@
 import type { DecideRequest } from '../../events/cli-request.ts';
 import { channelRefusal, sessionNameRefusal } from '../../shared/approvals/decisions/channel-rules.ts';
-import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/decisions/submit-decision.ts';
-import { withdrawFrom } from '../../shared/approvals/decisions/withdraw-decision.ts';
+import { alreadyWithdrawn, submitDecision, withdrawFrom } from '../../shared/approvals/decisions/submit-decision.ts';
 import { reviewRefusal } from '../../shared/approvals/review-refusal.ts';
 import { codedError, LockkeeperError } from '../../shared/errors/error.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
+import type { Policy } from '../../shared/model/config/policy.ts';
 import { hasRequest, type Run, type RunWithRequest } from '../../shared/model/run/run.ts';
 import { loginForPrincipal } from '../../shared/policy/policy.ts';
+import { policyFrom } from '../../shared/policy/read/read.ts';
 import { unmappedPrincipalError } from '../../shared/policy/unmapped-principal.ts';
 import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
+import { fetchPolicyText } from '../../shared/store/repositories/load-policy.ts';
+import { readHostSnapshot } from '../../shared/store/runs/host-snapshot.ts';
 import { queueStep } from '../../shared/store/runs/phase.ts';
 import { logEvent, readLog } from '../../shared/store/runs/run-log.ts';
 import { readRun } from '../../shared/store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../shared/time/timestamps.ts';
-import { policyOfRun } from './policy.ts';
 import type { CliApiPorts } from './ports.ts';
 
 /**
@@ -82,3 +84,30 @@ async function withdrawDecision(
 
 const notPending = ({ run, digest }: DecideRequest): LockkeeperError =>
   codedError('QUESTION_UNKNOWN', `Run ${run.slice(0, 12)} is not waiting for approval of plan ${digest.slice(0, 12)}.`);
+
+/** Leaves time to record the decision within API Gateway's 30 seconds when GitHub hangs. */
+export const githubDeadlineMs = 10_000;
+
+/**
+ * Loads the policy that maps a caller to a user: the default branch's, or the copy stored with the run if GitHub fails. Break-glass approval
+ * needs that fallback. The approval check verifies the mapping again.
+ * @throws LockkeeperError POLICY_INVALID, or GitHub's error if the run has no stored copy.
+ */
+async function policyOfRun(ports: CliApiPorts, run: Run): Promise<Policy> {
+  const text = await withinDeadline(fetchPolicyText(ports, run.repository)).catch(async (error: unknown) => {
+    const stored = await readHostSnapshot(ports, run);
+    if (!stored) throw error;
+    ports.log.warn('cannot read the policy from GitHub; using the copy stored with the run', { run: run.id });
+    return stored.policy;
+  });
+  // The controller validates lease durations.
+  return policyFrom(text, { leastLeaseMs: 0 });
+}
+
+function withinDeadline<T>(read: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const expire = () => reject(codedError('CODE_HOST', 'GitHub did not return the policy in time.'));
+    const timer = setTimeout(expire, githubDeadlineMs);
+    read.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}

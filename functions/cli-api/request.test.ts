@@ -16,7 +16,7 @@ import { createHarness, type Harness, repository } from '../../test/support/harn
 import { approvalRequestOf } from '../../test/support/harness/stored-run.ts';
 import type { Post } from '../cli/backends/remote/api.ts';
 import { sendWithdrawal } from '../cli/backends/remote/decisions.ts';
-import { githubDeadlineMs } from './policy.ts';
+import { githubDeadlineMs } from './decision.ts';
 import { handleRequest } from './request.ts';
 
 const [ada, bob, eve] = [principalOf('ada'), principalOf('bob'), principalOf('eve')];

@@ -1,8 +1,8 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
 import { decideRequest, outputsRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
-import { hintOf } from '../../shared/advice/problem.ts';
 import { readerAt } from '../../shared/advice/reader.ts';
+import { hintOf } from '../../shared/advice/sentences.ts';
 import {
   codedError,
   hasOwnAdvice,
@@ -14,7 +14,7 @@ import {
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
-import { tryParseJson } from '../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../shared/json/json-value.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
 import { recordCommand, recordExec, recordRetirement } from './command.ts';
 import { handleDecision } from './decision.ts';

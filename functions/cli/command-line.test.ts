@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hintOf } from '../../shared/advice/problem.ts';
+import { hintOf } from '../../shared/advice/sentences.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';

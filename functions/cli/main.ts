@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { problemSentences, spellProblem } from '../../shared/advice/problem.ts';
 import { anyReader } from '../../shared/advice/reader.ts';
+import { problemSentences, spellProblem } from '../../shared/advice/sentences.ts';
 import { codes } from '../../shared/errors/codes.ts';
-import { type Problem, problemOf } from '../../shared/errors/error.ts';
-import { orUndefined } from '../../shared/errors/or-undefined.ts';
+import { orUndefined, type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { Interrupted, interruptedExit, interruptedProblem } from '../queries/interrupted.ts';
 import { readerOf } from '../queries/reader.ts';

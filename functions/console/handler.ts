@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../shared/json/json-value.ts';
 import { type Environment, secretCacheKey, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { GITHUB_API_URL } from '../../shared/platform/github/code-host.ts';

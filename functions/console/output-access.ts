@@ -14,9 +14,8 @@ import { findPlan } from '../../shared/store/approvals/find-plan.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import { readIntactRun, readRunLine } from '../../shared/store/runs/run-store.ts';
 import { loadRunReport } from '../queries/run-report.ts';
-import { Refusal } from './refusal.ts';
 import { requireScanAccess } from './scan-access.ts';
-import type { Access } from './viewer.ts';
+import { type Access, Refusal } from './viewer.ts';
 
 /** @throws Refusal */
 export function requirePush({ permission, repository }: Access, what: string): void {

@@ -1,8 +1,7 @@
 import type { GithubTransport } from '../../shared/platform/github/client/send.ts';
 import type { OauthClient } from '../../shared/platform/github/client/signed-in-user.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
-import type { HintFlags } from '../queries/reader.ts';
-import type { Store } from '../queries/view.ts';
+import type { HintFlags, Store } from '../queries/reader.ts';
 import type { AllowList } from '../runtime/allow-list.ts';
 import type { SummaryCache } from '../web-app/views/summary-cache.ts';
 import type { Asset } from './assets.ts';

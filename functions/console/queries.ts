@@ -7,7 +7,7 @@ import { policyOf } from '../../shared/policy/policy.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import { readStatus } from '../../shared/reporting/status/read-status.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';
-import { inBatches } from '../../shared/table/in-batches.ts';
+import { inBatches } from '../../shared/table/write.ts';
 import { listed } from '../../shared/text/quoted.ts';
 import { readerOf } from '../queries/reader.ts';
 import type { HeldEnvironment, HostedQueries } from '../web-app/model/hosted.ts';

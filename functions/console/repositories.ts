@@ -1,7 +1,7 @@
 import { failedRequest } from '../../shared/errors/details.ts';
 import { problemOf } from '../../shared/errors/error.ts';
 import { listWaitingRequests } from '../../shared/store/approvals/waiting-requests.ts';
-import { inBatches } from '../../shared/table/in-batches.ts';
+import { inBatches } from '../../shared/table/write.ts';
 import type { RepositoryView } from '../web-app/model/hosted.ts';
 import { approvalSummary } from '../web-app/views/overview.ts';
 import { isAwaited } from './offers.ts';

@@ -15,13 +15,11 @@ import { actionOf, isActionName } from './actions.ts';
 import { cookiesOf, type Session, sessionCookie } from './cookies.ts';
 import type { ConsolePorts } from './ports.ts';
 import { repositoryQueries } from './queries.ts';
-import { notSignedIn, Refusal } from './refusal.ts';
 import { type Reply, redirect, toResult } from './reply.ts';
 import { repositoriesView } from './repositories.ts';
 import { endSession, finishSignIn, type SignInContext, signedOut, startSignIn } from './sign-in.ts';
 import { submit } from './submit.ts';
-import { throttle } from './throttle.ts';
-import { forgetViewer, viewerOf } from './viewer.ts';
+import { forgetViewer, notSignedIn, Refusal, viewerOf } from './viewer.ts';
 
 /** Payload format 2.0. */
 export interface ConsoleEvent
@@ -163,4 +161,20 @@ function failure(ports: ConsolePorts, error: unknown): Reply {
     ? 'Try again shortly.'
     : 'Try again. If it lasts, an operator finds the cause in the console’s log.';
   return maskedJson(503, { code: problem.code, message, hint }, redactor);
+}
+
+/** Requests per minute. A page that follows a run makes about two a second. */
+export const perMinute = { read: 600, action: 20, 'sign-in': 60 } as const;
+
+/**
+ * Keeps one caller from using up the API's throttle, the control queue or their own GitHub rate limit. Each process counts for itself.
+ * @throws Refusal
+ */
+async function throttle(
+  { memory }: Pick<ConsolePorts, 'memory'>,
+  kind: keyof typeof perMinute,
+  caller: string | number,
+): Promise<void> {
+  const minute = await memory.remember(`throttle ${kind} ${caller}`, 60_000, async () => ({ requests: 0 }));
+  if (++minute.requests > perMinute[kind]) throw new Refusal(429, 'Too many requests.', 'Try again in a minute.');
 }

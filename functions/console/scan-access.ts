@@ -4,8 +4,7 @@ import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import type { RunView } from '../web-app/model/views.ts';
-import { Refusal } from './refusal.ts';
-import type { Access } from './viewer.ts';
+import { type Access, Refusal } from './viewer.ts';
 
 /** @param run without it, or if it cannot be read, the answer is that for a scan. */
 export function scanRefusal({ permission, repository }: Access, run?: Run): string | undefined {

@@ -8,8 +8,7 @@ import { consoleRequestIdOf, deliveryKey } from '../../shared/table/keys.ts';
 import { epochSeconds, isoTime } from '../../shared/time/timestamps.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
 import type { Actions } from '../web-app/model/views.ts';
-import { Refusal } from './refusal.ts';
-import type { Access } from './viewer.ts';
+import { type Access, Refusal } from './viewer.ts';
 
 const keptSeconds = 7 * 24 * 3600;
 /** Leaves time to answer within the function's timeout. */

@@ -6,14 +6,13 @@ import type { Policy } from '../../shared/model/config/policy.ts';
 import { githubSend } from '../../shared/platform/github/client/send.ts';
 import { type Collaboration, listCollaborations } from '../../shared/platform/github/client/signed-in-user.ts';
 import { githubCodeHost } from '../../shared/platform/github/code-host.ts';
-import { everyRepository } from '../../shared/store/repositories/known-repository.ts';
+import { everyRepository, hadListedName } from '../../shared/store/repositories/known-repository.ts';
 import { loadPolicy } from '../../shared/store/repositories/load-policy.ts';
-import { hadListedName } from '../../shared/store/repositories/served-repository.ts';
-import { inBatches } from '../../shared/table/in-batches.ts';
+import { inBatches } from '../../shared/table/write.ts';
+import type { ProblemView } from '../web-app/model/views.ts';
 import type { Session } from './cookies.ts';
 import { longestMs } from './expiring.ts';
 import type { ConsolePorts } from './ports.ts';
-import { noSuchRepository } from './refusal.ts';
 
 /** A user in one repository. */
 export interface Access extends Collaboration {
@@ -95,3 +94,25 @@ export function viewerOf(ports: ConsolePorts, session: Session): Viewer {
     },
   };
 }
+
+/** A request that the console itself turns down. It has no error code, because no command can meet it. */
+export class Refusal extends Error {
+  readonly status: number;
+  readonly view: ProblemView;
+
+  constructor(status: number, message: string, hint?: string) {
+    super(message);
+    this.status = status;
+    this.view = { code: '', message, hint, isRefusal: [401, 403, 404].includes(status), signIn: status === 401 };
+  }
+}
+
+export const notSignedIn = (): Refusal => new Refusal(401, 'You are not signed in, or your session has ended.');
+
+/** The same whether the repository is unknown, is not served or is closed to the user. */
+const noSuchRepository = (): Refusal =>
+  new Refusal(
+    404,
+    'This repository was not found, or you are not one of its collaborators.',
+    'If its organization uses single sign-on, open the repository on GitHub once, then sign out here and sign in again.',
+  );

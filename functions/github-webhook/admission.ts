@@ -1,7 +1,7 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { tryParseObject } from '../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../shared/json/json-value.ts';
 import type { Table } from '../../shared/ports/table.ts';
-import { hadListedName } from '../../shared/store/repositories/served-repository.ts';
+import { hadListedName } from '../../shared/store/repositories/known-repository.ts';
 import type { AllowList } from '../runtime/allow-list.ts';
 import { type FinishedCheck, parseFinishedCheck } from './finished-check.ts';
 import { type ParsedEvent, parseEvent } from './parse-event.ts';

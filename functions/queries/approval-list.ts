@@ -28,7 +28,6 @@ export interface ListedApproval {
   readonly approvals?: Approvals;
   /** The approvers, once there are enough. The run is then blocked by a freeze or about to resume. */
   readonly approved?: readonly string[];
-  /** The freeze that blocks the run. */
   readonly frozen?: Freeze;
 }
 

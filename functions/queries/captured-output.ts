@@ -1,6 +1,5 @@
 import { encodingOf } from '../../shared/input/decode.ts';
-import { inputBytes, inputLines, maxInputBytes } from '../../shared/json/input-bytes.ts';
-import { UnreadableError } from '../../shared/json/unreadable.ts';
+import { inputBytes, inputLines, maxInputBytes, UnreadableError } from '../../shared/json/input-bytes.ts';
 
 /**
  * A tool's output as UTF-8, without what a shell or a CI wrapper added while capturing it. Line numbers stay those of the file.

@@ -4,15 +4,14 @@ import type { Policy } from '../../shared/model/config/policy.ts';
 import type { CommitSummary } from '../../shared/model/run/commit-summary.ts';
 import type { EnvironmentStatus } from '../../shared/model/run/status/environment-status.ts';
 import { planSpellings } from '../../shared/plan/plan-path.ts';
-import { alwaysProtected } from '../../shared/policy/policy.ts';
+import { alwaysProtected, isProtected } from '../../shared/policy/policy.ts';
 import { statusRows } from '../../shared/render/text/status-rows.ts';
 import { readStatus } from '../../shared/reporting/status/read-status.ts';
+import { sideRefusal } from '../../shared/store/sides/environment-side.ts';
 import { listed } from '../../shared/text/quoted.ts';
 import type { DescribeCommits } from './commit-sources.ts';
 import { type CurrentPlans, withFormerPlans } from './former-plans.ts';
-import { hiddenAmong } from './hidden-among.ts';
-import { readerOf } from './reader.ts';
-import type { View } from './view.ts';
+import { readerOf, type State, type View } from './reader.ts';
 
 interface SelectedEnvironments {
   readonly all: readonly EnvironmentStatus[];
@@ -69,4 +68,24 @@ export async function describeStatuses(
   const stored = new Map(statuses.flatMap(({ commits = {} }) => Object.entries(commits)));
   const others = statuses.flatMap(statusRows).flatMap(({ commit }) => (commit && !stored.has(commit) ? commit : []));
   return new Map([...stored, ...(await describe(others))]);
+}
+
+/**
+ * Those of `names` whose state belongs to the other database role, and would read as empty (P16).
+ * @throws LockkeeperError STATE_ROLE if that of `selected` does.
+ */
+export async function hiddenAmong(
+  { store, repository }: State,
+  policy: Policy,
+  names: readonly string[],
+  selected?: string,
+): Promise<string[]> {
+  const hidden: string[] = [];
+  for (const environment of new Set([...names, ...(selected ? [selected] : [])])) {
+    const use = { repository: repository.id, environment, isProtected: isProtected(policy, environment) };
+    const refusal = await sideRefusal(store.table, { ...use, access: 'read' });
+    if (refusal && environment === selected) throw refusal;
+    if (refusal) hidden.push(environment);
+  }
+  return hidden;
 }

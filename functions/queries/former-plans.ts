@@ -8,14 +8,14 @@ import { definedFields } from '../../shared/json/defined-fields.ts';
 import { defaultPlanName } from '../../shared/model/config/plan.ts';
 import { countManaged } from '../../shared/model/ledger/entry.ts';
 import { scopeOfPlan } from '../../shared/model/run/advice/run-steps.ts';
-import type { PlanSource } from '../../shared/model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../shared/model/run/purpose/purpose.ts';
 import type { EnvironmentStatus, FormerPlan } from '../../shared/model/run/status/environment-status.ts';
 import { planWithPath } from '../../shared/plan/plan-path.ts';
 import { mainScope } from '../../shared/plan/scope.ts';
 import { count } from '../../shared/render/text/labels.ts';
 import { readLedger } from '../../shared/store/ledger/ledger-line.ts';
 import { scopeKey } from '../../shared/table/keys.ts';
-import type { State } from './view.ts';
+import type { State } from './reader.ts';
 
 export interface CurrentPlans {
   /** With paths from the repository root. */

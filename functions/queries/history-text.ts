@@ -3,7 +3,7 @@
 import { plain } from '../../shared/render/text/escape.ts';
 import { formatUtc, type StatusStyle } from '../../shared/render/text/labels.ts';
 import { wrap } from '../../shared/render/text/wrap.ts';
-import type { ListedRelease, ReleaseHistory } from './listed-release.ts';
+import type { ListedRelease, ReleaseHistory } from './release-history.ts';
 import type { Screen } from './result.ts';
 
 interface Mark {

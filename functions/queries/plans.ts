@@ -15,10 +15,9 @@ import { findPlan, type PlanWithRequests } from '../../shared/store/approvals/fi
 import { readPlanDiff } from '../../shared/store/runs/lines/plan-diffs.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../shared/time/timestamps.ts';
-import { readerOf } from './reader.ts';
+import { readerOf, type View } from './reader.ts';
 import type { CommandResult } from './result.ts';
 import { diffText, readEncrypted } from './tool-text.ts';
-import type { View } from './view.ts';
 
 /** Shows the changes that approving a plan would allow. @throws LockkeeperError as {@link findPlan} does. */
 export async function showPlan({ store, repository, digest = '', full, flags }: View): Promise<CommandResult> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hintOf } from '../../shared/advice/problem.ts';
+import { hintOf } from '../../shared/advice/sentences.ts';
 import type { Problem } from '../../shared/errors/error.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { decodeRun, encodeRun } from '../../shared/model/run/run-codec.ts';

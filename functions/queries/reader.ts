@@ -1,12 +1,14 @@
 /** The user of a command, as the reader of its advice. */
 
 import { posix } from 'node:path';
-import type { CiForm, Reader, Topic } from '../../shared/advice/reader.ts';
-import { topicOfReport, topicOfRun } from '../../shared/advice/topic.ts';
+import { type CiForm, type Reader, type Topic, topicOfReport, topicOfRun } from '../../shared/advice/reader.ts';
 import { defaultPlanPath } from '../../shared/model/config/plan.ts';
 import type { RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
+import type { Repository } from '../../shared/ports/code-host.ts';
+import type { Objects } from '../../shared/ports/objects.ts';
 import { stacksOf } from '../../shared/render/text/values-hint.ts';
+import type { BasePorts } from '../../shared/runtime/ports.ts';
 
 /** The flags that an advised command must repeat to act on the same state, and the arguments that it can take over. */
 export interface HintFlags {
@@ -68,3 +70,25 @@ export const readerOfRun = (given: HintFlags, run: Run): Reader => ({
 /** A run's path is from the repository root or from its own project folder, so only its name holds everywhere. */
 const planOfRun = ({ planWords }: HintFlags, { plan }: Pick<Run, 'plan'>): Topic =>
   planWords && [...planWords.values()].includes(plan.name) ? { plan: plan.path, planName: plan.name } : {};
+
+/** The ports through which commands access state. */
+export type Store = BasePorts & { readonly objects: Objects };
+
+export interface State {
+  readonly store: Store;
+  readonly repository: Repository;
+}
+
+/** The open state and the arguments of a read-only command. */
+export interface View extends State {
+  /** A run id or prefix. */
+  readonly run?: string;
+  /** A plan digest or prefix. */
+  readonly digest?: string;
+  /** The later digest for `diff`, or the line for `tool-output` and `unsaved-state`. */
+  readonly other?: string;
+  readonly full?: boolean;
+  readonly output?: string;
+  /** The flags to repeat in suggested commands. */
+  readonly flags: HintFlags;
+}

@@ -1,14 +1,47 @@
 import { definedFields } from '../../shared/json/defined-fields.ts';
 import type { CommitSummary } from '../../shared/model/run/commit-summary.ts';
+import type { ReleaseRef } from '../../shared/model/run/purpose/rollback.ts';
+import type { RunReport } from '../../shared/model/run/report.ts';
 import type { EnvironmentStatus } from '../../shared/model/run/status/environment-status.ts';
 import { mainScope } from '../../shared/plan/scope.ts';
 import { leftChanges, type PastRelease, releasesOf } from '../../shared/store/receipts/releases.ts';
 import { readIntactRun } from '../../shared/store/runs/run-store.ts';
-import { inBatches } from '../../shared/table/in-batches.ts';
-import type { CommitSources } from './commit-sources.ts';
-import { withoutClone } from './commit-sources.ts';
-import type { ListedRelease, ReleaseHistory } from './listed-release.ts';
-import type { View } from './view.ts';
+import { inBatches } from '../../shared/table/write.ts';
+import { type CommitSources, withoutClone } from './commit-sources.ts';
+import type { View } from './reader.ts';
+
+/** The JSON of `status --history`. docs/reference/events.md#history-as-json describes the fields: add to them, never rename. */
+export interface ListedRelease extends ReleaseRef, Pick<PastRelease, 'takenBackBy'> {
+  readonly at: string;
+  readonly status: RunReport['status'];
+  /** `rollback --to` accepts it. */
+  readonly complete: boolean;
+  readonly current: boolean;
+  readonly inClone: boolean;
+  readonly subject?: string;
+  readonly author?: string;
+  readonly pullRequest?: number;
+  /** Its plan file was not the commit's. */
+  readonly edited?: true;
+  readonly startedBy?: string;
+  readonly approvedBy: readonly string[];
+  /** The rules that released it without an approval. */
+  readonly allowedBy: readonly string[];
+  readonly only?: readonly string[];
+  readonly hotfixes?: readonly { readonly by: string; readonly reason: string }[];
+  readonly rollsBack?: ReleaseRef;
+}
+
+export interface ReleaseHistory {
+  readonly plan: string;
+  readonly environment: string;
+  /** Newest first. */
+  readonly releases: readonly ListedRelease[];
+  /** The limit left older releases out. */
+  readonly more: boolean;
+  /** Why the list may lack the latest release. */
+  readonly warning?: string;
+}
 
 /** Reads about one receipt for each release that it lists. */
 export async function readHistories(

@@ -45,7 +45,6 @@ export interface CommandResult {
 /** Marks a result as successful, for commands such as `cancel` whose purpose is to stop a run. */
 export const asSuccess = ({ problem: _problem, ...result }: CommandResult): CommandResult => ({ ...result, exit: 0 });
 
-/** Every run that the command reports. */
 export const reportsOf = ({ parts, report, removals = [] }: CommandResult): RunReport[] =>
   parts?.flatMap(reportsOf) ?? [...(report ? [report] : []), ...removals];
 

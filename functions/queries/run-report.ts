@@ -8,7 +8,7 @@ import { validateStoredReport } from '../../shared/render/text/validate-report.t
 import { withPromotionStatus } from '../../shared/reporting/status/promotion-status.ts';
 import { findActiveFreeze } from '../../shared/store/freezes/active-freeze.ts';
 import { withApprovalProgress } from '../../shared/store/runs/reports.ts';
-import type { Store } from './view.ts';
+import type { Store } from './reader.ts';
 
 type ReportStore = Pick<Store, 'objects' | 'table' | 'clock' | 'mode'>;
 

@@ -1,12 +1,11 @@
 import { codedError, usageError } from '../../shared/errors/error.ts';
 import { outputsSoFar } from '../../shared/model/run/lines/job-outputs.ts';
-import { runningLine } from '../../shared/model/run/lines/line-progress.ts';
-import { storedToolOutput } from '../../shared/model/run/lines/run-line.ts';
+import { runningLine, storedToolOutput } from '../../shared/model/run/lines/run-line.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../shared/store/runs/run-store.ts';
+import type { View } from './reader.ts';
 import type { CommandResult } from './result.ts';
 import { diffText, printable, readEncrypted } from './tool-text.ts';
-import type { View } from './view.ts';
 
 /**
  * Shows what a line's jobs printed and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs

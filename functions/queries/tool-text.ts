@@ -3,7 +3,7 @@ import type { EncryptedObjectRef } from '../../shared/model/iac/tool-work.ts';
 import { maskUrlPasswords } from '../../shared/redact/url-passwords.ts';
 import type { Painter } from '../../shared/render/terminal/paint.ts';
 import { replaceInvisible, unicodeEscape } from '../../shared/text/invisible.ts';
-import type { Store } from './view.ts';
+import type { Store } from './reader.ts';
 
 /** Decrypts an object with the caller's own access to the bucket. Undefined if there is none, or it has expired. @throws LockkeeperError SEAL_UNREADABLE */
 export async function readEncrypted(

@@ -1,8 +1,7 @@
 import type { Clock } from '../../shared/ports/clock.ts';
-import { absent } from '../../shared/ports/condition.ts';
 import type { Ids } from '../../shared/ports/ids.ts';
 import type { Queues } from '../../shared/ports/queue.ts';
-import { type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
+import { absent, type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
 
 /** Ports of the HTTP functions that only store and queue an event. */
 export interface RecordPorts {

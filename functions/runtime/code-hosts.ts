@@ -1,5 +1,5 @@
 import { codedError } from '../../shared/errors/error.ts';
-import { tryParseObject } from '../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../shared/json/json-value.ts';
 import { type Environment, secretCacheKey, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { checkUrl, repositoryUrl } from '../../shared/platform/github/checks.ts';

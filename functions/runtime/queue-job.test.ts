@@ -1,6 +1,6 @@
 import type { Context, SQSEvent } from 'aws-lambda';
 import { describe, expect, it } from 'vitest';
-import { RetryLater } from '../../shared/errors/retry-later.ts';
+import { RetryLater } from '../../shared/errors/error.ts';
 import { createHarness } from '../../test/support/harness/harness.ts';
 import { recordOf } from '../../test/support/harness/poller.ts';
 import { deadLetterJob } from '../dead-letter/job.ts';

@@ -11,7 +11,7 @@ import {
 import type { HoldClick, RollbackClick, SlackClick } from '../../events/slack-click.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
-import { tryParseJson } from '../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../shared/json/json-value.ts';
 import { isSignedBySlack } from './signature.ts';
 
 export const MAX_BODY_BYTES = maxBytes.slackRequest;

@@ -1,8 +1,13 @@
 import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2 } from 'aws-lambda';
+import { controlFormat } from '../../events/control/control-format.ts';
+import type { HoldClick, RollbackClick } from '../../events/slack-click.ts';
+import { sha256OfParts } from '../../shared/json/sha256.ts';
+import { slackClickCodec } from '../../shared/model/event/codec.ts';
 import type { Log } from '../../shared/ports/log.ts';
-import type { RecordPorts } from '../recording/put-once.ts';
-import { type AdmissionRules, admit } from './admission.ts';
-import { recordAndQueue } from './record.ts';
+import { clickIdOf, deliveryKey } from '../../shared/table/keys.ts';
+import { epochSeconds, isoNow } from '../../shared/time/timestamps.ts';
+import { putOnce, type RecordPorts } from '../recording/put-once.ts';
+import { type AdmissionRules, admit, type Click } from './admission.ts';
 
 export interface InteractionPorts extends RecordPorts, AdmissionRules {
   readonly clock: RecordPorts['clock'];
@@ -37,4 +42,30 @@ export async function handleInteraction(ports: InteractionPorts, event: APIGatew
     });
     return { statusCode: 503 };
   }
+}
+
+/** Far longer than the window in which a replayed request has a valid signature. */
+const SEVEN_DAYS_S = 7 * 24 * 3600;
+
+/**
+ * Stores the click, then queues it (P6). After a crash between the two steps, the sweep queues it.
+ * A duplicate is not queued, unless a lost response makes it indistinguishable from our own write. The controller skips processed clicks.
+ * @returns the record id, or undefined for a duplicate.
+ * @throws ResponseLost if two DynamoDB responses are lost. Queue errors propagate.
+ */
+async function recordAndQueue(ports: RecordPorts, body: Uint8Array, click: Click): Promise<string | undefined> {
+  const id = clickIdOf(sha256OfParts(['slack:', body]).slice(0, 32));
+  const receivedAt = isoNow(ports.clock);
+  const ttl = epochSeconds(ports.clock.now()) + SEVEN_DAYS_S;
+  const recorded = { status: 'recorded', receivedAt, since: receivedAt, writeId: ports.ids.fresh(), ttl } as const;
+  const common = { kind: 'slack', id, ...recorded } as const;
+  const put =
+    'hold' in click
+      ? ({ format: 2, ...common, ...click } satisfies HoldClick)
+      : 'rollback' in click
+        ? ({ format: 3, ...common, ...click } satisfies RollbackClick)
+        : slackClickCodec.encode({ format: 1, ...common, ...click });
+  if (!(await putOnce(ports.table, deliveryKey(id), put))) return undefined;
+  await ports.queues.control({ format: controlFormat.wake, run: id, group: click.repository.id });
+  return id;
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { answerWaitMs, readStateReport, sendAnswer } from '../../shared/iac/jobs/state-report.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { memoryObjects } from '../../test/support/ports/memory-objects.ts';
-import { askEngine } from './ask-engine.ts';
+import { askEngine } from './run-job.ts';
 
 const mailbox = { purpose: 'apply', token: 't' } as const;
 const found = { location: 'a1b2c3d4e5f6', resources: [], providers: [] };

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { unescape as decodePercents } from 'node:querystring';
 import { retry } from '../../shared/async/retry.ts';
-import { orUndefined } from '../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../shared/errors/error.ts';
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { maxToolWarnings } from '../../shared/iac/jobs/outcome-codec.ts';
 import { sha256 } from '../../shared/json/sha256.ts';

@@ -3,14 +3,16 @@ import { retry } from '../../shared/async/retry.ts';
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import type { JobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
 import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailbox.ts';
+import type { Mailbox } from '../../shared/iac/jobs/mailbox.ts';
+import { answerWaitMs, readAnswer, sendStateReport } from '../../shared/iac/jobs/state-report.ts';
 import { findTool } from '../../shared/iac/stack-tools.ts';
 import type { JobWork, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { isoNow } from '../../shared/time/timestamps.ts';
-import { askEngine } from './ask-engine.ts';
 import { bucketStore, folderStore } from './cache/store.ts';
 import { watchCancellation } from './cancellation.ts';
+import type { JobContext } from './driver/driver.ts';
 import { executeWork, type JobRuntime } from './job.ts';
 import { commonFolderName, createPrivateFolder } from './process/private-folder.ts';
 import { stackFolderName } from './stack/stack-folder.ts';
@@ -145,3 +147,17 @@ async function jobFolderName(work: JobWork, object: JobRuntime['object']): Promi
   }
   return stackFolderName(work.root);
 }
+
+/** Asks through the mailbox. An unavailable bucket counts as no answer, because the job's outcome reports the same state. */
+export const askEngine =
+  (objects: Pick<Objects, 'get' | 'put'>, mailbox: Mailbox, clock: Clock, ending: AbortSignal): JobContext['ask'] =>
+  async (found) => {
+    await sendStateReport(objects, mailbox, found).catch(() => undefined);
+    const began = clock.now();
+    while (clock.now() < began + answerWaitMs && !ending.aborted) {
+      const limits = await readAnswer(objects, mailbox).catch(() => undefined);
+      if (limits) return limits;
+      await clock.sleep(Math.min(500, 10 + (clock.now() - began) / 10));
+    }
+    return undefined;
+  };

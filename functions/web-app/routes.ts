@@ -1,5 +1,5 @@
 import { flagWords, stateFlags } from '../../shared/advice/command.ts';
-import { spellProblem } from '../../shared/advice/problem.ts';
+import { spellProblem } from '../../shared/advice/sentences.ts';
 import { LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
 import type { Decision } from '../../shared/model/approval/decision.ts';
 import { hasEnded } from '../../shared/model/phase/phase.ts';
@@ -10,25 +10,21 @@ import { outcomeOf } from '../../shared/render/text/run/outcome.ts';
 import { rollbackOffer } from '../../shared/render/text/run/rollback-offer.ts';
 import { maxReceiptsSearched } from '../../shared/store/receipts/releases.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
-import { type HintFlags, readerOf } from '../queries/reader.ts';
+import { type HintFlags, readerOf, type State, type View } from '../queries/reader.ts';
 import { plainScreen } from '../queries/result.ts';
 import { loadRunReport } from '../queries/run-report.ts';
 import { toolOutput } from '../queries/tool-output.ts';
-import type { State, View } from '../queries/view.ts';
 import type { Actions, Badge, Queries, SessionView } from './model/views.ts';
 import { approvalView, toolDiffs } from './views/approval.ts';
 import { statusBadge } from './views/display.ts';
 import { listScans, scanView } from './views/drift.ts';
-import type { DriftInput } from './views/drift-file.ts';
-import { driftFileHint, parseDriftFile } from './views/drift-file.ts';
-import { historyView } from './views/history.ts';
-import { overview, type Project } from './views/overview.ts';
+import { type DriftInput, driftFileHint, parseDriftFile } from './views/drift-file.ts';
+import { historyView, overview, type Project } from './views/overview.ts';
 import { receiptsView } from './views/receipts.ts';
 import { runView } from './views/run.ts';
 import { listScopes } from './views/scopes.ts';
 import { createSummaryCache, type SummaryCache } from './views/summary-cache.ts';
 
-/** What the console reads from. */
 interface QuerySource extends Project {
   /** Opens the state without starting or resuming any run. */
   read<T>(use: (state: State) => Promise<T>): Promise<T>;

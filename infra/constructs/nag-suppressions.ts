@@ -2,8 +2,7 @@ import { Stack, Validations } from 'aws-cdk-lib';
 import type { CfnBucket } from 'aws-cdk-lib/aws-s3';
 import type { IConstruct } from 'constructs';
 import { foldersInUse, type LockkeeperBucket, lineFoldersRead, lineFoldersWritten } from './bucket.ts';
-import { consoleObjects } from './console-grants.ts';
-import { storedPolicies } from './grants.ts';
+import { consoleObjects, storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 
 /** Suppresses cdk-nag findings for the controller's wildcard resources one by one, so that a new wildcard is still reported. */

@@ -1,5 +1,5 @@
 import { defaultTools } from '../../shared/iac/stack-tools.ts';
-import { policyFile } from '../../shared/policy/policy-file.ts';
+import { policyFile } from '../../shared/policy/policy.ts';
 import { readPolicy } from '../../shared/policy/read/read.ts';
 import { defaultExpires, maxExpires } from '../../shared/policy/schema/environment.ts';
 import { policyParts } from '../../shared/policy/schema/file.ts';

@@ -1,4 +1,4 @@
-import { tryParseJson } from '../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../shared/json/json-value.ts';
 
 export interface TestResponse {
   readonly status: number;

@@ -40,8 +40,8 @@ export {
 export { invalid, keyText, known, manyValues, oneValue } from '../plan/params/param.ts';
 export { scalar, templated, value } from '../plan/value-forms.ts';
 export type { PluginSecretSource, SecretRequest } from '../secrets/plugin-source.ts';
-export { path } from './http/path.ts';
 export { refusedAsExisting } from './http/refused-create.ts';
+export { path } from './http/requests.ts';
 export { stateDigest } from './params/digest.ts';
 
 // These two have explicit types, so that the published declarations need no Node.js types.

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { lineOf, reportOf } from '../../test/support/reports/report.ts';
 import { reportJson, reportOfJson } from '../model/run/report-codec.ts';
-import { hintOf } from './problem.ts';
 import { anyReader } from './reader.ts';
 import { spellReport, withSpelledHints } from './report.ts';
+import { hintOf } from './sentences.ts';
 
 const own = {
   code: 'ADOPT_REQUIRED',

@@ -3,11 +3,9 @@ import { adviceOf, type Problem } from '../errors/error.ts';
 import type { DriftItem } from '../model/ledger/drift.ts';
 import type { LineReport, RunReport } from '../model/run/report.ts';
 import { commandOf } from './command.ts';
-import { hintOf, spellProblem } from './problem.ts';
-import { anyReader, type Reader } from './reader.ts';
-import { say } from './sentences.ts';
+import { anyReader, type Reader, topicOfReport } from './reader.ts';
+import { hintOf, say, spellProblem } from './sentences.ts';
 import { respellStored } from './stored.ts';
-import { topicOfReport } from './topic.ts';
 
 /** The run's problem is often that of a line. */
 export const readerOfRunProblem = ({ problem, lines }: RunReport, reader: Reader): Reader => ({

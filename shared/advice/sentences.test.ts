@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Step } from '../errors/advice.ts';
-import { hintOf, spellProblem } from './problem.ts';
 import { anyReader, type Reader } from './reader.ts';
-import { say } from './sentences.ts';
+import { hintOf, say, spellProblem } from './sentences.ts';
 import { respellStored } from './stored.ts';
 
 const run = '5d41402abc4b2a76b971';

@@ -24,7 +24,7 @@ import { readDecisions, recordDecision } from '../store/approvals/decision.ts';
 import { listOpenReviews } from '../store/approvals/find-request.ts';
 import { listHolds } from '../store/holds/holds.ts';
 import { isoNow, isoTime } from '../time/timestamps.ts';
-import { withdrawDecisionByDigest, withdrawFrom } from './decisions/withdraw-decision.ts';
+import { withdrawDecisionByDigest, withdrawFrom } from './decisions/submit-decision.ts';
 import { holdLateRejection } from './holds/unread-rejection.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];

@@ -1,15 +1,13 @@
 import { isPermanent } from '../errors/details.ts';
-import { type Problem, problemOf, withAdvice } from '../errors/error.ts';
-import { RetryLater } from '../errors/retry-later.ts';
+import { type Problem, problemOf, RetryLater, withAdvice } from '../errors/error.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import { findingsOf } from '../model/approval/gate-findings.ts';
 import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
-import { runsUncommitted } from '../model/run/lines/uncommitted.ts';
+import { runsUncommitted } from '../model/run/lines/run-line.ts';
 import { modeOf } from '../model/run/mode.ts';
-import { hasPurpose } from '../model/run/purpose/purpose.ts';
+import { hasPurpose, isRemoval } from '../model/run/purpose/purpose.ts';
 import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
-import { isRemoval } from '../model/run/purpose/run-kind.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
 import { isProtected, policyOf } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';

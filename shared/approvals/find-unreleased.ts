@@ -1,9 +1,11 @@
+import type { PlanLines } from '../engine/plan-file/plan-lines.ts';
 import type { Unreleased, UnreleasedCommit } from '../model/approval/unreleased.ts';
-import type { Run, RunTarget } from '../model/run/run.ts';
-import { runScope } from '../model/run/run-scope.ts';
+import { lineTraitsOf } from '../model/op/line-kind.ts';
+import { type Run, type RunTarget, runScope } from '../model/run/run.ts';
 import { planSpellings } from '../plan/plan-path.ts';
 import { recipeFolder } from '../plan/recipes/schema.ts';
 import { type CommitQuery, type ListedCommit, maxListedCommits } from '../ports/code-host.ts';
+import { opOf } from '../runtime/line-call.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readHead } from '../store/ledger/head.ts';
 import { recentRuns } from '../store/runs/latest-runs.ts';
@@ -16,7 +18,7 @@ type UnreleasedPorts = Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor'
 type Release = RunTarget & Pick<Run, 'id'>;
 
 /** Which files besides the plan file decide what the lines do. A stack or command can read any file. */
-export interface PlanInputs {
+interface PlanInputs {
   readonly recipes: boolean;
   readonly stacks: boolean;
 }
@@ -136,3 +138,11 @@ async function rejectionsOf(
     .filter(({ verdict }) => verdict === 'reject')
     .map(({ person, at, reason }) => ({ person, at, ...(reason !== undefined && { reason }) }));
 }
+
+export const planInputsOf = (
+  ports: Pick<Ports, 'registry'>,
+  { recipes, lines }: Pick<PlanLines, 'recipes' | 'lines'>,
+): PlanInputs => ({
+  recipes: recipes !== undefined,
+  stacks: lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles),
+});

@@ -4,8 +4,7 @@ import { findPlanDocument, type PlanDocument } from '../model/approval/plan-docu
 import type { PlanFacts } from '../model/approval/plan-facts.ts';
 import type { Ruling } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
-import type { Run } from '../model/run/run.ts';
-import { runScope } from '../model/run/run-scope.ts';
+import { type Run, runScope } from '../model/run/run.ts';
 import { hasRules } from '../policy/rules-of.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { planFacts, recordRuling } from '../store/approvals/rule-records.ts';

@@ -10,9 +10,8 @@ import { announceHolds } from '../reporting/publish/notifications/announce-holds
 import type { Ports } from '../runtime/ports.ts';
 import { setHold, updateHold } from '../store/holds/holds.ts';
 import { mergedPullRequests } from './find-sources.ts';
-import { branchPoint, newlyDeclared } from './gate/declared-values.ts';
+import { branchPoint, linesUnlikeTip, newlyDeclared } from './gate/declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './gate/holds-of-run.ts';
-import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { valuesToRefuse } from './gate/planned-values.ts';
 import { declaredMark, maxRefusedValues } from './gate/refused-values.ts';
 

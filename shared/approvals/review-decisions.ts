@@ -1,10 +1,8 @@
-import { RetryLater } from '../errors/retry-later.ts';
+import { RetryLater } from '../errors/error.ts';
 import { canonicalJson } from '../json/canonical-json.ts';
 import type { Decision } from '../model/approval/decision.ts';
-import type { ReviewedRun, Run } from '../model/run/run.ts';
-import { requestKeyOf } from '../model/run/run.ts';
+import { type ReviewedRun, type Run, requestKeyOf, runScope } from '../model/run/run.ts';
 import { changedRun } from '../model/run/run-change.ts';
-import { runScope } from '../model/run/run-scope.ts';
 import { showReportOnCheck } from '../reporting/publish/github/run-check.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';

@@ -1,9 +1,8 @@
 import type { Freeze } from '../model/approval/freeze.ts';
 import type { Policy } from '../model/config/policy.ts';
-import { assertKnownEnvironment } from '../policy/known-environment.ts';
-import { isProtected } from '../policy/policy.ts';
+import { assertKnownEnvironment, isProtected } from '../policy/policy.ts';
 import type { Objects } from '../ports/objects.ts';
-import type { DashboardPorts } from '../store/dashboard/mark-dirty.ts';
+import type { DashboardPorts } from '../store/dashboard/issue-item.ts';
 import { type FreezeOrigin, freeze, unfreeze } from '../store/freezes/freeze.ts';
 import { checkSide } from '../store/sides/environment-side.ts';
 import { wakeAfterHold } from './gate/wake-held.ts';

@@ -10,7 +10,7 @@ import { hasPurpose } from '../model/run/purpose/purpose.ts';
 import { followsBranch, type Run } from '../model/run/run.ts';
 import { windowsOf } from '../policy/windows.ts';
 import type { Ports } from '../runtime/ports.ts';
-import { closedWindow } from '../store/freezes/closed-window.ts';
+import { closedWindow } from '../store/freezes/active-freeze.ts';
 import { maxUnattendedRequests } from './decisions/apply-ruling.ts';
 import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './decisions/eligible-approvers.ts';
 import { type DecisionOutcome, evaluateDecisions } from './decisions/evaluate-decisions.ts';

@@ -1,10 +1,11 @@
 import { controlFormat } from '../../events/control/control-format.ts';
-import type { ControlMessage } from '../../events/control/control-message.ts';
+import type { ControlMessage, ToolEndedMessage } from '../../events/control/control-message.ts';
 import { readerAt } from '../advice/reader.ts';
 import { say } from '../advice/sentences.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
-import { type Problem, problemOf } from '../errors/error.ts';
-import { RetryLater, StillWorking } from '../errors/retry-later.ts';
+import { type Problem, problemOf, RetryLater, StillWorking } from '../errors/error.ts';
+import { tokenVariable } from '../iac/jobs/job-environment.ts';
+import { parseToolToken } from '../iac/jobs/tool-token.ts';
 import { commandStep, storeCommandResult } from '../intake/cli/command-step.ts';
 import { consoleStep } from '../intake/console/console-step.ts';
 import { dashboardStep } from '../intake/dashboard/dashboard-step.ts';
@@ -19,23 +20,20 @@ import { advanceStage } from '../lifecycle/promotion/advance.ts';
 import { isIdle } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import { damagedRunAdvice, isDamagedRun, parseRun, runIdOfItem } from '../model/run/run-codec.ts';
-import { present } from '../ports/condition.ts';
-import { type Item, ResponseLost } from '../ports/table.ts';
+import { type Item, present, ResponseLost } from '../ports/table.ts';
 import { publishDamagedRun } from '../reporting/publish/github/damaged-run.ts';
 import { outboxStep } from '../reporting/publish/outbox-step.ts';
 import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { isStageItem, stageTargetOf } from '../store/promotion/stage.ts';
-import { lineMessageOf, queueStep, readOpenWork } from '../store/runs/phase.ts';
+import { lineMessageOf, queueLines, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { isBusyWaiting, repeatStep } from '../store/runs/repeat-step.ts';
-import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
-import { inBatches } from '../table/in-batches.ts';
+import { claimStep, freeStep, readIntactLines, readIntactRun, readRun } from '../store/runs/run-store.ts';
 import { isClickId, isCommandId, isConsoleRequestId, runKey } from '../table/keys.ts';
-import { write } from '../table/write.ts';
+import { inBatches, write } from '../table/write.ts';
 import { stepOfPhase } from '../workflows/run-lifecycle.ts';
 import { handleDeadLine, stopRun } from './dead-letter.ts';
 import { portsForRun } from './retired-repository.ts';
-import { handleToolEnded } from './tool-ended.ts';
 
 const claimPollSeconds = 5;
 
@@ -169,4 +167,15 @@ async function failOpenLines(ports: BasePorts, run: Run, problem: Problem): Prom
   };
   await inBatches(open, ({ line }) => handleDeadLine(withoutLines, lineMessageOf(run, line), problem));
   return open.length > 0;
+}
+
+/** Queues a line as soon as its tool job ends. This only saves a polling delay: the line worker relies on its record and the mailbox, not on this event. */
+async function handleToolEnded(ports: Pick<Ports, 'table' | 'queues'>, { variables }: ToolEndedMessage): Promise<void> {
+  const owner = parseToolToken(variables.find(({ name }) => name === tokenVariable)?.value ?? '');
+  const run = owner && (await readIntactRun(ports.table, owner.run));
+  if (!run) return;
+  const line = (await readIntactLines(ports.table, run.id)).find(
+    ({ spec, round, phase }) => spec.order === owner?.order && round === run.round && phase === run.phase,
+  );
+  if (line) await queueLines(ports, run, [line.spec.id]);
 }

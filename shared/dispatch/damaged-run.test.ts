@@ -5,8 +5,7 @@ import { answer, runAwaitingApproval, wake, writeDecision } from '../../test/sup
 import { commandLine, createCommandHarness } from '../../test/support/harness/commands.ts';
 import { pass } from '../../test/support/harness/deliver-until.ts';
 import { createHarness, type Harness, scopeOf } from '../../test/support/harness/harness.ts';
-import { always, present } from '../ports/condition.ts';
-import type { Item, Key } from '../ports/table.ts';
+import { always, type Item, type Key, present } from '../ports/table.ts';
 import { findPendingApproval } from '../store/approvals/find-request.ts';
 import { keyRecordKey } from '../store/keys/key-use.ts';
 import { takeParentLock } from '../store/lease/parent-lock.ts';

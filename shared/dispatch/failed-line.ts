@@ -1,13 +1,13 @@
-import { redeployFailed } from '../engine/redeploy/redeploy-failed.ts';
+import { redeployFailed } from '../engine/redeploy/redeploy-job.ts';
 import type { Problem } from '../errors/error.ts';
 import { isPlanning, isRollingBack } from '../model/phase/phase.ts';
 import type { LineResult } from '../model/run/lines/line-result.ts';
 import type { RunLine } from '../model/run/lines/run-line.ts';
 import { continuesOnFailure } from '../model/run/on-failure.ts';
-import { appliesPlan, isRemoval } from '../model/run/purpose/run-kind.ts';
+import { appliesPlan, isRemoval } from '../model/run/purpose/purpose.ts';
 import type { LineStatus } from '../model/run/report.ts';
 import type { Run } from '../model/run/run.ts';
-import { all, lacks, present } from '../ports/condition.ts';
+import { all, lacks, present } from '../ports/table.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';

@@ -8,10 +8,8 @@ import { isRollingBack } from '../model/phase/phase.ts';
 import { stepScope } from '../model/run/advice/run-steps.ts';
 import type { LineResult } from '../model/run/lines/line-result.ts';
 import type { LineSpec } from '../model/run/lines/line-spec.ts';
-import { hasPurpose, purposeIf } from '../model/run/purpose/purpose.ts';
-import { isRemoval } from '../model/run/purpose/run-kind.ts';
-import type { Run } from '../model/run/run.ts';
-import { runScope } from '../model/run/run-scope.ts';
+import { hasPurpose, isRemoval, purposeIf } from '../model/run/purpose/purpose.ts';
+import { type Run, runScope } from '../model/run/run.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 

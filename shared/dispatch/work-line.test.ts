@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createHarness, type Harness } from '../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../test/support/invariants/consistency.ts';
 import { written } from '../../test/support/ports/memory-table.ts';
-import { RetryLater } from '../errors/retry-later.ts';
+import { RetryLater } from '../errors/error.ts';
 import type { RunLine } from '../model/run/lines/run-line.ts';
 import { completeLine } from '../store/runs/phase.ts';
 import { claimLine, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';

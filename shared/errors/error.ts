@@ -1,7 +1,6 @@
 import { type Advice, type AdviceParts, type Advised, advised } from './advice.ts';
 import { type Code, codes } from './codes.ts';
 import type { Details } from './detail-fields.ts';
-import { diskFault } from './disk-fault.ts';
 
 /** A position in a file. Line and column are 1-based. */
 export interface Position {
@@ -115,3 +114,48 @@ export const badResponse = (message: string, details?: Details<'PROVIDER_RESPONS
 /** The same error with other advice. */
 export const withHint = (error: LockkeeperError, ...advice: AdviceParts): LockkeeperError =>
   new LockkeeperError(withAdvice(error.problem, ...advice), { cause: error });
+
+/**
+ * Returns the job's message to the queue for `seconds` without acknowledging it (P1.1). `claimed`: another worker holds the job and may finish
+ * sooner. `later`: an earlier retry is pointless. `unavailable`: an AWS request failed; the handler logs it and backs off by receive count.
+ * `limited`: GitHub named the time at which its rate limit ends.
+ */
+export class RetryLater extends Error {
+  override readonly name = 'Again';
+  readonly seconds: number;
+  readonly because: 'claimed' | 'later' | 'unavailable' | 'limited';
+
+  constructor(why: string, seconds: number, because: RetryLater['because'] = 'later') {
+    super(why);
+    this.seconds = Math.max(0, Math.ceil(seconds));
+    this.because = because;
+  }
+}
+
+/**
+ * A run's step waits for a tool job that it started. The controller wakes the run with a new message, because the job
+ * can outlast the deliveries that one message gets.
+ */
+export class StillWorking extends RetryLater {}
+
+/** Returns undefined if `read` throws, for reads whose reason for failing does not matter. */
+export function orUndefined<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+const faults: Readonly<Record<string, string>> = {
+  ENOSPC: 'the disk is full',
+  EDQUOT: 'the disk quota is used up',
+  EROFS: 'the disk is read-only',
+  EFBIG: 'the file size limit is reached',
+};
+
+/** Describes a system error that the state of the disk caused, as in `the disk is full (ENOSPC)`. Undefined for any other error. */
+export function diskFault(error: unknown): string | undefined {
+  const code = (error as { readonly code?: unknown } | undefined)?.code;
+  return typeof code === 'string' && Object.hasOwn(faults, code) ? `${faults[code]} (${code})` : undefined;
+}

@@ -4,9 +4,8 @@ import { isIP, type LookupFunction } from 'node:net';
 import type { LockkeeperError } from '../errors/error.ts';
 import { withoutBrackets } from './address-range.ts';
 import type { Fetch } from './exchange.ts';
-import { directFetch, fetchFailure, nodeRequest, type Trust } from './node-request.ts';
+import { directFetch, fetchFailure, nodeRequest, type Trust, tunnel } from './node-request.ts';
 import { type ProxySettings, proxyFor } from './proxy-settings.ts';
-import { tunnel } from './tunnel.ts';
 
 /** Resolves a name to all its addresses, as `dns.lookup` does with `all`. */
 export type Resolve = (

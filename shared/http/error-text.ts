@@ -1,6 +1,6 @@
-import { tryParseJson } from '../json/try-parse.ts';
-import { foreignText } from '../text/foreign-text.ts';
+import { tryParseJson } from '../json/json-value.ts';
 import { replaceInvisible } from '../text/invisible.ts';
+import { foreignText } from '../text/quoted.ts';
 
 /** Maximum length in characters. */
 export const errorTextLimit = 500;

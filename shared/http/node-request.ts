@@ -1,8 +1,9 @@
-import http, { type Agent, type IncomingMessage, type RequestOptions } from 'node:http';
-import https from 'node:https';
-import type { LookupFunction } from 'node:net';
-import { pipeline } from 'node:stream';
-import type { ConnectionOptions } from 'node:tls';
+import http, { type Agent, request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http';
+import https, { request as httpsRequest } from 'node:https';
+import { isIP, isIPv6, type LookupFunction } from 'node:net';
+import { type Duplex, pipeline } from 'node:stream';
+import { type ConnectionOptions, connect } from 'node:tls';
+import { urlToHttpOptions } from 'node:url';
 import { createGunzip, constants as zlib } from 'node:zlib';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Fetch, FetchInit, FetchResponse } from './exchange.ts';
@@ -58,4 +59,42 @@ function toResponse(message: IncomingMessage): FetchResponse {
     : message;
   const headers = { get, keys: (): string[] => Object.keys(message.headers) };
   return { status: message.statusCode ?? 0, headers, body };
+}
+
+/**
+ * A connection to `url` through a proxy. The proxy is given the IP `address`, never the name, so it cannot resolve to one that was not checked.
+ * The server's certificate is still verified against the name. `trust` is for the server, not the proxy.
+ */
+export function tunnel(
+  proxy: URL,
+  url: URL,
+  address: string,
+  signal: AbortSignal | undefined,
+  trust: Trust,
+): Promise<Duplex> {
+  const secure = url.protocol === 'https:';
+  const target = `${isIPv6(address) ? `[${address}]` : address}:${url.port || (secure ? 443 : 80)}`;
+  const { auth, port } = urlToHttpOptions(proxy);
+  const headers = {
+    host: target,
+    ...(auth && { 'proxy-authorization': `Basic ${Buffer.from(auth).toString('base64')}` }),
+  };
+  const send = proxy.protocol === 'https:' ? httpsRequest : httpRequest;
+  return new Promise((resolve, reject) => {
+    send({ ...serverOf(proxy), port, method: 'CONNECT', path: target, headers, agent: false, signal })
+      .once('error', reject)
+      .once('connect', ({ statusCode }, socket) => {
+        if (statusCode === 200) return resolve(secure ? connect({ socket, ...serverOf(url), ...trust }) : socket);
+        socket.destroy();
+        reject(
+          Object.assign(new Error(`the proxy refused CONNECT ${target}`), { code: `PROXY_REFUSED_${statusCode}` }),
+        );
+      })
+      .end();
+  });
+}
+
+function serverOf(url: URL): { host: string; servername: string } {
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  return { host, servername: isIP(host) ? '' : host };
 }

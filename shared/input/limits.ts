@@ -1,3 +1,5 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
@@ -34,3 +36,22 @@ export const maxBytes = {
 } as const;
 
 export const formatSize = (bytes: number): string => (bytes < MiB ? `${bytes / KiB} KiB` : `${bytes / MiB} MiB`);
+
+const chunkBytes = 64 * 1024;
+
+/** Reads at most one byte more than a limit, so that the caller can refuse a huge or endless input without holding it. @throws the system's error. */
+export function readFileUpTo(path: string, limit: number): Buffer {
+  const descriptor = openSync(path, 'r');
+  try {
+    // Pipes and devices have no size.
+    let bytes = Buffer.allocUnsafe(Math.min(fstatSync(descriptor).size || chunkBytes, limit) + 1);
+    for (let length = 0; ; ) {
+      const read = readSync(descriptor, bytes, length, bytes.length - length, null);
+      length += read;
+      if (read === 0 || length > limit) return bytes.subarray(0, length);
+      if (length === bytes.length) bytes = Buffer.concat([bytes], Math.min(2 * length, limit + 1));
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+}

@@ -1,5 +1,4 @@
-import { isList, isMap, type Json, jsonEquals, memberOf } from './json-value.ts';
-import { tryParseJson } from './try-parse.ts';
+import { isList, isMap, type Json, jsonEquals, memberOf, tryParseJson } from './json-value.ts';
 
 /** A path into a JSON value, as object keys and list indexes. */
 export type AttributePath = readonly (string | number)[];

@@ -1,5 +1,5 @@
+import { UnreadableError } from './input-bytes.ts';
 import { isList, isMap, type Json, type JsonMap, memberOf } from './json-value.ts';
-import { UnreadableError } from './unreadable.ts';
 
 /** A value with its JSON pointer, for error messages. Pointers contain only known field names and indexes, because user-defined keys may be secret. */
 export interface JsonNode {

@@ -1,5 +1,5 @@
+import { UnreadableError } from './input-bytes.ts';
 import { ExactNumber, type Json } from './json-value.ts';
-import { UnreadableError } from './unreadable.ts';
 
 /** Bounds the parser's recursion. Real tool output is far shallower. */
 export const maxJsonDepth = 256;

@@ -1,7 +1,7 @@
 /** Remembers the text of the numbers that parsing has rounded, so that a caller can use or refuse them. */
 
-import { orUndefined } from '../errors/or-undefined.ts';
-import { tryParseJson } from './try-parse.ts';
+import { orUndefined } from '../errors/error.ts';
+import { tryParseJson } from './json-value.ts';
 
 const texts = new WeakMap<object, Map<string, string>>();
 

@@ -1,4 +1,4 @@
-import { orUndefined } from '../errors/or-undefined.ts';
+import { orUndefined } from '../errors/error.ts';
 import { sha256 } from '../json/sha256.ts';
 
 /** Determines a run's scope. `defaultBranch` is undefined if the code host cannot be queried. */

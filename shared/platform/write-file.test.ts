@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { problemOf } from '../errors/error.ts';
+import { readFileUpTo } from '../input/limits.ts';
 import { readStreamUpTo } from '../input/read-bytes.ts';
-import { readFileUpTo } from '../input/read-limited.ts';
 import { createFile, replaceFile, writing } from './write-file.ts';
 
 let folder: string;

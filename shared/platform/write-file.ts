@@ -13,8 +13,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { diskFault } from '../errors/disk-fault.ts';
-import { LockkeeperError } from '../errors/error.ts';
+import { diskFault, LockkeeperError } from '../errors/error.ts';
 
 /** Text, bytes, or text in pieces. */
 type Content = Uint8Array | Iterable<string>;

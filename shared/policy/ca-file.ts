@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { orUndefined } from '../errors/or-undefined.ts';
+import { orUndefined } from '../errors/error.ts';
 import { decodeText } from '../input/decode.ts';
 import { formatSize, maxBytes } from '../input/limits.ts';
 import type { FileContent } from '../ports/code-host.ts';

@@ -13,8 +13,8 @@ import type {
 import { cloudAccessOf } from './schema/clouds.ts';
 import { conftestOf } from './schema/conftest.ts';
 import { defaultScanInterval } from './schema/drift.ts';
-import { durationMs } from './schema/duration.ts';
 import { defaultExpires } from './schema/environment.ts';
+import { durationMs } from './schema/fields.ts';
 import type { PolicyContent } from './schema/file.ts';
 import { kubernetesOf } from './schema/kubernetes.ts';
 import { privateHostOf } from './schema/private-hosts.ts';

@@ -1,5 +1,5 @@
 /** The patterns in a plan's `paths`. */
-import { matchesGlob } from './name-glob.ts';
+import { matchesGlob } from '../text/name-glob.ts';
 
 const segmentsOf = (pattern: string): string[] => pattern.replace(/^!/, '').replace(/\/$/, '').split('/');
 

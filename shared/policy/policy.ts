@@ -1,5 +1,7 @@
 /** Policy defaults and queries. */
 
+import { codedError } from '../errors/error.ts';
+import { maxBytes } from '../input/limits.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import {
   type ApprovalChannel,
@@ -12,7 +14,9 @@ import {
   type SlackTarget,
 } from '../model/config/policy.ts';
 import type { PullRequest } from '../ports/code-host.ts';
-import { nearest } from '../text/nearest.ts';
+import { didYouMean, nearest } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
+import type { FileKind } from '../yaml/file-kind.ts';
 import { environmentOf } from './environment-defaults.ts';
 import { everyApprover } from './every-approver.ts';
 import { defaultLabel, defaultTitle, type PolicyContent } from './schema/file.ts';
@@ -155,7 +159,7 @@ export function loginForSlackMember(policy: Policy, member: string): string | un
 export const slackOf = (policy: Policy, environments: readonly string[]): SlackTarget | undefined =>
   environments.map((environment) => environmentPolicy(policy, environment).slack).find((place) => place !== undefined);
 
-export type PolicyEvent =
+type PolicyEvent =
   | { readonly kind: 'pull_request' }
   | { readonly kind: 'push'; readonly branch: string; readonly defaultBranch: string };
 
@@ -206,3 +210,27 @@ function withChainBlocks(chain: readonly string[], blocks: Blocks, builtIn: read
   const implied = chain.filter((name) => !declared.includes(name) && nearest(name, declared) === undefined);
   return { ...Object.fromEntries(implied.map((name) => [name, {}])), ...blocks };
 }
+
+/** A typo would otherwise leave the intended environment open without a word. @throws LockkeeperError ENV_UNKNOWN */
+export function assertKnownEnvironment(policy: Policy, environment: string): void {
+  const known = environmentsIn(policy);
+  if (known.includes(environment)) return;
+  throw codedError(
+    'ENV_UNKNOWN',
+    `Unknown environment ${quoted(environment)}${didYouMean(environment, known)}. Known environments: ${listed(known)}.`,
+    'Use a known environment, or add this one under `environments` in lockkeeper.yaml.',
+  );
+}
+
+/** Relative to the repository root. Always read from the default branch, never from the run's commit. */
+export const policyPath = 'lockkeeper.yaml';
+
+/** A likely misspelling. It is reported as an error, because the policy would otherwise be silently ignored. */
+export const misspelledPolicyPath = policyPath.replace(/yaml$/, 'yml');
+
+/** Any policy error stops the run, so all errors share one code. */
+export const policyFile: FileKind = {
+  noun: 'policy file',
+  maxBytes: maxBytes.policy,
+  codes: { syntax: 'POLICY_INVALID', shape: 'POLICY_INVALID', size: 'POLICY_INVALID' },
+};

@@ -1,6 +1,6 @@
 /** What a chat notification says, whatever the service. */
 
-import { hintSentences } from '../advice/problem.ts';
+import { hintSentences } from '../advice/sentences.ts';
 import type { RunReport } from '../model/run/report.ts';
 import { type DriftNotice, driftSummary } from './drift-notice.ts';
 import { plain } from './text/escape.ts';

@@ -1,7 +1,7 @@
 /** The notice that scans keep failing, for the dashboard, Slack and the policy's receivers. */
 
-import { hintOf } from '../advice/problem.ts';
 import type { Channel, Reader } from '../advice/reader.ts';
+import { hintOf } from '../advice/sentences.ts';
 import type { Problem } from '../errors/error.ts';
 import type { FailureStreak } from '../model/scan/failure-streak.ts';
 import type { ChatMessage } from '../ports/chat.ts';

@@ -1,4 +1,4 @@
-import { RetryLater } from '../errors/retry-later.ts';
+import { RetryLater } from '../errors/error.ts';
 import type { WriteGuard } from '../http/request.ts';
 import type { Clock } from '../ports/clock.ts';
 

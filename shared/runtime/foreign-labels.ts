@@ -1,5 +1,5 @@
 import type { Op } from '../model/op/op.ts';
-import { foreignText } from '../text/foreign-text.ts';
+import { foreignText } from '../text/quoted.ts';
 
 const wrapped = new WeakMap<Op, Op>();
 

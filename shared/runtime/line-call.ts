@@ -1,16 +1,16 @@
 import { codedError, type Problem } from '../errors/error.ts';
 import type { CredentialSpec } from '../http/credential.ts';
 import type { WriteGuard } from '../http/request.ts';
+import { definedFields } from '../json/defined-fields.ts';
 import type { ProviderBlock, ReleaseContext } from '../model/config/plan.ts';
 import type { OpCall } from '../model/op/call.ts';
 import { stackOpOf } from '../model/op/line-kind.ts';
-import type { Op } from '../model/op/op.ts';
+import type { Op, RoleGrant } from '../model/op/op.ts';
 import type { RunLine } from '../model/run/lines/run-line.ts';
 import type { Run } from '../model/run/run.ts';
 import type { SecretSet } from '../secrets/secret-set.ts';
 import { withForeignLabels } from './foreign-labels.ts';
 import type { Ports, WorkerPorts } from './ports.ts';
-import { roleGrant } from './role-grant.ts';
 
 export const contextOf = (
   run: Pick<Run, 'environment' | 'scope' | 'branch' | 'commit' | 'pullRequest'>,
@@ -79,4 +79,15 @@ export const identityOf = (
 export function maskProblem(ports: Pick<WorkerPorts, 'redactor'>, problem: Problem): Problem {
   const { code, ...rest } = problem;
   return { code, ...ports.redactor.maskJson(rest) };
+}
+
+/** The session name that CloudTrail shows. */
+export const roleSession = ({ id }: Pick<Run, 'id'>): string => `lockkeeper-${id.slice(0, 12)}`;
+
+/** The roles that a run may use now. Only the phases behind the write gate get the apply role. */
+export function roleGrant(run: Pick<Run, 'id' | 'phase' | 'settings'>): RoleGrant {
+  const { plan, apply } = run.settings.awsRoles ?? {};
+  // mutation-point: sigv4.apply-role
+  const mayWrite = run.phase === 'applying' || run.phase === 'rolling-back';
+  return { session: roleSession(run), ...definedFields({ plan, apply: mayWrite ? apply : undefined }) };
 }

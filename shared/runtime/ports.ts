@@ -1,9 +1,8 @@
 import type { Fetch } from '../http/exchange.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import type { PrivateHost } from '../model/config/private-host.ts';
-import type { BindOp } from '../model/op/bind.ts';
 import type { DatabaseAddress } from '../model/op/database.ts';
-import type { OpRegistry } from '../model/op/op.ts';
+import type { BindOp, OpRegistry } from '../model/op/op.ts';
 import type { Mode } from '../model/run/mode.ts';
 import type { Run } from '../model/run/run.ts';
 import type { Bus } from '../ports/bus.ts';

@@ -1,7 +1,6 @@
 import { sha256 } from '../json/sha256.ts';
 import type { LineSpec } from '../model/run/lines/line-spec.ts';
-import { absent, any, below } from '../ports/condition.ts';
-import type { Key } from '../ports/table.ts';
+import { absent, any, below, type Key } from '../ports/table.ts';
 import { pauseKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { Ports } from './ports.ts';

@@ -3,8 +3,7 @@
  * The version, key id and associated data are authenticated, so a value copied to another record does not decrypt.
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { LockkeeperError } from '../errors/error.ts';
-import { orUndefined } from '../errors/or-undefined.ts';
+import { LockkeeperError, orUndefined } from '../errors/error.ts';
 import type { EncryptionKey } from './keys.ts';
 
 const version = 'lk1';

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { codedError } from '../errors/error.ts';
+import { tryParseObject } from '../json/json-value.ts';
 import { sha256Bytes } from '../json/sha256.ts';
-import { tryParseObject } from '../json/try-parse.ts';
 
 /** HMAC-SHA256 key for fingerprints. `id` distinguishes rotated keys without revealing them. */
 export interface FingerprintKey {

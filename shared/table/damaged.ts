@@ -1,7 +1,6 @@
 import { type Advice, advised } from '../errors/advice.ts';
 import { hasCode, LockkeeperError, type Problem } from '../errors/error.ts';
-import { absent, type Condition, equal, present } from '../ports/condition.ts';
-import type { Item } from '../ports/table.ts';
+import { absent, type Condition, equal, type Item, present } from '../ports/table.ts';
 
 /** Refuses a record that a newer version wrote. @param newest the newest format that this version reads. */
 export function rejectNewerFormat(what: string, format: unknown, newest: number): void {

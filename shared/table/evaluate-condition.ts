@@ -1,5 +1,4 @@
-import type { Condition } from '../ports/condition.ts';
-import type { Item } from '../ports/table.ts';
+import type { Condition, Item } from '../ports/table.ts';
 
 /** Evaluates a condition as DynamoDB does. */
 export function evaluateCondition(condition: Condition, item: Item | undefined): boolean {

@@ -2,8 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Effect } from '../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../test/support/ports/counting-ids.ts';
 import { memoryTable, written } from '../../test/support/ports/memory-table.ts';
-import { absent, always, equal, present } from '../ports/condition.ts';
-import { ResponseLost } from '../ports/table.ts';
+import { absent, always, equal, present, ResponseLost } from '../ports/table.ts';
 import { write } from './write.ts';
 
 const key = { pk: 'P', sk: 'S' };

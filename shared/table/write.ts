@@ -1,9 +1,9 @@
-import type { Condition } from '../ports/condition.ts';
+import { together } from '../async/together.ts';
 import type { Ids } from '../ports/ids.ts';
-import { type Change, type Item, type Key, ResponseLost, type Table } from '../ports/table.ts';
+import { type Change, type Condition, type Item, type Key, ResponseLost, type Table } from '../ports/table.ts';
 
 /** `won`: the write took effect, even if its response was lost. Otherwise `found` is the current item, read with strong consistency. */
-export type WriteResult =
+type WriteResult =
   | { readonly won: true; readonly writeId: string; readonly before?: Item }
   | { readonly won: false; readonly found: Item | undefined };
 
@@ -53,4 +53,15 @@ function stamp(change: Change, writeId: string): Change {
   if ('delete' in change) return change;
   if ('put' in change) return { put: { ...change.put, writeId } };
   return { ...change, set: { ...change.set, writeId } };
+}
+
+/** The batch size for work that is one table write per item. Matches the AWS clients' socket limit, so no request waits for a socket. */
+export const bulkWrites = 128;
+
+/** Maps over items with limited concurrency, so that queued requests do not time out. */
+export async function inBatches<T, R>(items: readonly T[], work: (item: T) => Promise<R>, size = 16): Promise<R[]> {
+  const results: R[] = [];
+  for (let start = 0; start < items.length; start += size)
+    results.push(...(await together(items.slice(start, start + size).map(work))));
+  return results;
 }

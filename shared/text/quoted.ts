@@ -1,4 +1,3 @@
-import { foreignText } from './foreign-text.ts';
 import { escapeInvisible } from './invisible.ts';
 
 /** Quotes a name for a message, truncating it and escaping invisible characters. Never use this for values. */
@@ -26,3 +25,10 @@ export function describeType(value: unknown): string {
 }
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/**
+ * Prepares text from a provider or a tool for use in a message. Readers and renderers take a `lockkeeper` command in backticks for our own
+ * advice, and complete it with the run's flags. Text that has one loses its backticks.
+ */
+export const foreignText = (text: string): string =>
+  /`\s*\/?lockkeeper\s/i.test(text) ? text.replaceAll('`', "'") : text;

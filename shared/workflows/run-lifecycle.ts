@@ -12,27 +12,26 @@
 
 import type { ExecRequest } from '../../events/exec-request.ts';
 import { showReviewDecisions } from '../approvals/review-decisions.ts';
+import { withScannedDrift } from '../approvals/scanned-drift.ts';
 import { together } from '../async/together.ts';
 import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
 import { isWaitOver } from '../lifecycle/control/poll-deployment.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { resumeRun } from '../lifecycle/control/resume.ts';
 import { releaseAndWake } from '../lifecycle/control/run-lease.ts';
-import { watchAddressesOfWaitingRun } from '../lifecycle/control/watch-address.ts';
 import { watchStoppedChecks } from '../lifecycle/control/watch-checks.ts';
-import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
+import { watchAddressesOfWaitingRun, watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
 import { closeEarly } from '../lifecycle/finish/close-early.ts';
-import { afterWait } from '../lifecycle/finish/end-run.ts';
-import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
-import { finalizeRun, readForFinalize } from '../lifecycle/finish/finalize.ts';
-import { failIfLedgerUnreadable } from '../lifecycle/start/unreadable-ledger.ts';
+import { afterWait, endRun, endWaiting } from '../lifecycle/finish/end-run.ts';
+import { finalizeRun, loadMaskedLines, readForFinalize } from '../lifecycle/finish/finalize.ts';
+import { judgePlanRun } from '../lifecycle/rules/plan-ruling.ts';
 import { verifyKeys } from '../lifecycle/start/verify-keys.ts';
-import { verifyScopeReadable } from '../lifecycle/start/verify-ledger.ts';
+import { failIfLedgerUnreadable, verifyScopeReadable } from '../lifecycle/start/verify-ledger.ts';
 import { hasDerivedUses, withDerivedUses } from '../lifecycle/transfer/derive-uses.ts';
 import { followMovesForRemoval } from '../lifecycle/transfer/follow-moves.ts';
 import { isPlanning, type Phase } from '../model/phase/phase.ts';
 import { continuesOnFailure } from '../model/run/on-failure.ts';
-import { appliesPlan, initialKind, type RunKind } from '../model/run/purpose/run-kind.ts';
+import { appliesPlan, initialKind, type RunKind } from '../model/run/purpose/purpose.ts';
 import {
   hasCrashed,
   hasRequest,
@@ -43,31 +42,36 @@ import {
   kindOf,
   type Run,
   requestKeyOf,
+  runScope,
 } from '../model/run/run.ts';
 import type { Item } from '../ports/table.ts';
 import { wakeDashboardRequests } from '../reporting/dashboard/finish-request.ts';
 import { rescanFromStoredReport } from '../reporting/dashboard/rescan-after-run.ts';
-import { republish } from '../reporting/publish/republish.ts';
+import { publish, republish } from '../reporting/publish/publish.ts';
 import { repairApprovedCard, repairCard } from '../reporting/publish/slack/slack-card.ts';
-import { roundStatus } from '../reporting/report/build-report.ts';
+import { buildReport, roundStatus } from '../reporting/report/build-report.ts';
+import { findOrphans } from '../reporting/report/orphans.ts';
+import { planInputs } from '../reporting/report/plan-inputs.ts';
+import { blockConflictingLines } from '../reporting/report/resource-conflicts.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { closeApprovalRequest } from '../store/approvals/approval-request.ts';
 import { isStale } from '../store/approvals/stale-plans.ts';
+import { readLedger } from '../store/ledger/ledger-line.ts';
 import { assertNotMoved } from '../store/moves/move-mark.ts';
 import { addDeadlineToStoredWait } from '../store/runs/deploy-wait.ts';
 import { readOpenWork } from '../store/runs/phase.ts';
+import { storeReport } from '../store/runs/reports.ts';
 import { freeStep, readLinesOfRound, saveRunOrRetry } from '../store/runs/run-store.ts';
 import { linePrefix, runPartition } from '../table/keys.ts';
 import { readAhead } from '../table/read-ahead.ts';
 import { isoNow } from '../time/timestamps.ts';
 import { checkApprovalOrBreakGlass } from './approval/break-glass.ts';
+import { openReview } from './approval/open-review.ts';
 import { processApprovalRequest } from './approval/process-request.ts';
 import { resumeRecheck } from './approval/recheck.ts';
 import { finishPlanning } from './approval/request-approval.ts';
 import { outlastingOutage } from './checks/outage.ts';
-import { finalizeExec } from './exec/finalize-exec.ts';
-import { prepareExec } from './exec/prepare-exec.ts';
-import { finalizePlan } from './finalize-plan.ts';
+import { finalizeExec, prepareExec } from './exec/exec.ts';
 import { replan } from './gate/replan.ts';
 import { recover } from './recover/recover.ts';
 import { prepareApply } from './release/prepare-apply.ts';
@@ -203,12 +207,12 @@ async function startFinalizing(ports: Ports, run: Run): Promise<void> {
 }
 
 const endCancelled = (ports: Ports, run: Run): Promise<void> =>
-  closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.progress.stopping?.problem);
+  closeEarly(ports, run, 'cancelled', run.progress.stopping?.problem ?? 'The run was cancelled.');
 
 /** Rolls back earlier rounds, or ends the run if they created nothing (P1). Approved changes from earlier rounds are kept, as after any failed replan. */
 async function endCrashedPrepare(ports: Ports, run: Run): Promise<void> {
   if (appliesPlan(run.kind) && !run.settings.gated && (await rollBack(ports, run))) return;
-  await closeEarly(ports, run, 'failed', 'The run crashed while preparing.', run.progress.problem);
+  await closeEarly(ports, run, 'failed', run.progress.problem ?? 'The run crashed while preparing.');
 }
 
 /** A stale plan is replanned unless a line or an awaited event also failed (P7). */
@@ -245,3 +249,30 @@ async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
 /** A provider's rate limit has ended, or a failed destroy is due for retry. */
 const isResumeDue = (ports: Pick<Ports, 'clock'>, run: Run): boolean =>
   run.timers.resumeAt !== undefined && run.timers.resumeAt <= ports.clock.now();
+
+/** Stores and publishes a plan's report. Takes no lease and writes no receipt. */
+async function finalizePlan(ports: Ports, run: Run): Promise<void> {
+  // A plan holds no lease, so its view of the ledger has no order to keep.
+  const [{ lines: planned }, ledger] = await together([
+    loadMaskedLines(ports, run),
+    readLedger(ports.table, runScope(run)),
+  ]);
+  const lines = await withScannedDrift(ports, run, blockConflictingLines(planned));
+  const { drift } = findOrphans(ports, run, ledger, lines);
+  const judged = await judgePlanRun(ports, run, lines);
+  const report = ports.redactor.maskJson({
+    ...buildReport(run, {
+      status: judged.problem ? 'failed' : roundStatus(run, lines),
+      lines,
+      inputs: planInputs(ports, lines),
+      managed: 0,
+      finishedAt: isoNow(ports.clock),
+      drift,
+    }),
+    ...judged,
+  });
+  const shown = await openReview(ports, run, lines, report);
+  const key = await storeReport(ports, shown.report);
+  await publish(ports, shown.run, shown.report);
+  await endRun(ports, shown.run, shown.report, key);
+}

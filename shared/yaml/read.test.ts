@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { planFile } from '../plan/plan-file.ts';
-import { policyFile } from '../policy/policy-file.ts';
+import { policyFile } from '../policy/policy.ts';
 import { readYaml } from './read.ts';
 
 it('reports the file and kind of each call when the same text is read again', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { redeliverySeconds } from '../../functions/runtime/redelivery.ts';
+import { redeliverySeconds } from '../../functions/runtime/queue-job.ts';
 import { awsRequestError } from '../../shared/platform/aws/aws-errors.ts';
 import type { Ports } from '../../shared/runtime/ports.ts';
 import type { PortFault } from '../support/faults/injector.ts';

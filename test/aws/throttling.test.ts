@@ -8,8 +8,7 @@ import { dynamoReads, dynamoWrites } from '../../shared/platform/aws/aws-clients
 import { awsRequestError } from '../../shared/platform/aws/aws-errors.ts';
 import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';
 import { listenOnLoopback } from '../../shared/platform/loopback.ts';
-import { absent } from '../../shared/ports/condition.ts';
-import type { Table } from '../../shared/ports/table.ts';
+import { absent, type Table } from '../../shared/ports/table.ts';
 import { emulated } from '../contract/endpoints.ts';
 import { itemRegistry } from '../performance/bench/domain/item-op.ts';
 import { itemProvider } from '../performance/bench/domain/item-provider.ts';

@@ -1,5 +1,5 @@
 import type { AwsAccess } from '../../shared/adapters/sigv4/signed-http.ts';
-import type { RoleGrant } from '../../shared/model/op/bind.ts';
+import type { RoleGrant } from '../../shared/model/op/op.ts';
 import { awsWire } from '../../shared/platform/aws/wire.ts';
 
 export const grantIn = (account: unknown): Required<RoleGrant> => ({

@@ -1,6 +1,6 @@
 import { until } from '../../functions/demo/harness/until.ts';
 import { demo } from '../../infra/simulator/seed.ts';
-import { equal } from '../../shared/ports/condition.ts';
+import { equal } from '../../shared/ports/table.ts';
 import { queueStep } from '../../shared/store/runs/phase.ts';
 import { leaseKey, scopeKey } from '../../shared/table/keys.ts';
 import { deliverPull, deliverPush, type Pull, queuesOf } from '../e2e/harness/actions.ts';

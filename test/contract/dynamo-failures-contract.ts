@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { absent, always } from '../../shared/ports/condition.ts';
-import { ResponseLost } from '../../shared/ports/table.ts';
+import { absent, always, ResponseLost } from '../../shared/ports/table.ts';
 import type { Loss } from './losing-proxy.ts';
 import type { ProxiedTable } from './table-at.ts';
 

@@ -9,8 +9,7 @@ import { migrate, readSchemaVersion } from '../../shared/platform/postgres/migra
 import { postgresObjects } from '../../shared/platform/postgres/objects.ts';
 import { schemaSteps } from '../../shared/platform/postgres/schema.ts';
 import { postgresTable } from '../../shared/platform/postgres/table.ts';
-import { absent, always, equal, present } from '../../shared/ports/condition.ts';
-import { ResponseLost } from '../../shared/ports/table.ts';
+import { absent, always, equal, present, ResponseLost } from '../../shared/ports/table.ts';
 import { isInstalled } from '../support/installed-tools.ts';
 import { startProxy } from '../support/postgres/proxy.ts';
 import { account } from '../support/postgres/server.ts';

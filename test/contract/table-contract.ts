@@ -9,10 +9,13 @@ import {
   type Condition,
   equal,
   has,
+  type Item,
+  type Key,
   lacks,
   present,
-} from '../../shared/ports/condition.ts';
-import { type Item, type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
+  ResponseLost,
+  type Table,
+} from '../../shared/ports/table.ts';
 import { write } from '../../shared/table/write.ts';
 import { countingIds } from '../support/ports/counting-ids.ts';
 

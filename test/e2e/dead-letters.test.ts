@@ -8,7 +8,7 @@ import type { Template } from '../../infra/template.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { present } from '../../shared/ports/condition.ts';
+import { present } from '../../shared/ports/table.ts';
 import { latestKey } from '../../shared/store/receipts/chain.ts';
 import { createRun } from '../../shared/store/runs/create-run.ts';
 import { runKey } from '../../shared/table/keys.ts';

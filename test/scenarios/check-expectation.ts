@@ -2,9 +2,9 @@
 
 import { demo } from '../../infra/simulator/seed.ts';
 import { covers } from '../../infra/simulator/wire/glob.ts';
-import { hintOf } from '../../shared/advice/problem.ts';
 import { anyReader } from '../../shared/advice/reader.ts';
 import { driftMessage } from '../../shared/advice/report.ts';
+import { hintOf } from '../../shared/advice/sentences.ts';
 import type { Problem } from '../../shared/errors/error.ts';
 import { reportCodec } from '../../shared/model/run/report-codec.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';

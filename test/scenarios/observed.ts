@@ -3,12 +3,11 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
-import { problemSentences } from '../../shared/advice/problem.ts';
 import { anyReader } from '../../shared/advice/reader.ts';
+import { problemSentences } from '../../shared/advice/sentences.ts';
 import { hasPurpose, scanOf, selectedBy } from '../../shared/model/run/purpose/purpose.ts';
 import type { LineReport, RunReport } from '../../shared/model/run/report.ts';
-import type { Run } from '../../shared/model/run/run.ts';
-import { runScope } from '../../shared/model/run/run-scope.ts';
+import { type Run, runScope } from '../../shared/model/run/run.ts';
 import { readLedger } from '../../shared/store/ledger/ledger-line.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
 import { type Outcome, requestedDigests, type ScenarioFixture } from './fixture.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { always } from '../../shared/ports/condition.ts';
+import { always } from '../../shared/ports/table.ts';
 import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
 import { createFixture, type ScenarioFixture } from './fixture.ts';
 import { brokenChains, changedByReplay, leftoverState, snapshot, unmanagedChanges } from './invariants.ts';

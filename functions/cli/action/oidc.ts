@@ -2,7 +2,7 @@ import { AssumeRoleWithWebIdentityCommand, STSClient } from '@aws-sdk/client-sts
 import { z } from 'zod';
 import { repeatUntil } from '../../../shared/async/retry.ts';
 import { codedError, type LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { isTransient } from '../backends/remote/api.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';

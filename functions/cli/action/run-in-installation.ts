@@ -1,7 +1,7 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
+import type { Store } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import type { Store } from '../../queries/view.ts';
 import { createRemoteBackend } from '../backends/remote/backend.ts';
 import { remoteSession } from '../backends/remote/installation.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';

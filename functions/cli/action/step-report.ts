@@ -1,8 +1,7 @@
-import { hintOf } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
-import type { Position, Problem } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined, type Position, type Problem } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { plain } from '../../../shared/render/text/escape.ts';

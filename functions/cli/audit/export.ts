@@ -4,23 +4,20 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { Interrupted } from '../../queries/interrupted.ts';
+import type { State } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import type { State } from '../../queries/view.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { maskedJson } from '../output/console.ts';
 import { inertWriter } from '../output/inert-text.ts';
 import { hiddenEnvironments, hiddenNotes } from '../queries/hidden-environments.ts';
-import { type Filter, filterText, isCommitOf, isPlanOf } from '../selectors/filter.ts';
-import { resolveFilter } from '../selectors/resolve.ts';
+import { type Filter, filterText, isCommitOf, isPlanOf, resolveFilter } from '../selectors/resolve.ts';
 import { columns } from './columns.ts';
 import { csvRow } from './csv.ts';
-import { gateRecord } from './gate-record.ts';
-import { findGateTrail, type GateEntry, type GateQuery } from './gate-trail.ts';
+import { findGateTrail, type GateEntry, type GateQuery, gateRecord } from './gate-trail.ts';
 import { type Period, parsePeriod } from './period.ts';
-import { readReport } from './read-report.ts';
 import { type AuditRecord, auditRecord, unreadableRecord } from './record.ts';
-import { bodiesOf, findTrail, type TrailEntry, type TrailQuery } from './trail.ts';
+import { bodiesOf, findTrail, readReport, type TrailEntry, type TrailQuery } from './trail.ts';
 
 type ExportInput = Input<'export', 'since' | 'until'>;
 

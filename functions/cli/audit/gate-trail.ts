@@ -1,10 +1,12 @@
 /** Finds the freezes and holds of a period. */
 
 import { hasCode } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
+import type { ReportedDecision } from '../../../shared/model/run/report.ts';
+import { channelOf } from '../../../shared/model/run/status/decision-channel.ts';
 import type { Objects, ObjectVersion } from '../../../shared/ports/objects.ts';
 import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';
-import { holdEvents } from '../../../shared/store/holds/hold-events.ts';
-import { listHolds } from '../../../shared/store/holds/holds.ts';
+import { holdEvents, listHolds } from '../../../shared/store/holds/holds.ts';
 import {
   environmentOfGateEvent,
   type GateEvent,
@@ -12,10 +14,12 @@ import {
   listGateEvents,
   parseGateEvent,
 } from '../../../shared/store/receipts/gate-event.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import { freezeKey } from '../../../shared/table/keys.ts';
-import type { Store } from '../../queries/view.ts';
+import { inBatches } from '../../../shared/table/write.ts';
+import { isoTime } from '../../../shared/time/timestamps.ts';
+import type { Store } from '../../queries/reader.ts';
 import { isWithin, type Period } from './period.ts';
+import type { AuditRecord } from './record.ts';
 import { bodiesOf, clockMarginMs } from './trail.ts';
 
 export interface GateEntry {
@@ -34,7 +38,7 @@ export interface GateQuery {
   readonly hasEvent: (event: GateEvent) => boolean;
 }
 
-export interface GateTrail {
+interface GateTrail {
   /** Oldest first. */
   readonly entries: readonly GateEntry[];
   readonly faults: readonly string[];
@@ -110,7 +114,48 @@ async function readEvents(
   return { entries, faults };
 }
 
-export const unreadableEvent = {
+const unreadableEvent = {
   code: 'RECEIPT_CORRUPT',
   message: 'The record of a freeze or hold is damaged, or a newer version wrote it.',
 } as const;
+
+const exportedKinds: Readonly<Record<GateEvent['kind'], string>> = {
+  freeze: 'freeze',
+  unfreeze: 'unfreeze',
+  hold: 'hold',
+  vote: 'hold_vote',
+  lift: 'hold_lift',
+};
+
+/** Stands for every plan, or every scope. */
+const every = '*';
+
+/**
+ * The status is never `complete`, so a program that counts releases by it skips these records. They have a run's lists
+ * too, because such a program may rely on those.
+ */
+export function gateRecord({ time, key, environment, event }: GateEntry, repository: string): AuditRecord {
+  const place = { time: isoTime(time), repository, plan: every, environment, scope: every };
+  const stored = { receipt: key, chain: 'none' } as const;
+  if (!event) return { ...place, status: 'unreadable', error: unreadableEvent, ...stored };
+  const { by, reason } = event;
+  const through = by && channelOf(by as Pick<ReportedDecision, 'through'>);
+  return {
+    ...place,
+    status: 'recorded',
+    kind: exportedKinds[event.kind],
+    ...definedFields({ triggeredBy: by?.name, through, principal: by?.principal, reason }),
+    ...detailsOf(event),
+    ...{ decisions: [], allowedBy: [], denials: [], hotfixes: [], changes: [] },
+    ...stored,
+  };
+}
+
+function detailsOf(event: GateEvent): Partial<AuditRecord> {
+  if (event.kind === 'freeze') return { until: event.until };
+  if (event.kind === 'unfreeze') return {};
+  const { plan, scope, commit, run, hold: id, cause, summary } = event;
+  const people =
+    event.kind === 'hold' ? { authors: event.authors } : event.kind === 'lift' && { liftedBy: event.approvers };
+  return { plan, scope, ...definedFields({ commit, run }), hold: { id, cause, summary, ...people } };
+}

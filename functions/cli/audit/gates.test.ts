@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Person } from '../../../shared/model/approval/decision.ts';
-import { always } from '../../../shared/ports/condition.ts';
+import { always } from '../../../shared/ports/table.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { freeze, unfreeze } from '../../../shared/store/freezes/freeze.ts';
 import { setHold, updateHold } from '../../../shared/store/holds/holds.ts';

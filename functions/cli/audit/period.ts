@@ -1,5 +1,5 @@
 import { usageError } from '../../../shared/errors/error.ts';
-import { parseTime } from '../../../shared/store/overrides/until.ts';
+import { parseTime } from '../../../shared/store/overrides/override.ts';
 import type { Invocation } from '../model/input.ts';
 
 /** From `since` up to, but not including, `until`. Epoch ms; an open end is infinite. */

@@ -4,16 +4,20 @@
  */
 
 import { together } from '../../../shared/async/together.ts';
+import { codedError, LockkeeperError, type Problem, problemOf } from '../../../shared/errors/error.ts';
+import { isPlainMap, tryParseJson } from '../../../shared/json/json-value.ts';
+import { reportCodec } from '../../../shared/model/run/report-codec.ts';
 import type { Objects, ObjectVersion } from '../../../shared/ports/objects.ts';
+import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
 import { listEveryHead } from '../../../shared/store/ledger/head.ts';
 import { latestKey, receiptKey } from '../../../shared/store/receipts/chain.ts';
 import { type AuditedReport, endedRunFolder } from '../../../shared/store/receipts/ended-run.ts';
 import { type ChainWalk, faultOfWalk, findEndFault, walkBack } from '../../../shared/store/receipts/verify-chain.ts';
+import { rejectNewerFormat } from '../../../shared/table/damaged.ts';
 import type { ScopeAddress } from '../../../shared/table/keys.ts';
-import type { Store } from '../../queries/view.ts';
+import type { Store } from '../../queries/reader.ts';
 import { addressOfPath, pathOfKey, type StoredScope, storedScopes } from '../queries/stored-scopes.ts';
 import { isWithin, type Period } from './period.ts';
-import { readReport } from './read-report.ts';
 
 export interface TrailEntry extends Pick<ObjectVersion, 'key' | 'version'> {
   /** When the round finished or, if the receipt cannot be read, when it was stored. Epoch ms. */
@@ -34,7 +38,7 @@ export interface TrailQuery {
 }
 
 /** Entries oldest first, and a sentence for each fault. */
-export interface Trail {
+interface Trail {
   readonly entries: readonly TrailEntry[];
   readonly faults: readonly string[];
 }
@@ -139,4 +143,28 @@ async function trailOf(
     if (other.isRewritten) faults.push(`${other.key} was overwritten. The export has its first version.`);
   }
   return { entries: found.map((entry) => ({ chain: fault ? 'broken' : 'verified', ...entry })), faults };
+}
+
+type ReadReport =
+  | { readonly report: AuditedReport; readonly problem?: undefined }
+  | { readonly report?: undefined; readonly problem: Problem };
+
+/** Reads a receipt or the record of an ended run. `body` is undefined if it was deleted after the listing. */
+export function readReport(body: string | undefined): ReadReport {
+  try {
+    return { report: parseReport(body) };
+  } catch (error) {
+    if (!(error instanceof LockkeeperError)) throw error;
+    return { problem: problemOf(error) };
+  }
+}
+
+function parseReport(body = ''): AuditedReport {
+  const stored = tryParseJson(body);
+  if (!isPlainMap(stored)) throw codedError('RECEIPT_CORRUPT', 'The receipt is not a JSON object.');
+  const { format, finishedAt } = stored;
+  if (typeof format === 'number') rejectNewerFormat('The receipt', format, 1);
+  if (format !== 1 || typeof finishedAt !== 'string' || Number.isNaN(Date.parse(finishedAt)))
+    throw codedError('RECEIPT_CORRUPT', 'The receipt is missing required fields.');
+  return validateStoredReport(reportCodec.decode(stored), 'The receipt');
 }

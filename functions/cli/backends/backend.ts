@@ -14,7 +14,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
-import type { State, Store } from '../../queries/view.ts';
+import type { State, Store } from '../../queries/reader.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import { type Invocation, type RunCommand, type Selector, worksFromLedger } from '../model/input.ts';
 import type { SoakEnds, WaitingRun } from '../model/session.ts';

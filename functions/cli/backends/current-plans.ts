@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { defaultPlanName, defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { CurrentPlans } from '../../queries/former-plans.ts';
-import type { State } from '../../queries/view.ts';
+import type { State } from '../../queries/reader.ts';
 import { listedPlans } from '../checkout/project/listed-plans.ts';
 import { isFile, isPlanName } from '../checkout/project/plan-name.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';

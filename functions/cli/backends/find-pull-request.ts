@@ -3,7 +3,7 @@ import { say } from '../../../shared/advice/sentences.ts';
 import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { latestRuns } from '../../../shared/store/runs/latest-runs.ts';
-import type { State } from '../../queries/view.ts';
+import type { State } from '../../queries/reader.ts';
 import { inCi } from '../checkout/git/ci-variables.ts';
 import { branchPullRequests } from '../checkout/pull-requests/listed-pull-requests.ts';
 import { type ResolvedScope, resolveScope } from '../checkout/release.ts';

@@ -1,7 +1,7 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Table } from '../../../shared/ports/table.ts';
 import { readMoveMark, stateMoved } from '../../../shared/store/moves/move-mark.ts';
-import type { Store } from '../../queries/view.ts';
+import type { Store } from '../../queries/reader.ts';
 import type { Context, Reporter } from '../model/context.ts';
 
 /** The console reads again every few seconds. */

@@ -1,6 +1,6 @@
 /** Owns the format of `LOCKKEEPER_STATE_KEY`: one key for both uses, or a list of each use's keys. */
 import { codedError } from '../../../shared/errors/error.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import { type KeyUse, keyUses } from '../../../shared/secrets/key-ring.ts';
 import { parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { formatStateSecret } from '../checkout/state-secret.ts';

@@ -1,5 +1,5 @@
-import { remoteOf } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
+import { remoteOf } from '../../../shared/platform/git/tips.ts';
 import { git, gitFetch, isShallow } from './git/git.ts';
 import type { Release } from './release.ts';
 

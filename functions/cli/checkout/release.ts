@@ -7,9 +7,8 @@ import type { Repository } from '../../../shared/ports/code-host.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import type { Selector } from '../model/input.ts';
 import { ciFacts, detachedCiFacts } from './git/ci-variables.ts';
-import { type Facts, mergeFacts, withoutEmpty } from './git/facts.ts';
 import { fullSha, gitFailure, type LocalGit, localGit } from './git/local-git.ts';
-import { normalizeFacts, parsePullRequest } from './git/ref-forms.ts';
+import { type Facts, mergeFacts, normalizeFacts, parsePullRequest, withoutEmpty } from './git/ref-forms.ts';
 import { localRepository, sharedRepositoryId } from './git/repository.ts';
 import { stateUrlOf } from './state-variables.ts';
 

@@ -1,8 +1,7 @@
 /** Owns the format of `LOCKKEEPER_STATE`: `lks1_`, then JSON that is deflated with a checksum and written as base64url. */
 import { deflateSync, inflateSync } from 'node:zlib';
-import { codedError } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { codedError, orUndefined } from '../../../shared/errors/error.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 
 /** All that a role needs to open the state. The URL holds its certificates. */
 export interface StateSecret {

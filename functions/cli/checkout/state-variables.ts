@@ -1,5 +1,4 @@
-import { codedError } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { codedError, orUndefined } from '../../../shared/errors/error.ts';
 import { secretsInUrl, withoutTlsFiles } from '../../../shared/platform/postgres/address.ts';
 import { isStateSecret } from '../../../shared/redact/credentials.ts';
 import type { Context } from '../model/context.ts';

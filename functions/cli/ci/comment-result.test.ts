@@ -7,7 +7,7 @@ import type { CommandResult } from '../../queries/result.ts';
 import { cloned } from '../checkout/clone.fixture.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { Invocation } from '../model/input.ts';
-import { failureResult } from '../output/failure-result.ts';
+import { failureResult } from '../output/problem-text.ts';
 import { runResult } from '../output/run-result.ts';
 import { type CommentOutcome, commentResult } from './comment-result.ts';
 

@@ -1,9 +1,8 @@
 import { posix } from 'node:path';
-import { hintOf } from '../../../shared/advice/problem.ts';
-import { hasCode, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
+import { codedError, hasCode, orUndefined, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { isReadOnly } from '../../../shared/model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../../shared/model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { CommandResult } from '../../queries/result.ts';
@@ -13,8 +12,18 @@ import { resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { resultMarkdown, resultsByPlan } from '../output/markdown.ts';
-import type { CommentThread } from './comment-thread.ts';
-import { type Draft, keepComment } from './keep-comment.ts';
+import {
+  commentBody,
+  fitted,
+  isNews,
+  isOurComment,
+  type Label,
+  latestSections,
+  roomFor,
+  type Section,
+  sectionsOf,
+} from './comment-sections.ts';
+import type { CommentThread, HostComment } from './comment-thread.ts';
 
 /** Both are absent if there is no pull request. */
 export interface CommentOutcome {
@@ -89,4 +98,55 @@ function ledgerFacts(report: RunReport | undefined): Pick<Draft['label'], 'name'
   if (!report || isReadOnly(report.kind)) return {};
   const hasWorked = report.lines.length > 0 && ['complete', 'partial', 'failed'].includes(report.status);
   return { name: report.plan.name, ...(hasWorked && { wroteAt: Date.parse(report.finishedAt) }) };
+}
+
+/** A section that can still be rendered at any length. */
+interface Draft {
+  readonly label: Label;
+  readonly render: (longest: number) => string;
+}
+
+const maxWrites = 4;
+
+/** Long enough for a job that read the comment before our write to have made its own. */
+const settleMs = 1_500;
+
+/**
+ * Puts the drafts into the pull request's one comment, unless it has later reports, and returns that comment.
+ * No host has a conditional write, so each write is read back. That finds a lost answer, a section that another job
+ * overwrote, and a second comment that another job created, which is merged into the oldest.
+ * @throws LockkeeperError if the host refuses, or the comment does not settle.
+ */
+export async function keepComment(
+  thread: CommentThread,
+  drafts: readonly Draft[],
+  clock: Pick<Clock, 'sleep'>,
+): Promise<HostComment> {
+  let failure: unknown = codedError('CODE_HOST', 'Other jobs kept overwriting it.');
+  for (let writes = 0; ; writes += 1) {
+    const ours = (await thread.listOwn()).filter(({ body }) => isOurComment(body));
+    const [first, ...duplicates] = ours.sort((left, right) => left.id - right.id);
+    const shown = latestSections(ours.flatMap(({ body }) => sectionsOf(body)));
+    const news = drafts.filter(({ label }) => isNews(shown, label));
+    if (first && duplicates.length === 0 && news.length === 0) return first;
+    if (writes === maxWrites) throw failure;
+    const body = bodyWith(shown, news, thread.maxLength);
+    try {
+      await (first ? thread.edit(first.id, body) : thread.create(body));
+      for (const { id } of duplicates) await thread.remove(id);
+    } catch (error) {
+      const wasDeleted = first !== undefined && hasCode(error, 'PROVIDER_NOT_FOUND');
+      if (!wasDeleted && !hasCode(error, 'PROVIDER_TIMEOUT', 'PROVIDER_TRANSIENT', 'CODE_HOST')) throw error;
+      failure = error;
+    }
+    await clock.sleep(settleMs);
+  }
+}
+
+function bodyWith(shown: readonly Section[], news: readonly Draft[], maxLength: number): string {
+  const added = news.map(({ label, render }) => ({
+    label,
+    text: render(roomFor(shown, label, maxLength) / news.length),
+  }));
+  return commentBody(fitted(latestSections([...shown, ...added]), maxLength));
 }

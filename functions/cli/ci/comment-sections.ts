@@ -3,7 +3,7 @@
  * with a hidden label that says what it reports and how new it is, so a job needs no state to update the comment.
  */
 import { z } from 'zod';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 
 const marker = '<!-- lockkeeper ci -->';
 const labelLine = /^<!-- lockkeeper section: ([\w-]+) -->$/m;

@@ -1,9 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { type FakeGitlab, gitlabBot, gitlabTokens, startFakeGitlab } from '../../../test/support/ci/gitlab-api.ts';
-import { openThread } from './comment-result.ts';
+import { keepComment, openThread } from './comment-result.ts';
 import type { HostComment } from './comment-thread.ts';
-import { keepComment } from './keep-comment.ts';
 
 type Report = (text: string, variables?: Record<string, string>) => Promise<HostComment>;
 

@@ -2,7 +2,7 @@
 
 import { lstatSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { problemSentences, spellProblem } from '../../../shared/advice/problem.ts';
+import { problemSentences, spellProblem } from '../../../shared/advice/sentences.ts';
 import { problemOf, usageError } from '../../../shared/errors/error.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
@@ -11,8 +11,8 @@ import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import { failureResult } from '../output/failure-result.ts';
 import { maxSummaryLength, resultMarkdown } from '../output/markdown.ts';
+import { failureResult } from '../output/problem-text.ts';
 import { commentResult } from './comment-result.ts';
 
 /**

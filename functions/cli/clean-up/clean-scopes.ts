@@ -1,12 +1,12 @@
 /** Visits the scopes of unprotected environments, one at a time. A scope that fails does not stop the others. */
 
-import { problemSentences } from '../../../shared/advice/problem.ts';
 import type { Reader } from '../../../shared/advice/reader.ts';
+import { problemSentences } from '../../../shared/advice/sentences.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import type { PreviewPlace } from '../../../shared/lifecycle/lost/list-unrecorded.ts';
 import { type LostReason, type LostResource, previewPlaces } from '../../../shared/lifecycle/lost/lost-previews.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { runAddress } from '../../../shared/model/run/run-scope.ts';
+import { runAddress } from '../../../shared/model/run/run.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
 import { listHeads } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
@@ -22,7 +22,7 @@ import { inheritedRefusal } from '../backends/local/identity/inherited-previews.
 import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { takeOverScope } from '../backends/local/postgres/take-over.ts';
 import { runAuthor } from '../backends/local/writer.ts';
-import type { Note } from '../model/note.ts';
+import type { Note } from '../model/context.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { problemOfReport } from '../output/exit-code.ts';
 import { followRun, listActiveRuns, type PollOptions } from '../runs/poll-run.ts';

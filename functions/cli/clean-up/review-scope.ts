@@ -1,8 +1,8 @@
 /** Decides what the clean-up should do with one scope. Writes nothing: a removal decides again under its lease. */
 
 import { planOfScope } from '../../../shared/intake/requests/stored-plans.ts';
-import { touchesProtectedEnvironment } from '../../../shared/intake/schedule/abandoned-scope.ts';
 import { reviewActivePreview } from '../../../shared/intake/schedule/active-preview.ts';
+import { touchesProtectedEnvironment } from '../../../shared/intake/schedule/clean-up.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { isWithheld } from '../../../shared/model/run/preview-state.ts';
 import type { PurposeOf } from '../../../shared/model/run/purpose/purpose.ts';
@@ -18,7 +18,7 @@ import { listPreviews, type PreviewRecord, type StoredPreview } from '../../../s
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
 import { formatUtc } from '../../../shared/time/timestamps.ts';
-import type { Store } from '../../queries/view.ts';
+import type { Store } from '../../queries/reader.ts';
 import { fetchedTip } from '../backends/local/workers/runner-host.ts';
 import type { Checkout } from '../checkout/release.ts';
 

@@ -1,5 +1,6 @@
 import { asFilters, ofEnvironment, ofNamedRun, ofRelease } from '../selectors/declarations.ts';
 import {
+  type CommandSpec,
   digest,
   digestFile,
   environment,
@@ -10,8 +11,7 @@ import {
   required,
   run,
   waiting,
-} from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+} from './spec.ts';
 
 export const approvalCommands = {
   approve: {

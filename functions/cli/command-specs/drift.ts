@@ -1,7 +1,6 @@
 import { engines, reads } from '../../../shared/drift/format/record.ts';
 import { noSelectors, ofRelease, ofScope } from '../selectors/declarations.ts';
-import { flag, line, repeatable, required } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { type CommandSpec, flag, line, repeatable, required } from './spec.ts';
 
 /** The others write only drift documents, which name their engine. */
 const readEngines = engines.filter((engine) => !['warden', 'sql', 'lockkeeper', 'kubernetes'].includes(engine));

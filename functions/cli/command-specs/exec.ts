@@ -1,6 +1,5 @@
 import { ofRelease } from '../selectors/declarations.ts';
-import { flag, repeatable } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { type CommandSpec, flag, repeatable } from './spec.ts';
 
 export const execCommands = {
   exec: {

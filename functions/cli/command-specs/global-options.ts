@@ -1,6 +1,6 @@
 import type { Option } from 'commander';
 import { parsePullRequest } from '../checkout/git/ref-forms.ts';
-import { flag, parsePositiveInteger } from './parameters.ts';
+import { flag, parsePositiveInteger } from './spec.ts';
 
 /** Some CI hosts say `false` outside a pull request. An empty `--pr "$PR"` stays an error: taken as no pull request, it would point a `destroy` at the branch. */
 const pullRequest = (text: string): number | false =>

@@ -1,6 +1,5 @@
 import { asFilters, ofNamedRun, ofScope } from '../selectors/declarations.ts';
-import { between, digest, flag, line, parsePositiveInteger, run } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { between, type CommandSpec, digest, flag, line, parsePositiveInteger, run } from './spec.ts';
 
 const toolOutput = {
   summary: 'Show what a tool such as Terraform printed in a run',

@@ -1,5 +1,4 @@
-import { between, flag, parsePositiveInteger, repeatable } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { between, type CommandSpec, flag, parsePositiveInteger, repeatable } from './spec.ts';
 
 const secrets = {
   summary: 'List or set the secrets that plans use in an installation',

@@ -1,6 +1,5 @@
 import { noSelectors, ofLedger } from '../selectors/declarations.ts';
-import { digestFile, flag, jobOutput } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { type CommandSpec, digestFile, flag, jobOutput } from './spec.ts';
 
 export const integrationCommands = {
   mcp: {

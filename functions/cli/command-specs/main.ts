@@ -1,6 +1,5 @@
 import { noSelectors, ofRecreation, ofRelease, ofRemoval, ofWorkingTree } from '../selectors/declarations.ts';
-import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { type CommandSpec, digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './spec.ts';
 
 const recreate = repeatable('--recreate <line>', 'delete and recreate the resources of this line');
 

@@ -1,5 +1,6 @@
 import { ofLedger, ofNamedRun, ofRecreation, ofRemoval } from '../selectors/declarations.ts';
 import {
+  type CommandSpec,
   digestFile,
   flag,
   jobOutput,
@@ -10,8 +11,7 @@ import {
   required,
   run,
   waiting,
-} from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+} from './spec.ts';
 
 export const recoveryCommands = {
   rollback: {

@@ -1,4 +1,4 @@
-import type { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import type { CommandHandler } from '../commands/command.ts';
 import type { FrontEndContext } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
@@ -20,9 +20,53 @@ export interface CommandSpec {
   readonly load: () => Promise<CommandHandler<never, FrontEndContext>>;
 }
 
-export interface Positional {
+interface Positional {
   readonly field: keyof Invocation;
   readonly usage: string;
   readonly help: string;
   readonly choices?: readonly string[];
 }
+
+export const run: Positional = { field: 'run', usage: '<run>', help: 'run id, or a prefix of it' };
+export const digest: Positional = {
+  field: 'digest',
+  usage: '<digest>',
+  help: 'plan digest, or at least its first 12 characters',
+};
+export const line: Positional = { field: 'line', usage: '<line>', help: 'id of a line in the plan file' };
+export const environment: Positional = {
+  field: 'env',
+  usage: '[environment]',
+  help: 'environment name; or pass --env',
+};
+
+export const flag = (usage: string, help: string): Option => new Option(usage, help);
+export const required = (usage: string, help: string): Option => flag(usage, help).makeOptionMandatory();
+export const repeatable = (usage: string, help: string): Option =>
+  flag(usage, `${help} (repeatable)`).argParser<string[]>((value, earlier = []) => [...earlier, value]);
+
+export const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);
+
+export const markdown = flag('--format <format>', 'print the result as Markdown').choices(['markdown']);
+export const jobOutput = [markdown, flag('--comment', 'in CI: report in one comment on the pull request')];
+export const digestFile = flag(
+  '--digest-file <file>',
+  'write the digest that awaits approval, or nothing, to this file',
+);
+
+export const waiting = [
+  flag('--wait', 'wait for deployments and other events, or for another run to release the lease').default(false),
+  flag('--wait-timeout <seconds>', 'how long --wait waits').argParser(parsePositiveInteger).default(600),
+];
+
+export function parsePositiveInteger(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('It must be a positive integer.');
+}
+
+export const between =
+  (min: number, max: number) =>
+  (text: string): number => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+  };

@@ -1,6 +1,5 @@
 import { roleSides } from '../../../shared/table/side.ts';
-import { flag, repeatable, required } from './parameters.ts';
-import type { CommandSpec } from './spec.ts';
+import { type CommandSpec, flag, repeatable, required } from './spec.ts';
 
 export const stateCommands = {
   'state init': {

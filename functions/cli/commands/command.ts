@@ -1,5 +1,5 @@
+import type { View } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import type { View } from '../../queries/view.ts';
 import type { Backend } from '../backends/backend.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { hintOf } from '../../../shared/advice/problem.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import { handleDeadLine } from '../../../shared/dispatch/dead-letter.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { renderCheck } from '../../../shared/render/github/check.ts';

@@ -37,7 +37,7 @@ import { resolveCheckout } from '../checkout/release.ts';
 import { withoutStateVariables } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation, Target } from '../model/input.ts';
-import { type Finding, failure, passed, warning } from './finding.ts';
+import { type Finding, failure, passed, warning } from './report.ts';
 
 export type NotifyCheck = Target & Pick<Invocation, 'env' | 'sendTest'>;
 

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Step } from '../../../shared/errors/advice.ts';
 import { installationReader } from '../backends/remote/remedies.ts';
-import { failure } from './finding.ts';
-import { doctorResult } from './report.ts';
+import { doctorResult, failure } from './report.ts';
 
 it.each<[string, Step]>([
   ['aws setup --replace-slack --installation Staging', { verb: 'setup', flags: { 'replace-slack': true } }],

@@ -2,12 +2,13 @@
 
 import { realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { spellProblem } from '../../../shared/advice/problem.ts';
+import { say, spellProblem } from '../../../shared/advice/sentences.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import { codedError, LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { defaultPlanName } from '../../../shared/model/config/plan.ts';
-import type { PlanSource } from '../../../shared/model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../../shared/model/run/purpose/purpose.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -27,7 +28,7 @@ import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { errorText, findingsText } from '../output/problem-text.ts';
-import { isInstallationScan } from './installation-scan.ts';
+import { filterOf } from '../selectors/resolve.ts';
 import { type DriftOutcome, driftResult } from './result.ts';
 
 type PlanContext = Context & { readonly backend: Backend };
@@ -231,3 +232,36 @@ function unreadProblem({ records }: Pick<ReadDocument, 'records'>): Problem | un
   const message = `${count(failed.length, 'resource')} could not be read, so drift there is unknown.`;
   return { code: 'DRIFT_NOT_READ', message, hint: 'Fix the cause above, then run it again.' };
 }
+
+/** An installation scans the default branch, whatever is checked out. `--read state` reads the ledger of any scope. */
+export const isInstallationScan = ({ installation, read }: DriftInput): boolean =>
+  installation !== undefined && read !== 'state';
+
+/** Names the default branch unless it is checked out, so that suggested commands act on what was scanned. Warns if another scope was selected. */
+export async function onDefaultBranch(
+  input: DriftInput,
+  { backend, cwd, environment, reporter }: Context & { readonly backend: Backend },
+): Promise<DriftInput> {
+  const place = await resolveScope(input, environment, cwd).catch(() => undefined);
+  if (input.sha) reporter.note('--sha has no effect on drift: an installation scans the tip of the default branch.');
+  if (place?.scope === mainScope) return input;
+  // The scan itself reports an installation that cannot be read.
+  const { defaultBranch } = await backend
+    .read(async ({ repository }) => repository)
+    .catch(async () => (await resolveCheckout(cwd, environment)).repository);
+  const { scope = mainScope } = filterOf(input, defaultBranch);
+  if (scope !== mainScope) {
+    const step: Step = {
+      verb: 'plan',
+      to: 'see it',
+      how: input.allPlans ? 'once for each plan, with --plan' : undefined,
+    };
+    reporter.note(say(readerOf({ ...input, plan: input.member ?? input.plan }), notChecked(scope), step));
+  } else if (place && (place.pullRequest !== undefined || environment['LOCKKEEPER_CTX_BRANCH']))
+    reporter.note(notChecked(place.scope));
+  const { pr: _ignored, ...others } = input;
+  return { ...others, branch: defaultBranch };
+}
+
+const notChecked = (scope: string): string =>
+  `An installation scans only the default branch. Drift in scope ${scope} is not checked.`;

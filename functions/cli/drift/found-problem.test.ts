@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hintOf } from '../../../shared/advice/problem.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { driftFound } from './found-problem.ts';
 

@@ -1,6 +1,6 @@
-import { resolve } from 'node:path';
-import { spellProblem } from '../../../shared/advice/problem.ts';
-import { say } from '../../../shared/advice/sentences.ts';
+import { accessSync, constants, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { say, spellProblem } from '../../../shared/advice/sentences.ts';
 import { chantDocument } from '../../../shared/drift/format/chant-form.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
@@ -12,16 +12,15 @@ import {
   type ReadIdentity,
 } from '../../../shared/drift/format/stream.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
-import type { Problem } from '../../../shared/errors/error.ts';
+import { type LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { replaceFile } from '../../../shared/platform/write-file.ts';
+import { replaceFile, writeError } from '../../../shared/platform/write-file.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { type HintFlags, readerOf } from '../../queries/reader.ts';
 import { type CommandResult, plainScreen, type Screen } from '../../queries/result.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { failureOf } from './found-problem.ts';
-import { unwritable } from './output-flags.ts';
 import { lineOfAddress } from './read-request.ts';
 import { driftText, notesOf } from './text.ts';
 
@@ -159,3 +158,29 @@ function writeTo(path: string, name: string, pieces: Iterable<string>): void {
     throw unwritable(name, error);
   }
 }
+
+/** Rejects conflicting formats and an unwritable output file before the read starts. @throws LockkeeperError USAGE */
+export function checkOutputFlags(
+  { stream, text, json, output, format }: Pick<DriftInput, 'stream' | 'text' | 'json' | 'output' | 'format'>,
+  cwd: string,
+): void {
+  const named = [
+    stream ? '--stream' : format === 'chant' ? '--format chant' : '',
+    text ? '--text' : '',
+    json ? '--json' : '',
+  ].filter((flag) => flag !== '');
+  if (named.length > 1) throw usageError(`${named.join(' and ')} cannot be combined.`, 'Choose one output format.');
+  if (output !== undefined) assertWritable(resolve(cwd, output), output);
+}
+
+function assertWritable(path: string, name: string): void {
+  try {
+    accessSync(dirname(path), constants.W_OK | constants.X_OK);
+  } catch (error) {
+    throw unwritable(name, error);
+  }
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw unwritable(name, { code: 'it is a folder' });
+}
+
+const unwritable = (name: string, error: unknown): LockkeeperError =>
+  writeError(name, error, 'Name another file with -o.');

@@ -1,20 +1,25 @@
-import { problemSentences } from '../../../shared/advice/problem.ts';
-import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
-import { topicOfRun } from '../../../shared/advice/topic.ts';
+import { anyReader, type Reader, topicOfRun } from '../../../shared/advice/reader.ts';
+import { problemSentences } from '../../../shared/advice/sentences.ts';
 import { driftDocument } from '../../../shared/drift/format/document.ts';
-import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import { type ReadDocument, readDocument } from '../../../shared/drift/format/read-document.ts';
 import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
 import { ReadRefused } from '../../../shared/iac/definition/refused-read.ts';
+import type { Plan } from '../../../shared/model/config/plan.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { isGuardWarning } from '../../../shared/policy/guards/guard-warning.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
+import { recordsOfLedger } from '../../../shared/reporting/drift/records-of-ledger.ts';
 import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';
+import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import type { Findings, LineFinding } from '../../../shared/store/scans/findings.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { isoNow } from '../../../shared/time/timestamps.ts';
+import type { Store } from '../../queries/reader.ts';
 import type { ScanOutcome } from '../backends/backend.ts';
+import type { LocatedScope } from '../checkout/release.ts';
 import { filterRecords } from './filter-records.ts';
-import type { ReadRequest } from './read-request.ts';
+import { assertKnownLine, type ReadRequest } from './read-request.ts';
 
 /** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing; ReadRefused for an unknown line. */
 export function documentOfScan(
@@ -70,4 +75,22 @@ function withNotes(
   );
   const notes = [...lines.flatMap((line) => fallbackNote(line, reader)), ...policyNotes, ...unmatchedNotes];
   return notes.length === 0 ? document : { ...document, ...{ notes } };
+}
+
+/** Builds a drift document from the ledger and the plan file, without contacting a provider. */
+export async function documentOfLedger(
+  { table, clock }: Pick<Store, 'table' | 'clock'>,
+  place: Pick<LocatedScope, 'plan' | 'key' | 'environment' | 'scope'>,
+  { lines }: Pick<Plan, 'lines'>,
+  request: ReadRequest,
+  version: string,
+): Promise<ReadDocument> {
+  const { plan, environment, scope } = place;
+  const ledger = await readLedger(table, place.key);
+  const declared = lines.filter(({ environments }) => environments?.includes(environment) ?? true);
+  assertKnownLine(request, [...declared, ...ledger.map(({ line }) => ({ id: line }))]);
+  const observedAt = isoNow(clock);
+  const records = recordsOfLedger({ plan, ledger, declared, observedAt });
+  const by = { member: plan, lockkeeper: version };
+  return readDocument(by, filterRecords(records, request, { member: plan, observedAt }), { environment, scope });
 }

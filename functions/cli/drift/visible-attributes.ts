@@ -1,7 +1,6 @@
 import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { LockkeeperError, usageError, withAdvice } from '../../../shared/errors/error.ts';
-import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { defaultEnvironments, environmentPolicy, policyPath } from '../../../shared/policy/policy.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import type { Invocation } from '../model/input.ts';

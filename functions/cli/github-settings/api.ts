@@ -1,7 +1,7 @@
 /** One repository's settings at GitHub, through the user's `gh`. Bodies and secrets go to its stdin, never its arguments. */
 import { z } from 'zod';
 import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import { hostedAddress } from '../../../shared/platform/git/remote-address.ts';
 import { Interrupted } from '../../queries/interrupted.ts';
 import { inCi } from '../checkout/git/ci-variables.ts';

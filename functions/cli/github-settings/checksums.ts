@@ -3,7 +3,7 @@
  * with short hashes of its parts, which counts until someone sets the secret again.
  */
 import { z } from 'zod';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import type { SettingsApi } from './api.ts';
 
 const checksumShape = z.object({

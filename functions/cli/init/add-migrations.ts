@@ -2,24 +2,26 @@
 
 import { join, posix, relative, resolve } from 'node:path';
 import type { StarterDatabase } from '../../../shared/adapters/definition/starter.ts';
+import { registry } from '../../../shared/adapters/registry.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
-import { type Problem, withAdvice } from '../../../shared/errors/error.ts';
+import { type Problem, usageError, withAdvice } from '../../../shared/errors/error.ts';
 import type { Plan, PlanLine } from '../../../shared/model/config/plan.ts';
-import { createFile, writing } from '../../../shared/platform/write-file.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
+import { createFile, replaceFile, writing } from '../../../shared/platform/write-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import type { PlanFile } from '../checkout/project/plan-file.ts';
+import { type PlanFile, readPlanBytes } from '../checkout/project/plan-file.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
+import { mergedRecipes } from '../checkout/project/recipe-files.ts';
 import { confirm } from '../output/prompt.ts';
-import { type Answers, none } from './answers.ts';
-import { type Detected, detect } from './detect.ts';
-import { extendPlan, replacePlan } from './extend-plan.ts';
-import { flow, type NewLine } from './line-text.ts';
+import { type Answers, type Detected, detect, none } from './detect.ts';
+import { appendLines } from './insert.ts';
+import { flow, flowText, type NewLine } from './line-text.ts';
 import { freeId, type MigrationLines, migrationLines } from './migration-lines.ts';
 import { isUsable, type Migration, needsPostgres, titleOf } from './migrations/find.ts';
 import { valueFor } from './migrations/values.ts';
@@ -227,4 +229,33 @@ function resultOf(path: string, { lines, notes, text = '', policy }: Written, dr
       ].join('\n');
     },
   };
+}
+
+/**
+ * Appends lines in memory, and checks that the result parses to the original lines followed by the new ones.
+ * @param advice the words before those lines in the error's hint.
+ * @throws LockkeeperError USAGE
+ */
+export function extendPlan(
+  cwd: string,
+  { path, plan, bytes }: PlanFile,
+  lines: readonly NewLine[],
+  comment: string,
+  advice = 'Add these manually',
+): ReturnType<typeof appendLines> {
+  const extended = appendLines(bytes, lines, comment);
+  const { plan: after, problems } = readPlan(extended.bytes, path, registry, mergedRecipes(cwd));
+  const wanted = [...plan.lines, ...lines].map(({ id }) => id);
+  const same = JSON.stringify(after?.lines.map(({ id }) => id)) === JSON.stringify(wanted);
+  if (same && problems.length === 0) return extended;
+  const names = lines.map(({ id }) => id).join(', ');
+  const message = `Adding the lines ${names} would make ${path} invalid${problems[0] ? `: ${problems[0].message}` : ''}.`;
+  throw usageError(message, `Nothing was written. ${advice}: ${lines.map(flowText).join(' ')}`);
+}
+
+/** Replaces the file atomically, unless it was edited since it was read. */
+export function replacePlan(cwd: string, { path, bytes }: PlanFile, after: Buffer): void {
+  if (!readPlanBytes(cwd, path).equals(bytes))
+    throw usageError(`${path} changed during planning.`, 'Nothing was written. Run the command again.');
+  writing(path, () => replaceFile(resolve(cwd, path), after));
 }

@@ -1,6 +1,5 @@
 import type { NewLine } from './line-text.ts';
-import { type Commands, commandsOf } from './repository/commands.ts';
-import { packageManagerOf, pythonLauncher } from './repository/package-manager.ts';
+import { type Commands, commandsOf, packageManagerOf, pythonLauncher } from './repository/package-manager.ts';
 import { folderNames, type Project, type ProjectFolder, scriptsOf } from './repository/project-folders.ts';
 
 export interface CdkApp {

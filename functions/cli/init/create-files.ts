@@ -1,24 +1,25 @@
-import { rmSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { existsSync, rmSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { Reader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
+import { maxBytes, readFileUpTo } from '../../../shared/input/limits.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
+import { planJsonSchema } from '../../../shared/plan/json-schema.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
-import { createFile, writeError } from '../../../shared/platform/write-file.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { appendToFile, createFile, writeError, writing } from '../../../shared/platform/write-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
-import { repositoryRoot } from '../checkout/project/project-folder.ts';
+import { foldersUpToRoot, repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Input } from '../model/input.ts';
-import type { AnswerName, Answers } from './answers.ts';
-import { type Detected, detect } from './detect.ts';
+import { type AnswerName, type Answers, type Detected, detect } from './detect.ts';
+import { scanProject } from './repository/project-files.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
-import { linkSchema } from './schema-link.ts';
 import { type StackLines, stackLines } from './stack-lines.ts';
 import { inReleaseOrder } from './stacks/environments.ts';
 import { exampleTitles, type StarterPlan, starterPlan } from './starter.ts';
@@ -194,5 +195,72 @@ function createAll(cwd: string, files: readonly NewFile[]): void {
       for (const [created] of files.slice(0, index)) rmSync(resolve(cwd, created));
       throw writeError(name, error);
     }
+  }
+}
+
+/** Returns the `.gitignore` entry to add for the state folder, or undefined if it is already listed or outside the project. */
+export function missingIgnore(cwd: string, stateDir: string): string | undefined {
+  const name = stateDir.replace(/^\.\//, '').replace(/\/+$/, '');
+  if (isAbsolute(name) || name.startsWith('..') || name === '') return undefined;
+  const text = readGitignore(cwd);
+  // Git cannot read UTF-16, and a line in UTF-8 would corrupt the file. The state folder also ignores itself.
+  if (text.includes('\0')) return undefined;
+  const entries = text.split(/\r?\n/).map((line) => line.trim().replace(/^\//, '').replace(/\/$/, ''));
+  return entries.includes(name) ? undefined : `${name}/`;
+}
+
+export function addIgnore(cwd: string, line: string): void {
+  const text = readGitignore(cwd);
+  const newline = text.includes('\r\n') ? '\r\n' : '\n';
+  writing('.gitignore', () =>
+    appendToFile(join(cwd, '.gitignore'), `${text === '' || text.endsWith('\n') ? '' : newline}${line}${newline}`),
+  );
+}
+
+function readGitignore(cwd: string): string {
+  try {
+    return readFileUpTo(join(cwd, '.gitignore'), maxBytes.projectFile).toString('utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
+    const message = `.gitignore cannot be read: ${(error as NodeJS.ErrnoException).code}.`;
+    const hint = 'Make it a readable file, then run the command again.';
+    throw new LockkeeperError({ code: 'USAGE', message, hint }, { cause: error });
+  }
+}
+
+const schemaName = 'release.plan.schema.json';
+
+interface SchemaLink {
+  /** The comment that points yaml-language-server at the schema, relative to the plan file. */
+  readonly modeline: string;
+  /** The schema file, relative to the project folder. */
+  readonly path: string;
+  /** The file's content, if it has to be created. */
+  readonly copy?: string;
+}
+
+/** Chooses a schema that every clone will have: that of the project's own Lockkeeper dependency, or else a copy in the repository. */
+function linkSchema(cwd: string, plan: string): SchemaLink {
+  const planFolder = dirname(resolve(cwd, plan));
+  const folders = foldersUpToRoot(planFolder);
+  // Workspaces may hoist the package above the folder that declares it. One that nobody declares, as after `npm link`, is on this machine only.
+  const packages = folders.some(dependsOnLockkeeper)
+    ? folders.map((folder) => join(folder, 'node_modules', 'lockkeeper', 'docs'))
+    : [];
+  const existing = [...packages, ...folders].map((folder) => join(folder, schemaName)).find(existsSync);
+  const from = (folder: string): string =>
+    relative(folder, existing ?? join(planFolder, schemaName)).replaceAll('\\', '/');
+  const modeline = `# yaml-language-server: $schema=${from(planFolder).replace(/^(?!\.)/, './')}`;
+  return { modeline, path: from(cwd), ...(existing === undefined && { copy: schemaText(planJsonSchema(registry)) }) };
+}
+
+export const schemaText = (schema: object): string => `${JSON.stringify(schema, null, 2)}\n`;
+
+function dependsOnLockkeeper(folder: string): boolean {
+  try {
+    const { dependencies, devDependencies } = JSON.parse(scanProject(folder).read('package.json') ?? '');
+    return 'lockkeeper' in { ...dependencies, ...devDependencies };
+  } catch {
+    return false;
   }
 }

@@ -2,13 +2,12 @@
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { problemSentences } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
+import { problemSentences } from '../../../shared/advice/sentences.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
-import { maxBytes } from '../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../shared/input/read-limited.ts';
+import { maxBytes, readFileUpTo } from '../../../shared/input/limits.ts';
 import { createFile, replaceFile, writing } from '../../../shared/platform/write-file.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';

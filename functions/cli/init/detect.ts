@@ -1,12 +1,20 @@
 import type { Starter } from '../../../shared/adapters/definition/starter.ts';
 import { providerAdapters } from '../../../shared/adapters/registry.ts';
-import { type Answers, none } from './answers.ts';
+import type { Input } from '../model/input.ts';
 import { findApps, isWebApp, withDependencies } from './apps.ts';
 import { type CdkApp, findCdkApps } from './cdk-apps.ts';
 import { findMigrations, type Migration, undetectedNotes } from './migrations/find.ts';
 import { type RecipeHint, recipeHints } from './recipe-hints.ts';
 import { folderNames, type ProjectFolder, readProject, variablesOf } from './repository/project-folders.ts';
 import type { RepositoryFiles } from './repository/repository-files.ts';
+
+export type AnswerName = 'database' | 'databaseVariable' | 'appHost' | 'visibility' | 'addMigrations';
+
+/** What the repository's files cannot tell `init`. Each is a flag, and a question in a terminal. */
+export type Answers = Pick<Input<never, AnswerName>, AnswerName>;
+
+/** The answer that asks for no provider. */
+export const none = 'none';
 
 /** The providers that `init` can detect. `id` is the adapter's name. */
 export const starters = providerAdapters.flatMap(({ name, title, starter }) =>

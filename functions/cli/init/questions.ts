@@ -1,15 +1,17 @@
 /** Completes the flags of `init`. Without a terminal it asks nothing, and leaves open what it cannot find out. */
 import { usageError } from '../../../shared/errors/error.ts';
+import { isPlainMap, tryParseObject } from '../../../shared/json/json-value.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
+import { runGh } from '../checkout/git/gh.ts';
+import { findRemote } from '../checkout/git/remote.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import type { Context } from '../model/context.ts';
 import { confirm, type Prompt } from '../output/prompt.ts';
-import { type Answers, none } from './answers.ts';
-import { detect } from './detect.ts';
+import { type Answers, detect, none } from './detect.ts';
 import { isUsable, lacksVariable, type Migration, titleOf } from './migrations/find.ts';
+import { readProjectFile } from './repository/project-files.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { databaseChoices, hostChoices, type Section, suggestedDatabase, suggestedHost } from './sections.ts';
-import { findVisibility } from './visibility.ts';
 
 export interface Asking extends Pick<Context, 'cwd'>, Partial<Pick<Context, 'environment'>> {
   readonly prompt?: Prompt | undefined;
@@ -94,4 +96,44 @@ async function choose(
   let answer = await ask(question);
   while (!names.includes(answer)) answer = await ask('Type one of these names.');
   return answer;
+}
+
+type Environment = Context['environment'];
+
+/** What a source says about a repository, which need not be the one in this folder. */
+type Claim = readonly [fullName: unknown, visibility: unknown];
+
+/** Asks the CI job's variables, and then `gh`. An internal repository counts as public: a whole company reads its logs. */
+async function findVisibility(cwd: string, environment: Environment): Promise<Answers['visibility']> {
+  const remote = await findRemote(cwd).catch(() => undefined);
+  if (!remote) return undefined;
+  const ending = `/${remote.owner}/${remote.name}`.toLowerCase();
+  for (const source of [gitlabJob, githubJob, gh]) {
+    const [fullName, visibility] = await source(environment, cwd);
+    if (typeof visibility === 'string' && `/${fullName}`.toLowerCase().endsWith(ending))
+      return visibility.toLowerCase() === 'private' ? 'private' : 'public';
+  }
+  return undefined;
+}
+
+const gitlabJob = (environment: Environment): Claim => [
+  environment['CI_PROJECT_PATH'],
+  environment['CI_PROJECT_VISIBILITY'],
+];
+
+function githubJob({ GITHUB_EVENT_PATH: path }: Environment): Claim {
+  const file = path ? readProjectFile(path) : undefined;
+  const repository = file && 'text' in file ? tryParseObject(file.text)?.['repository'] : undefined;
+  const { full_name: fullName, visibility } = isPlainMap(repository) ? repository : {};
+  return [fullName, visibility];
+}
+
+async function gh(environment: Environment, cwd: string): Promise<Claim> {
+  const printed = await runGh(['repo', 'view', '--json', 'nameWithOwner,visibility'], {
+    cwd,
+    environment,
+    timeout: 5000,
+  });
+  const { nameWithOwner, visibility } = tryParseObject(printed ?? '') ?? {};
+  return [nameWithOwner, visibility];
 }

@@ -1,7 +1,7 @@
 /** Chooses the providers of a starter plan from what was detected and answered. */
-import { type Answers, none } from './answers.ts';
+
 import { byPrecedence, setsDatabaseUrl } from './app-variables.ts';
-import { type Detected, starters } from './detect.ts';
+import { type Answers, type Detected, none, starters } from './detect.ts';
 import { isUsable, needsPostgres } from './migrations/find.ts';
 import { isHost } from './recipe-hints.ts';
 

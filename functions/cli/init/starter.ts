@@ -1,9 +1,8 @@
 import type { AppLine, Setting, Todo } from '../../../shared/adapters/definition/starter.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
-import { type Answers, none } from './answers.ts';
 import { byPrecedence, unwiredVariables, valueRows, wireVariables } from './app-variables.ts';
 import { cdkNote } from './cdk-apps.ts';
-import { type App, type Detected, type Ids, isOtherLanguage } from './detect.ts';
+import { type Answers, type App, type Detected, type Ids, isOtherLanguage, none } from './detect.ts';
 import { blockLines, type NewLine, scalarText } from './line-text.ts';
 import { migrationLines, productionLine } from './migration-lines.ts';
 import { isUsable, type Migration } from './migrations/find.ts';

@@ -6,7 +6,7 @@ import { installationFromOutputs } from '../backends/remote/installation.ts';
 import { awsClientSettings, outputsOf, prefixOf } from '../backends/remote/outputs.ts';
 import type { Context } from '../model/context.ts';
 import { createSecretStore, readKeySecret } from '../secrets/secret-store.ts';
-import type { KeyStore } from './key-store.ts';
+import type { KeyStore } from './survey.ts';
 
 /** Reads the table and changes the two secrets with the caller's own credentials. No function of the installation may write them. */
 export function withInstallationKeys<T>(

@@ -6,7 +6,7 @@ import { createStorage } from '../backends/local/storage.ts';
 import { keyName, openSecretsFile, storedRepositories } from '../backends/local/workers/key-file.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
-import type { KeyStore } from './key-store.ts';
+import type { KeyStore } from './survey.ts';
 
 /** Starts no workers, so it also works while the keys are lost. @throws LockkeeperError NOT_FOUND without a state folder. */
 export async function withLocalKeys<T>(

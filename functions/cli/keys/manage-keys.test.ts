@@ -2,9 +2,9 @@
 
 import { randomBytes } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { RunRequest } from '../../../shared/model/run/purpose/run-request.ts';
+import type { RunRequest } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { always } from '../../../shared/ports/condition.ts';
+import { always } from '../../../shared/ports/table.ts';
 import { type Keys, type KeyUse, keysOf, keyUses } from '../../../shared/secrets/key-ring.ts';
 import { keyRecordKey } from '../../../shared/store/keys/key-use.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
@@ -13,9 +13,8 @@ import { type Harness, repository } from '../../../test/support/harness/harness.
 import { approvedRun, deployedTo, nextRun } from '../../../test/support/harness/rounds.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { formatKeySecret, newKey } from '../backends/key-secret.ts';
-import type { KeyStore } from './key-store.ts';
 import { isLost, resetKeys, retireKeys, rotateKeys } from './manage-keys.ts';
-import { surveyKeys } from './survey.ts';
+import { type KeyStore, surveyKeys } from './survey.ts';
 
 let harness: Harness;
 let stacks: StackHarness;

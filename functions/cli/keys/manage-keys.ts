@@ -2,8 +2,7 @@
 import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { formatKeySecret, newKey } from '../backends/key-secret.ts';
-import type { KeyStore } from './key-store.ts';
-import { type KeyState, type KeySurvey, surveyKeys } from './survey.ts';
+import { type KeyState, type KeyStore, type KeySurvey, surveyKeys } from './survey.ts';
 
 export const isLost = ({ secret, missing }: KeyState): boolean => secret === undefined || missing.length > 0;
 

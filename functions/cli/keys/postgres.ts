@@ -1,13 +1,12 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { usageError } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined, usageError } from '../../../shared/errors/error.ts';
 import { createFile, writeError } from '../../../shared/platform/write-file.ts';
 import type { CommandResult } from '../../queries/result.ts';
 import { connectState, readStateKey } from '../backends/local/postgres/open.ts';
 import { type KeySecrets, nextStateValue } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
-import type { KeyStore } from './key-store.ts';
+import type { KeyStore } from './survey.ts';
 
 interface KeyChange {
   /** Whether the command may change a key. */

@@ -9,9 +9,17 @@ import { readClaim } from '../../../shared/store/lease/claim.ts';
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { hasMoved } from '../../../shared/store/moves/move-mark.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import { runSecretsKey, type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
-import type { KeyStore } from './key-store.ts';
+import { inBatches } from '../../../shared/table/write.ts';
+
+/** The two key secrets of a state folder or an installation, and the state that was written with them. */
+export interface KeyStore {
+  readonly table: Table;
+  /** The ids of all repositories with state. */
+  repositories(): Promise<string[]>;
+  read(use: KeyUse): Promise<string | undefined>;
+  write(use: KeyUse, secret: string): Promise<void>;
+}
 
 export interface KeyState {
   readonly use: KeyUse;

@@ -3,7 +3,7 @@ import { Transform, Writable } from 'node:stream';
 import { ProtocolErrorCode, type Transport } from '@modelcontextprotocol/server';
 import { StdioServerTransport } from '@modelcontextprotocol/server/stdio';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
-import { isJsonText, tryParseJson } from '../../../shared/json/try-parse.ts';
+import { isJsonText, tryParseJson } from '../../../shared/json/json-value.ts';
 import type { OutputStream } from '../output/console.ts';
 
 /**

@@ -4,7 +4,7 @@ import { usageError } from '../../../shared/errors/error.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { Input, Invocation, Selector } from '../model/input.ts';
-import { withoutSelectors } from '../selectors/filter.ts';
+import { withoutSelectors } from '../selectors/resolve.ts';
 import { defaultWaitTimeout, type ToolName, tools } from './tools.ts';
 
 type ToolArguments = Partial<Invocation> & { readonly cursor?: string };

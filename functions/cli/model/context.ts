@@ -1,4 +1,6 @@
 import type { Reader } from '../../../shared/advice/reader.ts';
+import { say } from '../../../shared/advice/sentences.ts';
+import type { AdviceParts } from '../../../shared/errors/advice.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import type { CommandResult } from '../../queries/result.ts';
@@ -62,3 +64,11 @@ export interface FrontEndContext extends Context {
   /** @throws LockkeeperError USAGE */
   readonly parse: (argv: readonly string[]) => Invocation;
 }
+
+/** Shows a note that may advise steps. */
+export type Note = (...advice: AdviceParts) => void;
+
+export const noteFor =
+  ({ reader, reporter }: Pick<Context, 'reader' | 'reporter'>): Note =>
+  (...advice) =>
+    reporter.note(say(reader, ...advice));

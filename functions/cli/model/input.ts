@@ -4,7 +4,9 @@ import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { HotfixGate } from '../../../shared/model/approval/hotfix.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { CommandOptions } from '../../../shared/model/run/purpose/command-purpose.ts';
+import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
 /** The commands that start a run. */
@@ -195,3 +197,7 @@ export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'a
 type DriftReadFlag = 'allPlans' | 'member' | 'read' | 'resource' | 'components' | 'show';
 type DriftOutputFlag = 'json' | 'text' | 'stream' | 'output' | 'failOnDrift' | 'format';
 export type DriftInput = Input<never, DriftReadFlag | DriftOutputFlag>;
+
+/** `--plan`, for a command that does not assume the default plan. */
+export const chosenPlan = ({ plan, planGiven }: Pick<Selector, 'plan' | 'planGiven'>): string | undefined =>
+  planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;

@@ -1,7 +1,7 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Ports } from '../../../shared/runtime/ports.ts';
-import type { Store } from '../../queries/view.ts';
+import type { Store } from '../../queries/reader.ts';
 
 /** Open state. `holds` is true if this process serves it, and false if another process or an installation does. */
 export interface Session {

@@ -1,5 +1,5 @@
-import { hintOf, spellProblem } from '../../../shared/advice/problem.ts';
 import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
+import { hintOf, spellProblem } from '../../../shared/advice/sentences.ts';
 import { listedProblems } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { spellProblem } from '../../../shared/advice/problem.ts';
+import { spellProblem } from '../../../shared/advice/sentences.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { type HintFlags, readerOf } from '../../queries/reader.ts';

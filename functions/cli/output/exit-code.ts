@@ -2,7 +2,7 @@ import { advised } from '../../../shared/errors/advice.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { hasFailedButWaits, leftOutLines } from '../../../shared/model/run/on-failure.ts';
-import { isRemoval } from '../../../shared/model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../../shared/model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { exitCodeByStatus } from '../../../shared/model/run/status/exit-code.ts';
 import {

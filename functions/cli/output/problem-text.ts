@@ -1,10 +1,10 @@
-import { hintOf } from '../../../shared/advice/problem.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import type { Screen } from '../../queries/result.ts';
+import type { CommandResult, Screen } from '../../queries/result.ts';
 
 const maxHintLength = 2000;
 
@@ -28,3 +28,11 @@ export function findingsText(
 export function errorText(problem: Problem, screen: Pick<Screen, 'paint' | 'columns'>): string {
   return findingsText(everyProblem(problem), screen, `${screen.paint('bad', 'error')} `);
 }
+
+/** The result of a command that threw, for front ends that report every outcome alike. */
+export const failureResult = (problem: Problem, exit: number = codes[problem.code].exit || 1): CommandResult => ({
+  exit,
+  problem,
+  document: {},
+  text: (screen) => errorText(problem, screen),
+});

@@ -1,8 +1,7 @@
 import { commandOf } from '../../../shared/advice/command.ts';
-import { spellProblem } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { spellReport } from '../../../shared/advice/report.ts';
-import { say } from '../../../shared/advice/sentences.ts';
+import { say, spellProblem } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';

@@ -1,7 +1,5 @@
 import { fstatSync, writeFileSync } from 'node:fs';
-import { diskFault } from '../../../shared/errors/disk-fault.ts';
-import type { Problem } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { diskFault, orUndefined, type Problem } from '../../../shared/errors/error.ts';
 import type { Invocation } from '../model/input.ts';
 import type { OutputStream } from './console.ts';
 

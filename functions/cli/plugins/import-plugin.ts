@@ -4,9 +4,8 @@ import { createRequire, type ResolveHookSync, registerHooks } from 'node:module'
 import { isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { siblingScript } from '../../../infra/local/process/program.ts';
-import { hasCode } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
-import { foreignText } from '../../../shared/text/foreign-text.ts';
+import { hasCode, orUndefined } from '../../../shared/errors/error.ts';
+import { foreignText } from '../../../shared/text/quoted.ts';
 import { invalidPlugin } from './exports.ts';
 // Makes this process recognize the errors of a kit that a plugin has bundled.
 import './kit.ts';

@@ -1,11 +1,10 @@
 /** Decides whether a file that a plugin loads is code that the default branch has. */
 import { readFileSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
-import { problemOf } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
-import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
+import { orUndefined, problemOf } from '../../../shared/errors/error.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { outputOf, runGitSync } from '../../../shared/platform/git/git-process.ts';
+import { defaultTip } from '../../../shared/platform/git/tips.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { PluginFile } from './import-plugin.ts';
 

@@ -1,9 +1,8 @@
 /** Finds out whether a command would run a protected environment, without any of a plugin's code. */
 import { registry } from '../../../shared/adapters/registry.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import type { ProviderBlock } from '../../../shared/model/config/plan.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
-import { environmentsOf } from '../../../shared/model/run/run-scope.ts';
+import { environmentsOf, type Run } from '../../../shared/model/run/run.ts';
 import { blockOfLine } from '../../../shared/plan/provider-override.ts';
 import { draftPlan } from '../../../shared/plan/read/parse.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
@@ -12,15 +11,14 @@ import { listPendingApprovals } from '../../../shared/store/approvals/find-reque
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
-import type { State } from '../../queries/view.ts';
+import type { State } from '../../queries/reader.ts';
 import type { Backend } from '../backends/backend.ts';
 import { readPlanBytes } from '../checkout/project/plan-file.ts';
 import { type Checkout, placeholderRelease } from '../checkout/release.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import { isReadyToResume } from '../runs/decided-runs.ts';
-import { listActiveRuns } from '../runs/poll-run.ts';
+import { isReadyToResume, listActiveRuns } from '../runs/poll-run.ts';
 
 export interface PluginUse {
   readonly command: string;

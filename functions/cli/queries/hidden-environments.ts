@@ -1,6 +1,6 @@
 import { alwaysProtected } from '../../../shared/policy/policy.ts';
-import { hiddenAmong } from '../../queries/hidden-among.ts';
-import type { State } from '../../queries/view.ts';
+import { hiddenAmong } from '../../queries/environments.ts';
+import type { State } from '../../queries/reader.ts';
 import { knownPolicy } from '../checkout/project/known-policy.ts';
 import { declaredEnvironments } from '../checkout/project/plan-file.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';

@@ -2,7 +2,7 @@
 
 import { registry } from '../../../shared/adapters/registry.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { defaultTools } from '../../../shared/iac/stack-tools.ts';
 import { stackOpOf } from '../../../shared/model/op/line-kind.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createDatabase } from '../../../shared/platform/sqlite/database.ts';
-import { absent } from '../../../shared/ports/condition.ts';
+import { absent } from '../../../shared/ports/table.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { headKey, scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { createLocalStore } from '../backends/local/state/store.ts';

@@ -1,7 +1,7 @@
 /** Finds out whether a commit of the default branch never got its release, as when its merge started no CI job. */
 import { hasEnded } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { runScope } from '../../../shared/model/run/run-scope.ts';
+import { runScope } from '../../../shared/model/run/run.ts';
 import type { VersionPage } from '../../../shared/ports/objects.ts';
 import { readActiveHolds } from '../../../shared/store/holds/holds.ts';
 import { liveCommitsOf, readHead } from '../../../shared/store/ledger/head.ts';
@@ -9,8 +9,8 @@ import { endedRunFolder } from '../../../shared/store/receipts/ended-run.ts';
 import { releasesSomething } from '../../../shared/store/receipts/releases.ts';
 import { recentRuns } from '../../../shared/store/runs/latest-runs.ts';
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
+import type { Store } from '../../queries/reader.ts';
 import { parseReport } from '../../queries/run-report.ts';
-import type { Store } from '../../queries/view.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import { isReadingRun } from '../model/read-only.ts';
 

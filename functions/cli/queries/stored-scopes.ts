@@ -1,4 +1,4 @@
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import type { Objects, ObjectVersion, VersionPage } from '../../../shared/ports/objects.ts';
 import type { ScopeAddress } from '../../../shared/table/keys.ts';
 

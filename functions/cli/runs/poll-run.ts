@@ -4,7 +4,7 @@ import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { checkWaitOf } from '../../../shared/model/run/check-wait.ts';
 import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
-import { isRemoval } from '../../../shared/model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../../shared/model/run/purpose/purpose.ts';
 import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
 import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
 import { checkWaitProgress } from '../../../shared/render/text/approval/check-wait.ts';
@@ -13,15 +13,15 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { lockWaits, runAhead } from '../../../shared/render/text/run/lock-waits.ts';
 import { readApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
+import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { readIntactLines, readIntactRun, readRun } from '../../../shared/store/runs/run-store.ts';
 import { Interrupted, throwIfInterrupted } from '../../queries/interrupted.ts';
-import type { Store } from '../../queries/view.ts';
+import type { Store } from '../../queries/reader.ts';
 import type { Progress } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import type { EnvironmentScope, RecoverableSession, Session } from '../model/session.ts';
-import { hasDecision } from './decided-runs.ts';
 
 export interface PollOptions {
   readonly progress: Progress;
@@ -234,4 +234,22 @@ export async function listActiveRuns(store: Store): Promise<Run[]> {
   const listed = await store.table.list({ index: 'due', partition: 'open' });
   const runs = await Promise.all(listed.map((item) => readIntactRun(store.table, runIdOfItem(item))));
   return runs.filter((run) => run !== undefined && !isPausedOrDone(run)) as Run[];
+}
+
+/** For local runs, one decision is enough regardless of the policy. A plan that needs none counts as decided. */
+export async function hasDecision({ table }: Pick<Store, 'table'>, run: RunWithRequest): Promise<boolean> {
+  const { partial, request } = run.approval;
+  if (partial?.q === request.q && partial.required === 0) return true;
+  return (await readDecisions(table, requestKeyOf(run))).length > 0;
+}
+
+export async function isReadyToResume(store: Pick<Store, 'table' | 'clock'>, run: RunWithRequest): Promise<boolean> {
+  return (await hasDecision(store, run)) && !(await findActiveFreeze(store, run));
+}
+
+/** Lists the runs that have a decision but are still in the awaiting phase. */
+export async function listDecidedRuns(store: Store, repository: string): Promise<Run[]> {
+  const open = await listPendingApprovals(store, repository);
+  const decided = await Promise.all(open.map(async ({ run }) => ((await hasDecision(store, run)) ? [run] : [])));
+  return decided.flat();
 }

@@ -3,11 +3,9 @@ import { spelled } from '../../../events/command-spelling.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { ciFacts } from '../checkout/git/ci-variables.ts';
-import { withoutEmpty } from '../checkout/git/facts.ts';
-import { normalizeFacts } from '../checkout/git/ref-forms.ts';
-import { chosenPlan } from '../model/chosen-plan.ts';
+import { normalizeFacts, withoutEmpty } from '../checkout/git/ref-forms.ts';
 import type { Context } from '../model/context.ts';
-import type { Invocation, Selector } from '../model/input.ts';
+import { chosenPlan, type Invocation, type Selector } from '../model/input.ts';
 import { type SelectorName, type Selectors, selectorNames } from './declarations.ts';
 
 const givenSelectors = (flags: Selector): SelectorName[] =>

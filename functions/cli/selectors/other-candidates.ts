@@ -4,8 +4,8 @@ import type { Item, Table } from '../../../shared/ports/table.ts';
 import { type Head, listEveryHead, listHeads } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { recentRuns } from '../../../shared/store/runs/latest-runs.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
+import { inBatches } from '../../../shared/table/write.ts';
 
 export interface RepositoryState {
   readonly store: { readonly table: Table };

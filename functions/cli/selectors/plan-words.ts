@@ -5,9 +5,8 @@ import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { listedPlans } from '../checkout/project/listed-plans.ts';
 import { isFile } from '../checkout/project/plan-name.ts';
 import { resolveCheckout } from '../checkout/release.ts';
-import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Context } from '../model/context.ts';
-import type { Invocation } from '../model/input.ts';
+import { chosenPlan, type Invocation } from '../model/input.ts';
 
 type PlanWord = readonly [path: string, word: string];
 

@@ -1,3 +1,4 @@
+import { say } from '../../../shared/advice/sentences.ts';
 import { statusOf } from '../../../shared/platform/aws/aws-errors.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { githubSend } from '../../../shared/platform/github/client/send.ts';
@@ -6,20 +7,20 @@ import type { CommandResult } from '../../queries/result.ts';
 import { explainAwsError } from '../backends/remote/aws-problem.ts';
 import type { AwsClientSettings, CfnStack } from '../backends/remote/outputs.ts';
 import { installationReader } from '../backends/remote/remedies.ts';
-import type { Finding } from '../doctor/finding.ts';
 import { localCodeHash, readSetupPackage } from '../doctor/installation/local-build.ts';
 import { runChecks } from '../doctor/installation/run-checks.ts';
-import { doctorResult } from '../doctor/report.ts';
+import { doctorResult, type Finding, failure, passed } from '../doctor/report.ts';
+import { isPlanSecret } from '../secrets/needed-secrets.ts';
+import { type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
 import { type Account, openAccount } from './account/account.ts';
 import { deploy } from './deploy/deploy.ts';
 import { settingsOf } from './deploy/settings.ts';
 import { checkAppFlags, connectGithubApp } from './github/connect-app.ts';
 import { connectConsole } from './github/connect-console.ts';
-import { storePlanSecrets } from './plan-secrets.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted } from './session/session.ts';
 import { connectSlack } from './slack.ts';
 
-export interface SetupResult extends CommandResult {
+interface SetupResult extends CommandResult {
   /** The CloudFormation stack's outputs. Absent after a preview. */
   readonly outputs?: CfnStack['outputs'];
 }
@@ -88,4 +89,41 @@ async function configure(session: SetupSession, { probes, secrets }: Account, in
   const findings = await runChecks(probes, own, redactor.mask);
   // Doctor does not read the plans, and the listing it uses can lag behind new secrets by minutes.
   return findings.map((finding) => (finding.check === planSecrets.check ? planSecrets : finding));
+}
+
+/** Stores the supplied secrets, asks for the others that the plans need, and reports what is still missing. Replaces none. */
+export async function storePlanSecrets(session: SetupSession, store: SecretStore): Promise<Finding> {
+  const { needed, supplied, reporter, installation } = session;
+  const stored = await store.names();
+  const missing: string[] = [];
+  for (const name of new Set([...supplied.keys(), ...needed.keys()].filter(isPlanSecret))) {
+    if (stored.includes(name) && !supplied.has(name)) continue;
+    const value = supplied.get(name) ?? (await askForSecret(session, name));
+    if (!value) missing.push(name);
+    else if (await store.create(name, value)) {
+      reporter.note(`Stored ${name}.`);
+      warnIfUnmaskable(session, name, value);
+    } else
+      reporter.note(
+        say(installationReader(installation), `Kept the stored ${name}.`, {
+          verb: 'set-secret',
+          name,
+          flags: { replace: true },
+          to: 'change it',
+        }),
+      );
+  }
+  const check = 'secrets of plans';
+  if (missing.length > 0)
+    return failure(check, `not set: ${missing.join(', ')}`, { verb: 'set-secret', how: 'for each' });
+  return passed(check, [...needed.keys()].join(', ') || 'no plan in this folder needs one');
+}
+
+async function askForSecret(
+  { prompt, input, needed, reporter }: SetupSession,
+  name: string,
+): Promise<string | undefined> {
+  if (!prompt || input.yes || input.skipSecrets) return undefined;
+  if (needed.get(name)) reporter.note(`Create ${name} at ${needed.get(name)}`);
+  return prompt(`Value of ${name} (hidden; Enter skips): `, { hidden: true });
 }

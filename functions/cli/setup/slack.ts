@@ -1,10 +1,9 @@
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import type { Probes } from '../doctor/installation/probes.ts';
 import { confirm } from '../output/prompt.ts';
 import type { SecretStore } from '../secrets/secret-store.ts';
-import { type SetupSession, setupFailed } from './session/session.ts';
-import { slackInputs } from './session/supplied-secrets.ts';
+import { type SetupSession, setupFailed, slackInputs } from './session/session.ts';
 
 /** The history scopes let Lockkeeper find its own message after a lost response. */
 const slackManifest = (interactionsUrl: string): object => ({

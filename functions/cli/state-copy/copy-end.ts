@@ -1,7 +1,7 @@
 import type { StateOptions } from '../../../shared/advice/reader.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { StoreSide } from '../../../shared/table/side.ts';
-import type { Store } from '../../queries/view.ts';
+import type { Store } from '../../queries/reader.ts';
 import type { KeySecrets } from '../backends/state-key.ts';
 
 /** A store, or one side of a PostgreSQL store that has roles. */

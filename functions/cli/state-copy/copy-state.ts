@@ -11,7 +11,7 @@ import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { describeEntry } from '../../../shared/model/kinds/entry-kinds.ts';
 import { type MoveMark, stateMoved } from '../../../shared/store/moves/move-mark.ts';
 import { recordArrival } from '../../../shared/store/moves/state-elsewhere.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
+import { inBatches } from '../../../shared/table/write.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
 import { Interrupted } from '../../queries/interrupted.ts';
 import type { Context } from '../model/context.ts';

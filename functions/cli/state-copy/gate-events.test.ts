@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { absent } from '../../../shared/ports/condition.ts';
+import { absent } from '../../../shared/ports/table.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { freeze, unfreeze } from '../../../shared/store/freezes/freeze.ts';
 import { recordAdoption, wasAdopted } from '../../../shared/store/lease/adoption-record.ts';

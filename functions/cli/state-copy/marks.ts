@@ -1,5 +1,5 @@
 import { codedError } from '../../../shared/errors/error.ts';
-import { absent, all, always, equal } from '../../../shared/ports/condition.ts';
+import { absent, all, always, equal } from '../../../shared/ports/table.ts';
 import { type MoveMark, moveKey, readMoveMark } from '../../../shared/store/moves/move-mark.ts';
 import { write } from '../../../shared/table/write.ts';
 import type { CopyEnd, Part } from './copy-end.ts';

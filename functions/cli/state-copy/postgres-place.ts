@@ -7,7 +7,7 @@ import { postgresObjects } from '../../../shared/platform/postgres/objects.ts';
 import { postgresTable } from '../../../shared/platform/postgres/table.ts';
 import { createDatabase } from '../../../shared/platform/sqlite/database.ts';
 import { replaceFile } from '../../../shared/platform/write-file.ts';
-import { absent } from '../../../shared/ports/condition.ts';
+import { absent } from '../../../shared/ports/table.ts';
 import { credentialParts } from '../../../shared/redact/credentials.ts';
 import { keyUses } from '../../../shared/secrets/key-ring.ts';
 import { parseKeySecret } from '../../../shared/secrets/keys.ts';

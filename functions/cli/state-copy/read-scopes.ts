@@ -5,7 +5,6 @@ import { type LedgerLine, writtenEnvironments } from '../../../shared/model/ledg
 import type { ObjectVersion } from '../../../shared/ports/objects.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import { listEveryHead } from '../../../shared/store/ledger/head.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import {
   ledgerPrefix,
   type ScopeAddress,
@@ -14,6 +13,7 @@ import {
   scopePartition,
   scopePath,
 } from '../../../shared/table/keys.ts';
+import { inBatches } from '../../../shared/table/write.ts';
 import { addressOfPath, storedScopes } from '../queries/stored-scopes.ts';
 import type { CopyEnd, Part } from './copy-end.ts';
 

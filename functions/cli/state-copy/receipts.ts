@@ -1,13 +1,13 @@
 /** Copies a scope's receipts byte for byte, so that their digests stay valid (P5). */
 
 import { codedError } from '../../../shared/errors/error.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { Objects } from '../../../shared/ports/objects.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { readChain } from '../../../shared/store/receipts/verify-chain.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
+import { inBatches } from '../../../shared/table/write.ts';
 import { labelOf, type StoredScope } from './read-scopes.ts';
 import { partFor, type Route, receiptKeyIn } from './transfer.ts';
 

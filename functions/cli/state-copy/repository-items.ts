@@ -2,16 +2,15 @@
 
 import { identityIn } from '../../../shared/lifecycle/transfer/rehome-entry.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
-import { absent, always, any, below } from '../../../shared/ports/condition.ts';
+import { absent, always, any, below } from '../../../shared/ports/table.ts';
 import { recordFreezeCommand } from '../../../shared/store/freezes/freeze.ts';
 import { copyAdoptions } from '../../../shared/store/lease/adoption-record.ts';
 import { listRecordedStacks } from '../../../shared/store/lease/state-index.ts';
 import { stageId } from '../../../shared/store/promotion/stage.ts';
+import { environmentOfGateEvent, gateEventFolder, listGateEvents } from '../../../shared/store/receipts/gate-event.ts';
 import { holdEnvironment } from '../../../shared/store/sides/environment-side.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import { derivedUsesKey, freezeKey, holdPrefix, runKey, scopeKey } from '../../../shared/table/keys.ts';
-import { write } from '../../../shared/table/write.ts';
-import { copyGateEvents } from './gate-events.ts';
+import { inBatches, write } from '../../../shared/table/write.ts';
 import type { StoredScope } from './read-scopes.ts';
 import type { TargetLedgers } from './survey.ts';
 import { contentOf, partFor, type Route, receiptKeyIn, type Transfer } from './transfer.ts';
@@ -138,4 +137,22 @@ async function copyDerivedUses({ source, target }: Transfer): Promise<void> {
   if (!done.some((ids) => ids instanceof Set && ids.has(source.repository.id))) return;
   for (const { store } of target.parts)
     await write(store, derivedUsesKey, { add: { done: [target.repository.id] } }, always);
+}
+
+/** Copies the records of freezes and holds byte for byte. Safe to repeat. */
+async function copyGateEvents(route: Route): Promise<void> {
+  const { source, target, isProtected } = route;
+  const [from, to] = [gateEventFolder(source.repository.id), gateEventFolder(target.repository.id)];
+  for (const part of source.parts) {
+    const { objects } = part.store;
+    await inBatches([...(await listGateEvents(objects, source.repository.id))], async ([key, versions]) => {
+      const [name, environment] = [key.slice(from.length), environmentOfGateEvent(key)];
+      // A pull request can write any key on the preview side.
+      const isForged = part.side === 'preview' && isProtected(environment);
+      if (isForged || !/^\w[\w.%-]*\/[\w-]+\.json$/.test(name)) return;
+      const stored = await objects.get(key, versions.at(-1)?.version);
+      const { store } = partFor(route, part, environment);
+      if (stored) await store.objects.put(`${to}${name}`, stored.body, { ifAbsent: true });
+    });
+  }
 }

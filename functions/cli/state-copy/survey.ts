@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { isJobOpen } from '../../../shared/model/iac/tool-record.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
+import { inBatches } from '../../../shared/table/write.ts';
 import { verifyPlaceKeys } from './carry-keys.ts';
 import { type CopiedClaim, convertClaims, findClaimConflict } from './claims.ts';
 import { hasEntries, labelOf, nameOf, readScopes, type StoredScope, sortOutForged } from './read-scopes.ts';

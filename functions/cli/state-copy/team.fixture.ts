@@ -1,5 +1,5 @@
-import { problemSentences } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
+import { problemSentences } from '../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';

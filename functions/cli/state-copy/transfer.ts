@@ -1,6 +1,4 @@
-import type { Condition } from '../../../shared/ports/condition.ts';
-import { absent, equal, present } from '../../../shared/ports/condition.ts';
-import type { Item } from '../../../shared/ports/table.ts';
+import { absent, type Condition, equal, type Item, present } from '../../../shared/ports/table.ts';
 import { indexes } from '../../../shared/table/indexes.ts';
 import type { CopyEnd, Part } from './copy-end.ts';
 import type { IsProtected, StoredScope } from './read-scopes.ts';

@@ -9,7 +9,7 @@ import type { Undivided } from '../../../shared/platform/postgres/roles/divide.t
 import { hasLedger } from '../../../shared/platform/postgres/roles/other-side.ts';
 import { postgresTable } from '../../../shared/platform/postgres/table.ts';
 import { alwaysProtected, isProtected } from '../../../shared/policy/policy.ts';
-import { always } from '../../../shared/ports/condition.ts';
+import { always } from '../../../shared/ports/table.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import {
   environmentSideKey,

@@ -6,7 +6,7 @@ import type { RoleSide } from '../../../shared/table/side.ts';
 import { earlierSecretRemedy, settingsFindings } from '../doctor/ci/github-settings.ts';
 import { workflowFindings } from '../doctor/ci/github-workflow.ts';
 import { type CurrentSecrets, checksumOf } from '../doctor/ci/secret-parts.ts';
-import { type Finding, failure, warning } from '../doctor/finding.ts';
+import { type Finding, failure, warning } from '../doctor/report.ts';
 import { connectSettings, type SettingsApi } from '../github-settings/api.ts';
 import { checksumVariable, saveChecksum } from '../github-settings/checksums.ts';
 import {

@@ -3,10 +3,9 @@
 import { type Advice, advised, type Step } from '../../../shared/errors/advice.ts';
 import { adviceOf, LockkeeperError, type Problem, usageError, withAdvice } from '../../../shared/errors/error.ts';
 import { earlierSecretRemedy, replaceRemedy } from '../doctor/ci/github-settings.ts';
-import type { Finding } from '../doctor/finding.ts';
+import type { Finding } from '../doctor/report.ts';
 import { hasGithubWorkflow } from '../github-settings/workflow-needs.ts';
-import type { Context } from '../model/context.ts';
-import { noteFor } from '../model/note.ts';
+import { type Context, noteFor } from '../model/context.ts';
 import { createPrompt } from '../output/prompt.ts';
 import { findGithubTarget, type GithubSetup, type GithubTarget, setUpGithub } from './github-setup.ts';
 

@@ -2,8 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { advised, type Step } from '../../../shared/errors/advice.ts';
-import { hasCode, type Problem, usageError } from '../../../shared/errors/error.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { hasCode, orUndefined, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { ulids } from '../../../shared/platform/ids.ts';
 import { addressText, parseAddress, withoutTlsFiles, withTlsFiles } from '../../../shared/platform/postgres/address.ts';
 import { openPostgres, type PostgresDatabase } from '../../../shared/platform/postgres/database.ts';

@@ -5,14 +5,13 @@ import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
 import { shellQuote } from '../../../shared/text/shell-quote.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import { stateVariable } from '../checkout/state-variables.ts';
-import { type SpelledFinding, spellFinding } from '../doctor/finding.ts';
-import { findingRows } from '../doctor/report.ts';
+import { findingRows, type SpelledFinding, spellFinding } from '../doctor/report.ts';
 import { findingsText } from '../output/problem-text.ts';
 import type { GithubOutcome } from './github-step.ts';
 

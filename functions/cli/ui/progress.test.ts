@@ -10,9 +10,9 @@ import { commandLine, createCommandHarness } from '../../../test/support/harness
 import { repository } from '../../../test/support/harness/harness.ts';
 import { otherSecret, type ReportingRun, reportingRun } from '../../../test/support/harness/progress.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
+import type { State, View } from '../../queries/reader.ts';
 import { plainScreen } from '../../queries/result.ts';
 import { toolOutput } from '../../queries/tool-output.ts';
-import type { State, View } from '../../queries/view.ts';
 import { runView } from '../../web-app/views/run.ts';
 import type { CommandContext } from '../commands/command.ts';
 import { toolOutputCommand } from '../commands/inspection/tool-output.ts';

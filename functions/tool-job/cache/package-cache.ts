@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { digestFiles, packageFiles } from '../../../shared/iac/checkout/file-sets.ts';
-import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { digestFiles, packageFiles, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { allTools, findTool } from '../../../shared/iac/stack-tools.ts';
 import type { JobWork } from '../../../shared/model/iac/tool-work.ts';
 import type { DownloadCache } from './download-cache.ts';

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { constants, existsSync, mkdirSync, readFileSync, symlinkSync, utimesSync } from 'node:fs';
 import { access, cp, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { decrypt, encrypt } from '../../../shared/secrets/encryption.ts';
 import { encryptionKey } from '../../../shared/secrets/keys.ts';
 import { type CacheEntry, type CacheOptions, entryName } from './download-cache.ts';

@@ -1,7 +1,6 @@
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
 import { parseExact } from '../../../shared/json/exact-json.ts';
-import { isPlainMap } from '../../../shared/json/json-value.ts';
-import { tryParseJson } from '../../../shared/json/try-parse.ts';
+import { isPlainMap, tryParseJson } from '../../../shared/json/json-value.ts';
 import type { CommandWork } from '../../../shared/model/iac/command-work.ts';
 import type { StackOutput, ToolFailure } from '../../../shared/model/iac/tool-work.ts';
 import { listed } from '../../../shared/text/quoted.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../shared/json/json-value.ts';
 import { type Finding, findingText, maxFindings } from '../../../shared/model/iac/conftest-work.ts';
 import { compareTexts } from '../../../shared/text/compare.ts';
 import type { ToolExit } from '../process/run-tool.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { diagnosticSentences } from '../../../shared/engine/stacks/job/diagnostics.ts';
+import { diagnosticSentences } from '../../../shared/engine/stacks/job/problem.ts';
 import type { ProcessOutput } from '../process/run-tool.ts';
 import { callFailed as pulumiFailed } from '../pulumi/call.ts';
 import type { StackContext } from '../stack/driver.ts';

@@ -2,9 +2,9 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import type { ToolWarning } from '../../../shared/model/iac/tool-work.ts';
-import { foreignText } from '../../../shared/text/foreign-text.ts';
+import { foreignText } from '../../../shared/text/quoted.ts';
 
 /** Every program of a job gets this variable, with a random value that only the job's processes inherit. */
 export const jobIdVariable = 'LOCKKEEPER_JOB_ID';

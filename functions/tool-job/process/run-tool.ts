@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { createLineSplitter } from './line-splitter.ts';
 import { holdOutput, type Watchdog } from './watchdog.ts';

@@ -1,6 +1,6 @@
 import { accessSync, constants, realpathSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { isSuccess, type RunTool, type ToolExit } from './run-tool.ts';
 
 /** By the program's file and arguments. Shared by the jobs of this process. */

@@ -8,7 +8,7 @@ import {
   parseLockHolder,
 } from '../../../shared/iac/pulumi/commands/diagnostics.ts';
 import type { PulumiMessage } from '../../../shared/iac/pulumi/commands/event.ts';
-import { UnreadableError } from '../../../shared/json/unreadable.ts';
+import { UnreadableError } from '../../../shared/json/input-bytes.ts';
 import type { Diagnostic, ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess, type ProcessOutput, type ToolCall, type ToolExit } from '../process/run-tool.ts';

@@ -11,12 +11,10 @@ import {
 } from '../../../shared/iac/pulumi/commands/exported-state.ts';
 import { type ComparedRefresh, withKnownEdits } from '../../../shared/iac/pulumi/commands/known-edits.ts';
 import { readPulumiStream } from '../../../shared/iac/pulumi/refresh/stream.ts';
-import { inputBytes } from '../../../shared/json/input-bytes.ts';
-import { UnreadableError } from '../../../shared/json/unreadable.ts';
+import { inputBytes, UnreadableError } from '../../../shared/json/input-bytes.ts';
 import type { StackChange } from '../../../shared/model/iac/tool-work.ts';
-import type { StackContext } from '../stack/driver.ts';
+import { readerContext, type StackContext } from '../stack/driver.ts';
 import { maskDrift } from '../stack/mask-drift.ts';
-import { readerContext } from '../stack/reader-context.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 import { exportState } from './state.ts';

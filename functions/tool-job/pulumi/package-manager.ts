@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { foldersUp, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { setupFolder } from '../../../shared/iac/usage/setup-folder.ts';
 import { filesIn, type ManagerName, managers, type Pin } from '../toolchain/pins.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import {
   destroyPreviewArgs,
@@ -18,18 +18,16 @@ import {
 } from '../../../shared/iac/pulumi/commands/preview.ts';
 import { namedAddresses, targetingArgs } from '../../../shared/iac/values/targeting.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { inputBytes, maxInputBytes } from '../../../shared/json/input-bytes.ts';
+import { inputBytes, maxInputBytes, UnreadableError } from '../../../shared/json/input-bytes.ts';
 import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
-import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { listed, quoted } from '../../../shared/text/quoted.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess, type ToolExit } from '../process/run-tool.ts';
 import { type DescribedValues, describeValues } from '../stack/describe-values.ts';
-import type { StackContext } from '../stack/driver.ts';
-import { readerContext } from '../stack/reader-context.ts';
+import { readerContext, type StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 import { hideStateSecrets } from './state.ts';

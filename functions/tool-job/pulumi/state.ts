@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { exportArgs } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import { type ExportedState, parseExportedState } from '../../../shared/iac/pulumi/commands/exported-state.ts';
 import { stateFactsOf, stateLocation } from '../../../shared/iac/pulumi/commands/state-facts.ts';

@@ -2,8 +2,7 @@ import { attributeDigests } from '../../../shared/iac/diff/attribute-digests.ts'
 import type { Mask, ResourceValues } from '../../../shared/iac/diff/attributes.ts';
 import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
-import type { StackContext } from './driver.ts';
-import { readerContext } from './reader-context.ts';
+import { readerContext, type StackContext } from './driver.ts';
 
 export type DescribedValues = Pick<StackPlan, 'diff' | 'attributes'>;
 

@@ -19,8 +19,7 @@ import type { StreamResult } from './output/call-result.ts';
 import { contentOf, plannedState } from './output/planned-state.ts';
 import { createPlan, planAhead } from './plan/plan.ts';
 import { rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './plan/saved-plan.ts';
-import { rejectIgnoredFiles } from './prepare/check-tofu-files.ts';
-import { detectVersion, type PreparedRoot, prepareRoot } from './prepare/prepare.ts';
+import { detectVersion, type PreparedRoot, prepareRoot, rejectIgnoredFiles } from './prepare/prepare.ts';
 import { withCachedProviders } from './prepare/provider-cache.ts';
 import { deleteWorkspace, isSimulated, workspaceOf } from './prepare/workspace.ts';
 

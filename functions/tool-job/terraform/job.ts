@@ -5,7 +5,7 @@ import { parseHcl } from '../../../shared/iac/hcl/parse.ts';
 import { callsTo, type Expression, expressionsIn, namesOf, nodesIn } from '../../../shared/iac/hcl/syntax.ts';
 import { optionalText } from '../../../shared/iac/terraform/configuration/module-files.ts';
 import { analyzeUsage, type Stack } from '../../../shared/iac/usage/usage.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { rejectGaps } from '../stack/check-source.ts';
 import type { StackContext, StackDriver, StackSupport } from '../stack/driver.ts';

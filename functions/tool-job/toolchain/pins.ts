@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { foldersUp, resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { decodeText } from '../../../shared/input/decode.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 
 export type ManagerName = 'pnpm' | 'yarn' | 'bun' | 'uv' | 'poetry' | 'pipenv' | 'go';
 

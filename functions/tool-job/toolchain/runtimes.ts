@@ -1,7 +1,7 @@
 /** Selects Python and Ruby among the versions that the machine already has. */
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../shared/errors/error.ts';
 import { foldersUp, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { type WantedVersion, wantedVersion } from '../../../shared/iac/usage/runtime-version.ts';
 import { filesIn } from './pins.ts';

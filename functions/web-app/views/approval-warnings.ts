@@ -5,7 +5,7 @@ import { holdText } from '../../../shared/model/approval/hold.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { SectionName } from '../../../shared/render/view/section.ts';
 import { countFrom, type Rows } from '../../../shared/render/view/shorten.ts';
-import type { View } from '../../queries/view.ts';
+import type { View } from '../../queries/reader.ts';
 
 const maxRows = 20;
 

@@ -1,15 +1,14 @@
 /** Conversions that several pages share. */
 
-import { hintOf } from '../../../shared/advice/problem.ts';
 import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { ShownField } from '../../../shared/model/op/resource.ts';
 import { isIdle, phaseLabels } from '../../../shared/model/phase/phase.ts';
 import { dashboardRequestOf, hasPurpose } from '../../../shared/model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
 import type { RunStatus } from '../../../shared/model/run/report.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
-import { runAddress } from '../../../shared/model/run/run-scope.ts';
+import { type Run, runAddress } from '../../../shared/model/run/run.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
 import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import { type ChangeType, isDestructive } from '../../../shared/render/text/planned-changes.ts';

@@ -4,7 +4,7 @@ import type { ReadDocument } from '../../../shared/drift/format/read-document.ts
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { decodeDriftLines } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError, withHint } from '../../../shared/errors/error.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
 import { capturedOutput } from '../../queries/captured-output.ts';

@@ -12,11 +12,14 @@ import { type CommitSources, type DescribeCommits, withoutClone } from '../../qu
 import { describeStatuses, selectEnvironments } from '../../queries/environments.ts';
 import type { CurrentPlans } from '../../queries/former-plans.ts';
 import { listFreezes } from '../../queries/freeze-list.ts';
-import type { State, View } from '../../queries/view.ts';
-import type { OverviewView, PendingView, ReleaseView, Tone } from '../model/views.ts';
+import { detailsOf, historyTitle, marksOf, missingCommitNotes, subjectOf } from '../../queries/history-text.ts';
+import type { State, View } from '../../queries/reader.ts';
+import { type ListedRelease, readHistories } from '../../queries/release-history.ts';
+import type { HistoryView, OverviewView, PastReleaseView, PendingView, ReleaseView, Tone } from '../model/views.ts';
 import { previewBadge } from './approval.ts';
 import { runSummary } from './display.ts';
 import { listScans } from './drift.ts';
+import { tones } from './run.ts';
 import { listLiveScopes } from './scopes.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
@@ -28,7 +31,6 @@ export interface Project extends CommitSources {
   readonly remote?: string | undefined;
   /** Reads the default branch's policy, which orders the releases. */
   readonly policy?: (repository: State['repository']) => Promise<Policy>;
-  /** Whether a pull request is open. */
   readonly isOpen?: (pullRequest: number) => Promise<boolean>;
   /** Tells which plans were removed or renamed. */
   readonly plans?: (repository: State['repository']) => Promise<CurrentPlans | undefined>;
@@ -65,7 +67,7 @@ export async function overview(
   };
 }
 
-const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
+const rowTones: Readonly<Record<StatusRow['kind'], Tone>> = {
   released: 'good',
   none: 'neutral',
   running: 'info',
@@ -85,7 +87,7 @@ export async function listReleases(
   return all.map((status) => ({
     title: statusTitle(status, all),
     rows: statusRows(status).map(({ label, kind, commit, run, digest, text }) => ({
-      badge: { text: label, tone: tones[kind] },
+      badge: { text: label, tone: rowTones[kind] },
       commit,
       subject: commits.get(commit ?? '')?.subject,
       run,
@@ -117,5 +119,33 @@ export function approvalSummary(pending: PendingApproval): PendingView {
     expiresAt,
     isApproved: Boolean(approved),
     badge: pending.run.approval.review ? previewBadge : { text, tone: 'warn' },
+  };
+}
+
+export async function historyView(view: View, project: Project, limit?: number): Promise<HistoryView> {
+  const { env: _env, ...flags } = view.flags;
+  const { all } = await selectEnvironments({ ...view, flags }, (await project.policy?.(view.repository)) ?? policyOf());
+  const histories = await readHistories(view, all, project, limit);
+  const warnings = histories.flatMap((history) =>
+    history.warning ? `${historyTitle(history, all)}: ${history.warning}` : [],
+  );
+  return {
+    environments: histories.map((history) => ({
+      title: historyTitle(history, all),
+      releases: history.releases.map((release) => releaseView(release, project.remote ?? '')),
+      more: history.more,
+    })),
+    notes: [...warnings, ...(project.describe ? missingCommitNotes(histories) : [])],
+  };
+}
+
+function releaseView(release: ListedRelease, remote: string): PastReleaseView {
+  const { run, commit, at, author, pullRequest: number } = release;
+  return {
+    ...{ run, commit, at, author },
+    subject: subjectOf(release),
+    pullRequest: number === undefined ? undefined : { number, url: pullRequestUrl(remote, `pr-${number}`) },
+    badges: marksOf(release).map(({ text, tone }) => ({ text, tone: tones[tone] })),
+    details: detailsOf(release),
   };
 }

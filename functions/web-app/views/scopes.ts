@@ -8,9 +8,9 @@ import { headOf, listEveryHead, listHeads } from '../../../shared/store/ledger/h
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { parseReceipt, tryParseReceipt } from '../../../shared/store/receipts/codec.ts';
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
-import { inBatches } from '../../../shared/table/in-batches.ts';
 import { type ScopeAddress, scopePath } from '../../../shared/table/keys.ts';
-import type { State } from '../../queries/view.ts';
+import { inBatches } from '../../../shared/table/write.ts';
+import type { State } from '../../queries/reader.ts';
 import type { Queries, ScopeSummary } from '../model/views.ts';
 import { placeOf, statusBadge } from './display.ts';
 import type { SummaryCache } from './summary-cache.ts';

@@ -10,8 +10,7 @@ import {
   type ReleaseContext,
 } from '../../../shared/model/config/plan.ts';
 import type { OpCall } from '../../../shared/model/op/call.ts';
-import { declaredOutputs } from '../../../shared/model/op/declared-outputs.ts';
-import type { Op } from '../../../shared/model/op/op.ts';
+import { declaredOutputs, type Op } from '../../../shared/model/op/op.ts';
 import type {
   Applied,
   LiveResource,
@@ -21,7 +20,7 @@ import type {
   ResourceChange,
 } from '../../../shared/model/op/resource.ts';
 import type { Resolved, ResolvedParams } from '../../../shared/model/op/value.ts';
-import { matchesGlob } from '../../../shared/policy/name-glob.ts';
+import { matchesGlob } from '../../../shared/text/name-glob.ts';
 
 /** The provider under test, created for each test. */
 export interface TrialWorld {

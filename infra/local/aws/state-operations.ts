@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
-import { tryParseJson } from '../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../shared/json/json-value.ts';
 import type { Machines } from '../states/machines.ts';
 import { isTaskToken, type TaskResult } from '../states/task-tokens.ts';
 import { type Operation, ServiceError } from './json-service.ts';

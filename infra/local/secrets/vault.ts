@@ -2,8 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { decodeText } from '../../../shared/input/decode.ts';
-import { maxBytes } from '../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../shared/input/read-limited.ts';
+import { maxBytes, readFileUpTo } from '../../../shared/input/limits.ts';
 import { replaceDurably } from '../../../shared/platform/durable-file.ts';
 
 type VaultKind = 'secret' | 'parameter';

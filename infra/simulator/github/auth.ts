@@ -1,4 +1,4 @@
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../shared/json/json-value.ts';
 import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { route } from '../kit/router.ts';
 import { lifetime } from './app.ts';

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { tryParseJson } from '../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../shared/json/json-value.ts';
 import type { SimRequest, SimResponse } from '../kit/message.ts';
 import type { Provider } from '../registry/providers.ts';
 import { corruptResponse } from './corrupt-response.ts';

@@ -1,7 +1,7 @@
 /** Requests for a bucket's CORS configuration. */
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
+import { path } from '../http/requests.ts';
 import { awsCodeOf } from '../sigv4/responses.ts';
 
 /** XML does not tell one element from a list of one. */

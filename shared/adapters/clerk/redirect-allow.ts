@@ -1,18 +1,33 @@
 import { z } from 'zod';
 import { goneOrHidden, orAbsent } from '../../http/absent.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { plainOutput } from '../../plan/params/outputs.ts';
-import { keyText, oneValue } from '../../plan/params/param.ts';
+import { keyText, oneValue, plainOutput } from '../../plan/params/param.ts';
 import { value } from '../../plan/value-forms.ts';
-import { path } from '../http/path.ts';
+import { fetchAllPages } from '../http/pages.ts';
 import { refusedWhen } from '../http/refused-create.ts';
-import { deleteAt } from '../http/requests.ts';
+import { deleteAt, get, path } from '../http/requests.ts';
 import { createdAs, shownLiteral } from '../params/created-fields.ts';
-import { baseUrl, credential, identity, provider } from './provider.ts';
-import { createRedirectUrl, findRedirectUrl, listRedirectUrls, type RedirectUrl } from './redirect-url.ts';
+
+const credential: CredentialSpec = {
+  variable: 'CLERK_SECRET_KEY',
+  createAt: 'https://dashboard.clerk.com/last-active?path=api-keys',
+};
+const baseUrl = { variable: 'CLERK_API_URL', default: 'https://api.clerk.com/v1' };
+
+/** No settings are needed: the secret key identifies the instance. */
+const provider = z.strictObject({});
+
+const instance = z.object({ id: z.string().min(1) });
+
+/** Returns the id of the key's Clerk instance. A digest of the key would also distinguish instances, but would change every resource's identity on rotation. */
+async function identity(call: Pick<OpCall, 'http'>): Promise<Record<string, string>> {
+  const { id } = await get(call, path`/instance`, instance);
+  return { instance: id };
+}
 
 type Live = { readonly found?: RedirectUrl };
 
@@ -90,3 +105,35 @@ function resourceOf(found: RedirectUrl): LiveResource {
 }
 
 const labelOf = (url: string): string => `Clerk redirect ${url}`;
+
+const redirectUrl = z.object({ id: z.string().min(1), url: z.string(), created_at: z.number().optional() });
+type RedirectUrl = z.infer<typeof redirectUrl>;
+
+type Call = Pick<OpCall, 'http'>;
+
+/** With `paginated`, Clerk may return a total count, although its OpenAPI spec describes a plain array. */
+const listing = z.union([z.object({ data: z.array(redirectUrl), total_count: z.number() }), z.array(redirectUrl)]);
+const pageSize = 100;
+
+/** `/redirect_urls` returns a plain array without an end marker, so paging continues until a page has no new items. */
+function listRedirectUrls(call: Call): Promise<RedirectUrl[]> {
+  return fetchAllPages(
+    'Clerk redirect URLs',
+    (found) => found.id,
+    async (cursor) => {
+      const offset = Number(cursor ?? 0);
+      const answer = await get(call, path`/redirect_urls`, listing, { paginated: true, limit: pageSize, offset });
+      const items = Array.isArray(answer) ? answer : answer.data;
+      const end = offset + items.length;
+      return { items, next: Array.isArray(answer) || end < answer.total_count ? String(end) : undefined };
+    },
+  );
+}
+
+function findRedirectUrl(call: Call, id: string): Promise<RedirectUrl | undefined> {
+  return orAbsent(get(call, path`/redirect_urls/${id}`, redirectUrl));
+}
+
+function createRedirectUrl(call: Call, url: string): Promise<RedirectUrl> {
+  return call.http.send({ method: 'POST', path: path`/redirect_urls`, body: { url }, answer: redirectUrl });
+}

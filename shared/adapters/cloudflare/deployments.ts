@@ -3,8 +3,7 @@ import { z } from 'zod';
 import { codedError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
+import { get, path } from '../http/requests.ts';
 
 const deployment = z.object({
   id: z.string(),

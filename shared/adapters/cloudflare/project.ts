@@ -1,8 +1,7 @@
 /** The variables of a Cloudflare Pages project. */
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
+import { get, path } from '../http/requests.ts';
 import { writeNotShown } from '../http/write-errors.ts';
 import type { StoredValue } from '../params/named-variable.ts';
 

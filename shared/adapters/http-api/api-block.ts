@@ -5,15 +5,15 @@ import { nonPublicHint, nonPublicHostKind } from '../../http/public-address.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection } from '../../model/op/call.ts';
-import type { Op } from '../../model/op/op.ts';
+import type { Op, UnquotedParam } from '../../model/op/op.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
+import { valueAt } from '../../yaml/shape-problems.ts';
 import { requireTextForXml } from '../sigv4/xml-params.ts';
 import { auth, authHeaders, credentialVariables, oauthOf, sigv4Of, tokenRequest, withAbsoluteUrls } from './auth.ts';
 import { signingIssues } from './aws-sigv4.ts';
 import { address, matching, plainHeader, urlVariable } from './block-values.ts';
 import { googleToken, requireGoogleHost } from './google-auth.ts';
-import { keepsType } from './keeps-type.ts';
 import { addIssues } from './request-params.ts';
 
 export const apiBlock = z
@@ -62,7 +62,7 @@ export const apiBlock = z
     context.addIssue({ code: 'custom', path: ['base_url'], message });
   });
 
-export type ApiBlock = z.infer<typeof apiBlock>;
+type ApiBlock = z.infer<typeof apiBlock>;
 
 /** Schema of `providers.http`: one block per API. Blocks refer to credentials by variable name only. */
 export const provider = z.record(
@@ -178,3 +178,18 @@ export const httpOp = {
   writesEnvironment: (_params, block) => writesEnvironment(block),
   identity: async (call) => identityOf(call.provider),
 } satisfies Partial<Op>;
+
+/** Whether a parameter is sent as JSON or compared with a JSON response. Path variables, form bodies, map keys and delimited items are text. */
+export function keepsType({ path, value, line, block }: UnquotedParam): boolean {
+  const [first, second] = path;
+  if (first === 'vars' || ((first === 'request' || first === 'undo') && second === 'headers')) return false;
+  if (first === 'item') return (valueAt(line, ['shape']) ?? 'array') === 'array';
+  const inBody =
+    first === 'body' ||
+    (['create', 'update', 'delete', 'request', 'undo'].includes(String(first)) && second === 'body');
+  const api = valueAt(line, ['api']);
+  const isForm =
+    typeof api === 'string' &&
+    (valueAt(line, ['provider', 'encoding']) ?? valueAt(block, [api, 'encoding'])) === 'form';
+  return !(inBody && typeof value === 'number' && isForm);
+}

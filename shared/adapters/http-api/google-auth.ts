@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { CredentialSpec } from '../../http/credential.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
 import type { TokenRequest } from '../../model/op/call.ts';
 import { assertionGrant, googleTokenUrl, serviceAccountKey, signAssertion } from '../../secrets/google-key.ts';
 import { credentialVariable } from './block-values.ts';

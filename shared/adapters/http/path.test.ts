@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { path } from './path.ts';
+import { path } from './requests.ts';
 
 describe('a request path', () => {
   it('escapes its parts', () => {

@@ -4,8 +4,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
+import { get, path } from '../http/requests.ts';
 
 export const provider = z.strictObject({
   project: z.string().min(1).describe('Project key.'),

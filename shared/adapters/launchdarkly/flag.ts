@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, withHint } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
+import { path } from '../http/requests.ts';
 import { writeNotShown } from '../http/write-errors.ts';
 
 const variation = z.object({ _id: z.string().min(1), name: z.string().optional(), value: z.unknown() });

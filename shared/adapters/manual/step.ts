@@ -1,22 +1,77 @@
 import { z } from 'zod';
+import type { CredentialSpec } from '../../http/credential.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
 import { isPlainMap } from '../../json/json-value.ts';
+import { valueAt } from '../../json/pointer.ts';
+import type { Params, ProviderBlock } from '../../model/config/plan.ts';
+import type { Connection, OpCall } from '../../model/op/call.ts';
 import type { Step } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
-
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { noResource } from '../../plan/params/no-resource.ts';
-import { invalid, oneValue } from '../../plan/params/param.ts';
+import { invalid, known, oneValue } from '../../plan/params/param.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { quoted } from '../../text/quoted.ts';
-import { credentialsFor, provider } from '../http-api/api-block.ts';
-import { keepsType } from '../http-api/keeps-type.ts';
-import { placeholder, placeholdersIn } from '../http-api/placeholders.ts';
-import { variableName } from '../http-api/request-params.ts';
+import { get } from '../http/requests.ts';
+import { connection, credentialsFor, keepsType, provider, providerFor } from '../http-api/api-block.ts';
+import { expandPath, placeholder, placeholdersIn } from '../http-api/placeholders.ts';
+import { fieldName, path as requestPath, variableName } from '../http-api/request-params.ts';
+import { orGone } from '../http-api/status-errors.ts';
 import { createdField } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
-import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
+
+const verify = z
+  .strictObject({
+    api: z.string().min(1).describe('Name of an API under `providers.manual`.'),
+    path: requestPath,
+    match: z.record(fieldName, z.union([scalar, templateText, fromForm])).optional(),
+    absent_status: z.array(z.int().min(400).max(599)).optional(),
+  })
+  .describe(
+    'GET request that checks the step on every run: `{ api, path, match, absent_status }`. The step is done if it succeeds and all `match` fields match. 404 or an `absent_status` means not done. A confirmation overrides the check. A run that waits does not poll it.',
+  );
+
+/** Narrows the provider block to the `verify` API. Empty if the line has no `verify`. */
+function providerOf(
+  blocks: ProviderBlock,
+  { verify: check }: Params,
+  variableOf: (name: string) => string | undefined,
+): ProviderBlock {
+  return isPlainMap(check) ? providerFor(blocks, check as Params, variableOf, 'manual') : {};
+}
+
+/** A step without `verify` sends no requests, so it gets a dummy URL. */
+function connectionOf(narrowed: ProviderBlock, credential: (spec: CredentialSpec) => string): Connection {
+  return Object.keys(narrowed).length === 0
+    ? { baseUrl: 'https://nowhere.invalid', headers: {} }
+    : connection(narrowed, credential);
+}
+
+/** Whether the API shows the step as done. Undefined if the line has no `verify`. */
+async function verifyStep(given: ResolvedParams, call: OpCall): Promise<boolean | undefined> {
+  const check = given['verify'] as ResolvedParams | undefined;
+  if (check === undefined) return undefined;
+  const vars = Object.entries((given['vars'] ?? {}) as ResolvedParams).flatMap(([name, value]) =>
+    isValue(value) ? [[name, known(value, name)] as const] : [],
+  );
+  const path = expandPath(known(check['path'] as Value, 'verify.path'), Object.fromEntries(vars));
+  const answer = await orGone(
+    get(call, path, z.unknown()).then((found) => ({ found })),
+    statusesIn(check),
+  );
+  if (answer === undefined) return false;
+  return Object.entries((check['match'] ?? {}) as Record<string, Value>).every(([at, wanted]) => {
+    const found = valueAt(answer.found, at);
+    return found !== undefined && wanted.kind === 'known' && canonicalJson(found) === canonicalJson(wanted.value);
+  });
+}
+
+const statusesIn = (check: ResolvedParams): readonly number[] => {
+  const listed = check['absent_status'];
+  return Array.isArray(listed) ? listed.map((status) => Number(known(status as Value, 'absent_status'))) : [];
+};
 
 /** Substitutes placeholders in a single pass. */
 const interpolate = (text: string, lookUp: (name: string) => string): string =>

@@ -6,8 +6,15 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { FieldChange, LiveResource, MarkedResource, Reading } from '../../model/op/resource.ts';
 import { type ResolvedParams, type ShownValue, shownValueOf, type Value } from '../../model/op/value.ts';
-import { plainOutput, secretOutput } from '../../plan/params/outputs.ts';
-import { identityFrom, invalidParam, keyText, known, oneValue } from '../../plan/params/param.ts';
+import {
+  identityFrom,
+  invalidParam,
+  keyText,
+  known,
+  oneValue,
+  plainOutput,
+  secretOutput,
+} from '../../plan/params/param.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { templated, value } from '../../plan/value-forms.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';

@@ -5,8 +5,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
-import { deployOutput } from '../../plan/params/outputs.ts';
-import { invalid, known } from '../../plan/params/param.ts';
+import { deployOutput, invalid, known } from '../../plan/params/param.ts';
 import { createdMeanwhile, writeNotShown } from '../http/write-errors.ts';
 import { warnThatCodeStays } from '../params/code-stays.ts';
 import { changedAmong, diffVariable, type PlannedVariable } from '../params/named-variable.ts';
@@ -14,7 +13,6 @@ import { exposureWarnings, hiddenParams } from '../params/sensitive.ts';
 import { type Fallback, fallbackWarnings } from '../params/shared-value.ts';
 import { adopt, defaults, paramsSchema, plannedIn, redeployGroup, slotOf, writesEnvironment } from './params.ts';
 import { deployOutputs, redeploy, redeployStatus } from './redeploy.ts';
-import { needsConversion } from './secrets.ts';
 import { provider, readSite } from './site.ts';
 import { matchesBranch, parseKey, type Slot } from './slot.ts';
 import {
@@ -206,4 +204,23 @@ function requireWritten(variables: Live, slot: Slot): LiveResource {
   const resource = resourceIn(variables, slot);
   if (!resource) throw writeNotShown(slot.label);
   return resource;
+}
+
+/**
+ * At Netlify, "secret" is a permanent flag of the whole variable, and covers the values of every deploy context.
+ * Whether writing the slot must also turn an existing variable into a secret.
+ * @throws LockkeeperError PROVIDER_CONFLICT if that would hide values that the line does not manage.
+ */
+export function needsConversion(variables: readonly Variable[], slot: Slot & PlannedVariable): boolean {
+  const variable = variables.find(({ key }) => key === slot.name);
+  if (!slot.secret || slot.value.kind === 'keep' || !variable || variable.is_secret) return false;
+  const own = valueIn(variables, slot);
+  // mutation-point: netlify.convert-own-only
+  if (variable.values.every(({ id }) => id === own?.id)) return true;
+  throw new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: `Netlify variable \`${slot.name}\` also has readable values for other deploy contexts or branches. Making it secret would hide those for good.`,
+    ...advised({ verb: 'apply', first: 'mark the variable as secret at Netlify, or leave it out of `sensitive`' }),
+    details: { adapter: 'netlify', name: slot.name },
+  });
 }

@@ -11,7 +11,7 @@ import type { Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
-import { path } from '../http/path.ts';
+import { path } from '../http/requests.ts';
 import { readSite } from './site.ts';
 import { parseKey } from './slot.ts';
 import { readUnlessDeleted, resourceIn } from './variables.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { literalValue } from '../params/created-fields.ts';
-import { needsConversion } from './secrets.ts';
+import { needsConversion } from './env.ts';
 import { slotAt } from './slot.ts';
 
 const slot = { ...slotAt('branch', 'feat', 'URL'), path: 'values.URL', value: literalValue('new'), secret: true };

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
+import { get, path } from '../http/requests.ts';
 
 export const provider = z.strictObject({
   site: z.string().min(1).describe('Project ID, or a domain such as `shop.netlify.app`.'),

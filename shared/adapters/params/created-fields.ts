@@ -1,7 +1,6 @@
 import type { Scalar } from '../../model/config/plan.ts';
 import type { FieldChange } from '../../model/op/resource.ts';
-import type { ShownValue, Value } from '../../model/op/value.ts';
-import { fieldHashes, type ResolvedParams, shownValueOf } from '../../model/op/value.ts';
+import { fieldHashes, type ResolvedParams, type ShownValue, shownValueOf, type Value } from '../../model/op/value.ts';
 import { oneValue } from '../../plan/params/param.ts';
 
 export const literalValue = (value: Scalar): Value => ({ kind: 'known', value, sensitive: false });

@@ -1,13 +1,11 @@
 import { z } from 'zod';
 import { goneOrHidden, orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { keptAfterMerge } from '../../model/op/after-merge.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LiveResource, Outputs } from '../../model/op/resource.ts';
+import { keptAfterMerge, type LiveResource, type Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { plainOutput } from '../../plan/params/outputs.ts';
-import { invalid, keyText, oneValue } from '../../plan/params/param.ts';
+import { invalid, keyText, oneValue, plainOutput } from '../../plan/params/param.ts';
 import { templated, value } from '../../plan/value-forms.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
 import { createdFields } from '../params/created-fields.ts';

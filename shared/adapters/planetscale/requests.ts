@@ -2,9 +2,7 @@ import { z } from 'zod';
 import { goneOrHidden, orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { fetchAllPages } from '../http/pages.ts';
-import { path } from '../http/path.ts';
-import { timestamp } from '../http/provisioning.ts';
-import { deleteAt, get } from '../http/requests.ts';
+import { deleteAt, get, path, timestamp } from '../http/requests.ts';
 
 const branch = z.object({
   id: z.string().min(1),

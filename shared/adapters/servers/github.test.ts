@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { confirmGone } from '../http-api/confirm-gone.ts';
+import { confirmGone } from '../http-api/status-errors.ts';
 
 test.each([
   ['https://git.example/api/v1', '/repos/shop/web/labels/{id}', 404, true],

@@ -1,12 +1,11 @@
 /** Turns AWS's responses into what the HTTP client expects: JSON, and a status that says what kind of error it is. */
 import { Readable } from 'node:stream';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import { type FetchResponse, maxResponseBytes } from '../../http/exchange.ts';
 import { ProviderError } from '../../http/provider-error.ts';
 import { decodeBody } from '../../input/decode.ts';
 import { readBytes } from '../../input/read-bytes.ts';
-import { isPlainMap } from '../../json/json-value.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { isPlainMap, tryParseJson } from '../../json/json-value.ts';
 import type { AwsWire } from '../../ports/aws-wire.ts';
 
 /** Most services send 400 for all of these. A missing KMS key does not make the object that it encrypts missing. */

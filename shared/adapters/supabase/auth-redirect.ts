@@ -6,13 +6,11 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { plainOutput } from '../../plan/params/outputs.ts';
-import { invalid, keyText, oneValue } from '../../plan/params/param.ts';
+import { invalid, keyText, oneValue, plainOutput } from '../../plan/params/param.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
-import { projectOf, projectRef, supabase } from './provider.ts';
-import { listBranches, readAllowList, writeAllowList } from './requests.ts';
+import { listBranches, projectOf, projectRef, readAllowList, supabase, writeAllowList } from './requests.ts';
 
 /** `project` is a branch's ref. It is absent for the provider's own project, so that a redirect has one key however it is written. */
 type Redirect = { readonly url: string; readonly project?: string };

@@ -7,19 +7,15 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { plainOutput, secretOutput } from '../../plan/params/outputs.ts';
-import { invalid, keyText, oneValue } from '../../plan/params/param.ts';
+import { invalid, keyText, oneValue, plainOutput, secretOutput } from '../../plan/params/param.ts';
 import { templated, value } from '../../plan/value-forms.ts';
-import { path } from '../http/path.ts';
-import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
-import { deleteAt } from '../http/requests.ts';
+import { deleteAt, path, stillProvisioning } from '../http/requests.ts';
 import { adoptBranches, branchKey } from '../params/branch-key.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { supabaseDatabases } from './databases.ts';
 import { notRunning, readOutputs } from './outputs.ts';
-import { projectOf, supabase } from './provider.ts';
 import {
   type Branch,
   createBranch,
@@ -27,6 +23,8 @@ import {
   findDatabase,
   findUnreadyService,
   listBranches,
+  projectOf,
+  supabase,
 } from './requests.ts';
 
 interface Live {

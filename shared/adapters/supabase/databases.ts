@@ -1,6 +1,5 @@
 import type { DatabaseOp } from '../../model/op/database.ts';
-import { projectOf } from './provider.ts';
-import { listBranches } from './requests.ts';
+import { listBranches, projectOf } from './requests.ts';
 
 /** A branch is a project of its own. Its ref is in the host, or in the user name on the pooler that projects share. */
 export const supabaseDatabases: DatabaseOp = {

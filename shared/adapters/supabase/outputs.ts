@@ -2,8 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { OutputReasons, Reading } from '../../model/op/resource.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
+import { get, path } from '../http/requests.ts';
 import { type Database, orRefusal } from './requests.ts';
 
 const apiKeys = z.array(z.object({ name: z.string(), type: z.string().nullish(), api_key: z.string().nullish() }));

@@ -3,10 +3,9 @@ import { failedRequest } from '../../errors/details.ts';
 import { hasCode, type LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
-import { timestamp } from '../http/provisioning.ts';
-import { get } from '../http/requests.ts';
-import { projectOf } from './provider.ts';
+import type { Op } from '../../model/op/op.ts';
+import { identityFrom } from '../../plan/params/param.ts';
+import { get, path, timestamp } from '../http/requests.ts';
 
 const branch = z.object({
   name: z.string(),
@@ -86,3 +85,19 @@ export async function writeAllowList(call: OpCall, ref: string, entries: readonl
   const body = { uri_allow_list: entries.join(',') };
   await call.http.send({ method: 'PATCH', path: path`/projects/${ref}/config/auth`, body, answer: authConfig });
 }
+
+export const projectRef = z
+  .string()
+  .regex(/^[\w-]+$/, 'expected a project ref: the `<ref>` in `https://<ref>.supabase.co`');
+
+/** What all Supabase ops share. A project ref has no aliases, so it serves as the identity. */
+export const supabase = {
+  adapter: 'supabase',
+  credentials: [{ variable: 'SUPABASE_ACCESS_TOKEN', createAt: 'https://supabase.com/dashboard/account/tokens' }],
+  baseUrl: { variable: 'SUPABASE_API_URL', default: 'https://api.supabase.com/v1' },
+  provider: z.strictObject({ project: projectRef.describe('Project ref, as in `https://<ref>.supabase.co`.') }),
+  identity: identityFrom('project'),
+  writesEnvironment: () => undefined,
+} satisfies Partial<Op>;
+
+export const projectOf = (call: Pick<OpCall, 'identity'>): string => call.identity['project'] ?? '';

@@ -5,8 +5,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { FieldChange, LiveResource, Reading, Remembered } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams } from '../../model/op/value.ts';
-import { plainOutput } from '../../plan/params/outputs.ts';
-import { invalidParam, keyText } from '../../plan/params/param.ts';
+import { invalidParam, keyText, plainOutput } from '../../plan/params/param.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdFields, literalValue, shownLiteral } from '../params/created-fields.ts';
 import {

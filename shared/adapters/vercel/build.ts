@@ -1,9 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { requireCustomEnvironment } from './custom-environment.ts';
 import { createDeployment, type Deployment } from './deployment.ts';
-import { findProject, type GitLink } from './project.ts';
-import { projectOf } from './provider.ts';
+import { findProject, type GitLink, projectOf, requireCustomEnvironment } from './project.ts';
 
 /** Starts a build of the commit from the project's linked repository. @throws LockkeeperError PROVIDER_INVALID if no repository is linked. */
 export async function startBuild(call: OpCall, target: string, sha: string = call.context.sha): Promise<Deployment> {

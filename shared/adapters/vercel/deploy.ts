@@ -5,13 +5,11 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { plainOutput } from '../../plan/params/outputs.ts';
-import { keyText } from '../../plan/params/param.ts';
+import { keyText, plainOutput } from '../../plan/params/param.ts';
 import { createdField, literalValue } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
-import { hasTarget } from './custom-environment.ts';
 import {
   type Deployment,
   deploymentFailed,
@@ -25,7 +23,7 @@ import {
   stillBuilding,
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
-import { vercelOp } from './project.ts';
+import { hasTarget, vercelOp } from './project.ts';
 import { customEnvironment, defaultTarget, targetOf } from './target.ts';
 
 type Live = { readonly newest?: Deployment };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ProviderHttp } from '../../http/request.ts';
 import { deploymentsOf } from './deployment.ts';
-import type { VercelCall } from './provider.ts';
+import type { VercelCall } from './project.ts';
 
 const entry = { url: 'a.vercel.app', state: 'READY', target: null, meta: { githubCommitSha: 'ours' } };
 

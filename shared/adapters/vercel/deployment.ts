@@ -3,11 +3,8 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Applied, Outputs } from '../../model/op/resource.ts';
-import { path } from '../http/path.ts';
-import { stillProvisioning } from '../http/provisioning.ts';
-import { get } from '../http/requests.ts';
-import { requireCustomEnvironment } from './custom-environment.ts';
-import { projectOf, teamQuery, type VercelCall } from './provider.ts';
+import { get, path, stillProvisioning } from '../http/requests.ts';
+import { projectOf, requireCustomEnvironment, teamQuery, type VercelCall } from './project.ts';
 
 /** The `meta` key on builds that Lockkeeper starts. Its value is the run's commit. */
 const startedForKey = 'lockkeeperCommit';

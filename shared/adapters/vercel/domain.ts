@@ -3,11 +3,10 @@ import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { path } from '../http/path.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
-import { deleteAt, get } from '../http/requests.ts';
+import { deleteAt, get, path } from '../http/requests.ts';
 import { stateDigest } from '../params/digest.ts';
-import { projectOf, teamQuery, type VercelCall } from './provider.ts';
+import { projectOf, teamQuery, type VercelCall } from './project.ts';
 
 const domainRecord = z.object({
   name: z.string(),

@@ -5,8 +5,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import type { ShownValue } from '../../model/op/value.ts';
-import { plainOutput } from '../../plan/params/outputs.ts';
-import { invalid } from '../../plan/params/param.ts';
+import { invalid, plainOutput } from '../../plan/params/param.ts';
 import { createdField, literalValue } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { startBuild } from './build.ts';
@@ -23,7 +22,7 @@ import {
   stillBuilding,
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
-import { findProject, type ProjectRecord, promotesAutomatically, vercelOp } from './project.ts';
+import { findProject, type ProjectRecord, projectOf, promotesAutomatically, vercelOp } from './project.ts';
 import {
   disableAutomaticPromotion,
   liveCommit,
@@ -34,7 +33,6 @@ import {
   servedInstead,
   wasPromoted,
 } from './promotion.ts';
-import { projectOf } from './provider.ts';
 import { rebuildCanceled } from './redeploy.ts';
 import { canRollBackTo, destinationOf, oldVariablesWarning, refusedWarning, withoutLaterRebuilds } from './rollback.ts';
 import { type RollingRelease, readRollingRelease } from './rolling-release.ts';

@@ -4,10 +4,9 @@ import { z } from 'zod';
 import { advised } from '../../errors/advice.ts';
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
+import { path } from '../http/requests.ts';
 import { type Deployment, deploymentsOfBranch, findDeployment, isReady } from './deployment.ts';
-import type { ProjectRecord } from './project.ts';
-import { projectOf, teamQuery } from './provider.ts';
+import { type ProjectRecord, projectOf, teamQuery } from './project.ts';
 import { reasonsOf } from './refusal.ts';
 import type { RollingRelease } from './rolling-release.ts';
 

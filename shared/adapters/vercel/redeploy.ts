@@ -10,10 +10,9 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployOp, RedeployStatus } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
-import { deployOutput } from '../../plan/params/outputs.ts';
+import { deployOutput } from '../../plan/params/param.ts';
 import { startBuild } from './build.ts';
 import { type CommitBuilds, commitBuilds } from './commit-builds.ts';
-import { hasTarget } from './custom-environment.ts';
 import {
   type Deployment,
   deploymentFailed,
@@ -25,9 +24,8 @@ import {
   withBranchUrl,
 } from './deployment.ts';
 import { findDomain, parseDomainKey } from './domain.ts';
-import { findProject, promotesAutomatically } from './project.ts';
+import { findProject, hasTarget, projectOf, promotesAutomatically } from './project.ts';
 import { liveCommit } from './promotion.ts';
-import { projectOf } from './provider.ts';
 import { isAt, parseVariableKey } from './variable.ts';
 import { findVariable, listVariables } from './variable-requests.ts';
 

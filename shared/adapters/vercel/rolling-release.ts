@@ -1,10 +1,8 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
-import type { ProjectRecord } from './project.ts';
-import { projectOf, teamQuery } from './provider.ts';
+import { get, path } from '../http/requests.ts';
+import { type ProjectRecord, projectOf, teamQuery } from './project.ts';
 
 const rollout = z.object({
   state: z.string().nullish(),

@@ -2,10 +2,8 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
-import { path } from '../http/path.ts';
-import { get } from '../http/requests.ts';
-import { findCustomEnvironment, requireCustomEnvironment } from './custom-environment.ts';
-import { projectOf, teamQuery, type VercelCall } from './provider.ts';
+import { get, path } from '../http/requests.ts';
+import { findCustomEnvironment, projectOf, requireCustomEnvironment, teamQuery, type VercelCall } from './project.ts';
 import { everyBranch, isTarget } from './target.ts';
 import { isAt, targetsOf, type VariableLocation, type VariableRecord, variableRecord } from './variable.ts';
 

@@ -1,8 +1,7 @@
 import { codedError, type LockkeeperError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { Run } from '../../model/run/run.ts';
-import { environmentsOf } from '../../model/run/run-scope.ts';
+import { environmentsOf, type Run } from '../../model/run/run.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { unmappedPrincipalError } from '../../policy/unmapped-principal.ts';
 import { hasWriteAccess, type Repository } from '../../ports/code-host.ts';

@@ -4,7 +4,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import { windowsOf } from '../../policy/windows.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { closedWindow } from '../../store/freezes/closed-window.ts';
+import { closedWindow } from '../../store/freezes/active-freeze.ts';
 import type { ApproverPorts } from './eligible-approvers.ts';
 import { findHotfix } from './find-hotfix.ts';
 

@@ -6,14 +6,14 @@
 import { type PlanLines, type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { codeFilesIn } from '../../engine/stacks/files/code-files.ts';
 import { hasCode, problemOf } from '../../errors/error.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
-import type { PlanDocument } from '../../model/approval/plan-document.ts';
+import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
-import { kindOf, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
+import { kindOf, type Run, runScope } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -186,4 +186,29 @@ async function codeAt(
     return files ? [[line.id, wordsIn(files)] as const] : [];
   });
   return { digests: running.map(digestOf).flatMap(codeValues), words: new Map(words) };
+}
+
+const definitionOf = ({ adapter, op, provider, params, needs }: ActiveLine): string =>
+  canonicalJson([adapter, op, provider, params, needs]);
+
+/** The writing lines that the default branch's tip may define in another way. A line that runs files always may. */
+export const linesUnlikeTip = async (
+  ports: Ports,
+  run: Run,
+  document: Pick<PlanDocument, 'lines'>,
+): Promise<PlannedLine[]> => linesUnlike(ports, run, document, await ports.codeHost.defaultTip(run.repository));
+
+export async function linesUnlike(
+  ports: Ports,
+  run: Run,
+  { lines }: Pick<PlanDocument, 'lines'>,
+  tip: string | undefined,
+): Promise<PlannedLine[]> {
+  if (tip === undefined || tip === run.commit) return [];
+  const [own, newest] = [await linesAt(ports, run, run.commit), await linesAt(ports, run, tip)];
+  return lines.filter((line) => {
+    const [ours, theirs] = [own, newest].map((all) => all.find(({ id }) => id === line.id));
+    const isSame = ours && theirs && definitionOf(ours) === definitionOf(theirs);
+    return line.effects.some(isWrite) && (!isSame || lineTraitsOf(opOf(ports, line)).runsFiles);
+  });
 }

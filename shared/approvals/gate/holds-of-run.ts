@@ -3,11 +3,9 @@
 import type { Decision } from '../../model/approval/decision.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
-import { isOwnUndo } from '../../model/run/own-hold.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
-import { hasRequest, kindOf, type Run, requestKeyOf } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { hasRequest, isOwnUndo, kindOf, type Run, requestKeyOf, runScope } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Table } from '../../ports/table.ts';
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';

@@ -7,7 +7,7 @@ import { createRollbacks, requestRollback, setting } from '../../../test/support
 import { codedError } from '../../errors/error.ts';
 import { command } from '../../intake/tests/holds.fixture.ts';
 import type { Run } from '../../model/run/run.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import { policyPath } from '../../policy/policy.ts';
 
 const allowing = (line: string): object => parse(`rules: [{ name: routine, match: { line: ${line} }, then: allow }]`);
 const reasonOf = async (harness: Harness, run: Run | undefined) =>

@@ -3,16 +3,15 @@
 import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
-import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
+import { type RunWithRequest, requestKeyOf, runScope } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { writtenByLine } from '../../store/ledger/written-by.ts';
 import { isOnBranch, otherTips } from '../../store/repositories/branch-order.ts';
-import { linesUnlike } from './newer-lines.ts';
+import { linesUnlike } from './declared-values.ts';
 
 export interface Overtaking {
   readonly tip: string;

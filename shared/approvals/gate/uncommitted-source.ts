@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
-import { runsUncommitted } from '../../model/run/lines/uncommitted.ts';
+import { runsUncommitted } from '../../model/run/lines/run-line.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -3,9 +3,8 @@
 import { advised } from '../../errors/advice.ts';
 import { hasCode } from '../../errors/error.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
-import { isOwnUndo } from '../../model/run/own-hold.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
-import type { Run } from '../../model/run/run.ts';
+import { isOwnUndo, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHolds } from '../../store/holds/holds.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';

@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hasCode } from '../../errors/error.ts';
 import type { Hold } from '../../model/approval/hold.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import type { FileContent } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

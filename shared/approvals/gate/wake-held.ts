@@ -1,6 +1,6 @@
 import type { Run } from '../../model/run/run.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
-import { type DashboardPorts, markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
+import { type DashboardPorts, markDirtyIfExists } from '../../store/dashboard/issue-item.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 
 /**

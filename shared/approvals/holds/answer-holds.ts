@@ -6,9 +6,11 @@ import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type RunWithRequest, runScope } from '../../model/run/run.ts';
+import { among } from '../../model/run/status/possible-approvers.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { Repository } from '../../ports/code-host.ts';
 import { announceHolds } from '../../reporting/publish/notifications/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -20,8 +22,8 @@ import { evaluateDecisions } from '../decisions/evaluate-decisions.ts';
 import { approversOfRequest } from '../evaluate-request.ts';
 import { valuesOfRun } from '../gate/declared-values.ts';
 import { holdAddress, holdsOfRun, isShown, releasesCommit } from '../gate/holds-of-run.ts';
+import { isReleased } from '../gate/is-released.ts';
 import { isOfRollback } from '../gate/rollback-holds.ts';
-import { barredAuthorsOf } from './barred-authors.ts';
 
 /**
  * Lifts the holds that this release answers, and stops refusing the values that it writes. Does nothing for a release
@@ -87,4 +89,20 @@ async function onlyRepairs({ table }: Ports, run: RunWithRequest, hold: Hold): P
   const { reconcile, accept } = run.request.options;
   if (Array.isArray(reconcile) || accept !== undefined) return true;
   return hold.commit === run.commit && !liveCommitsOf(await readHead(table, runScope(run)));
+}
+
+/**
+ * The hold's authors, who do not count toward lifting it. If the other approvers are too few, they count again once
+ * their commit is released: the hold could otherwise never end. The values that it refuses stay refused.
+ */
+export async function barredAuthorsOf(
+  ports: Pick<Ports, 'table' | 'codeHost'>,
+  repository: Repository,
+  policy: Policy,
+  hold: Hold,
+): Promise<readonly string[]> {
+  const { approvers, teams, required } = environmentPolicy(policy, hold.environment);
+  const others = approvers?.filter(({ github }) => !among(hold.authors, github));
+  const areTooFew = others !== undefined && !teams?.length && others.length < required;
+  return areTooFew && (await isReleased(ports, repository, hold)) ? [] : hold.authors;
 }

@@ -1,5 +1,5 @@
 import { modeOf } from '../../model/run/mode.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/purpose.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,6 +1,6 @@
 import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Table } from '../../ports/table.ts';
 import { holdStep } from '../../render/text/approval/hold-commands.ts';

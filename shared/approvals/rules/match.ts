@@ -1,7 +1,7 @@
 /** Whether a rule matches an effect. `deny` and `review` match whatever may be meant; `allow` only what certainly is. */
 
 import type { RuleAction, RuleMatch } from '../../model/config/rule.ts';
-import { matchesGlob, normalizedPath } from '../../policy/name-glob.ts';
+import { matchesGlob, normalizedPath } from '../../text/name-glob.ts';
 import type { Subject } from './subjects.ts';
 
 type Globs = readonly string[];

@@ -1,12 +1,24 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { compareTexts } from '../../text/compare.ts';
 import { DriftRecordError, driftRecord } from './drift-record.ts';
-import { DriftInputError } from './input-error.ts';
 import { normalizedFields, parseJsonText } from './other-writers.ts';
 import { type DriftFields, type DriftRecord, type Status, statuses } from './record.ts';
 import { isJson } from './validate-record.ts';
+
+/** A drift document or stream that cannot be read. It gives a position and never the content, which may include secrets. */
+export class DriftInputError extends LockkeeperError {
+  readonly why: string;
+  readonly at: { readonly line: number } | { readonly pointer: string };
+
+  constructor(subject: string, why: string, at: DriftInputError['at']) {
+    super({ code: 'DRIFT_INPUT_INVALID', message: `${subject}: ${why}.`, details: { ...at } });
+    this.why = why;
+    this.at = at;
+  }
+}
 
 /** Names the JSON Schema of the document; the package ships it as `docs/drift.v1.schema.json`. */
 export const driftSchemaId = 'urn:lockkeeper:schema:drift:v1';

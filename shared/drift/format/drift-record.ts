@@ -1,12 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { holdsSensitive, isSensitiveKey, isSensitivePath, sensitivePlaceholder, withoutSensitive } from './masking.ts';
 import type { Attribute, DriftFields, DriftRecord } from './record.ts';
-import {
-  holdsSensitive,
-  isSensitiveKey,
-  isSensitivePath,
-  sensitivePlaceholder,
-  withoutSensitive,
-} from './sensitive-key.ts';
 import { type BrokenRule, fieldOrder, findBrokenRule } from './validate-record.ts';
 
 /** An invalid drift record. The message identifies the record and the rule but includes no attribute values. */

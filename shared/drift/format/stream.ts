@@ -1,10 +1,8 @@
 /** Encodes and decodes the NDJSON drift stream. Each read consists of a `drift-start` line, `drift-record` lines and a `drift-settle` line. */
 
-import { isPlainMap } from '../../json/json-value.ts';
-import { isJsonText } from '../../json/try-parse.ts';
-import { type Counts, countsOf } from './document.ts';
+import { isJsonText, isPlainMap } from '../../json/json-value.ts';
+import { type Counts, countsOf, DriftInputError } from './document.ts';
 import { DriftRecordError, driftRecord } from './drift-record.ts';
-import { DriftInputError } from './input-error.ts';
 import { normalizedFields, parseJsonText, withoutEmpty, withoutLeapSecond } from './other-writers.ts';
 import {
   type DriftFields,

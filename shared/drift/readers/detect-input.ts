@@ -1,8 +1,6 @@
-import { inputLines } from '../../json/input-bytes.ts';
-import { isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { inputLines, UnreadableError } from '../../json/input-bytes.ts';
+import { isMap, type Json, type JsonMap, tryParseObject } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
-import { tryParseObject } from '../../json/try-parse.ts';
-import { UnreadableError } from '../../json/unreadable.ts';
 import type { Engine } from '../format/record.ts';
 import { readDriftDocument, readDriftStream } from './drift-v1.ts';
 import type { DriftReading, ReaderContext } from './parsing/reading.ts';

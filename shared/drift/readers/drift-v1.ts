@@ -1,13 +1,12 @@
 /** Reads documents and streams that are in the drift format already, from any engine. */
 
 import { parseAttributePath } from '../../json/attribute-path.ts';
+import { UnreadableError } from '../../json/input-bytes.ts';
 import { tokenPattern } from '../../json/json-node.ts';
 import type { Json, JsonMap } from '../../json/json-value.ts';
-import { UnreadableError } from '../../json/unreadable.ts';
-import { parseDriftDocument } from '../format/document.ts';
+import { DriftInputError, parseDriftDocument } from '../format/document.ts';
 import { driftRecord } from '../format/drift-record.ts';
 import { foldDriftLines, streamDefects } from '../format/fold-stream.ts';
-import { DriftInputError } from '../format/input-error.ts';
 import { nodeOf } from '../format/placement.ts';
 import { type ReadDocument, readErrors } from '../format/read-document.ts';
 import type { Attribute, DriftRecord, Engine } from '../format/record.ts';

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { UnreadableError } from '../../json/input-bytes.ts';
 import { isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
 import { maxJsonDepth } from '../../json/parse-json.ts';
-import { UnreadableError } from '../../json/unreadable.ts';
 import { driftRecord } from '../format/drift-record.ts';
 import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../format/stream.ts';
 import { bytesOf, read, recorded, recording } from './reader.fixture.ts';

@@ -1,5 +1,5 @@
+import { UnreadableError } from '../../json/input-bytes.ts';
 import { isList, isMap, type Json } from '../../json/json-value.ts';
-import { UnreadableError } from '../../json/unreadable.ts';
 import type { Engine } from '../format/record.ts';
 import { readComponentStatus } from './chant-components.ts';
 import { readLiveDiff } from './chant-live-diff.ts';

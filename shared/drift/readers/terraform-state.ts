@@ -1,6 +1,6 @@
+import { UnreadableError } from '../../json/input-bytes.ts';
 import { childNode, hasValue, rootNode } from '../../json/json-node.ts';
 import type { Json } from '../../json/json-value.ts';
-import { UnreadableError } from '../../json/unreadable.ts';
 import { createMasking } from '../format/masking.ts';
 import type { Engine } from '../format/record.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';

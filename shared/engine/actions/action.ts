@@ -6,9 +6,9 @@ import { areEffectsApproved } from '../../model/approval/effect.ts';
 import { type ActionEntry, type ActionRecord, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { FailedCheck } from '../../model/op/failed-check.ts';
 import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
@@ -28,7 +28,6 @@ export interface ActionEvaluation {
   readonly identity: Identity;
   readonly entry: ActionEntry | undefined;
   readonly from?: LedgerLine;
-  /** Fingerprint of the current trigger. */
   readonly trigger: Fingerprint;
   /** The undo request. Undefined if the line has no `undo`, or an output that it needs is not recorded. */
   readonly undo: StoredRequest | undefined;

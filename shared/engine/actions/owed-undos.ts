@@ -3,7 +3,7 @@
 import { type ActionUndos, isSameRequest, shownRequest, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText } from '../../text/quoted.ts';
 
 export interface OwedUndos {
   readonly undos: ActionUndos;

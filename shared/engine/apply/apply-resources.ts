@@ -27,10 +27,9 @@ import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/values/sto
 import { compareKnown } from '../values/compare-known.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
-import { storeOutputs } from '../values/outputs.ts';
+import { storeOutputs, unavailableOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
-import { unavailableOutputs } from '../values/unavailable-outputs.ts';
 import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
 import { markStale } from './mark-stale.ts';
 

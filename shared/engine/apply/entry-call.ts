@@ -1,9 +1,8 @@
 import type { WriteGuard } from '../../http/request.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { contextOf, opOf } from '../../runtime/line-call.ts';
+import { contextOf, opOf, roleGrant } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { roleGrant } from '../../runtime/role-grant.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import type { LedgerContext } from './intents.ts';
 

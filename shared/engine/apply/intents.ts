@@ -1,5 +1,4 @@
-import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { type Entry, type HeldLease, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';

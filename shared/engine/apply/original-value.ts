@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { LockkeeperError, orUndefined } from '../../errors/error.ts';
 import { originalContext } from '../../model/kinds/resource.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Original } from '../../model/ledger/resource-entry.ts';

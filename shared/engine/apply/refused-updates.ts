@@ -2,8 +2,7 @@
 import { failedRequest } from '../../errors/details.ts';
 import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp } from '../../http/request.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/ownership/context.ts';
 import { toLookupTarget } from './intents.ts';
 import { saveEntries } from './record-intents.ts';

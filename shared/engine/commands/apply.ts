@@ -11,7 +11,7 @@ import {
   endAttempt,
 } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { JobOutcome, ResultFields } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
@@ -36,8 +36,7 @@ import { readBuildWriters } from './build-dependencies.ts';
 import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
 import { isNewDatabase } from './databases/new-database.ts';
 import { unseededWarning } from './databases/seed-edits.ts';
-import { laggingWarnings, unrecordedWarning } from './databases/unrecorded-warnings.ts';
-import { withWarned } from './databases/unseen-warnings.ts';
+import { laggingWarnings, unrecordedWarning, withWarned } from './databases/table-warnings.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';

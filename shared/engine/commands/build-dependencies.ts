@@ -5,9 +5,8 @@
 
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { hasApprovedWrites } from '../../model/run/lines/approved-work.ts';
 import { mayBuildFor, usesToolJob } from '../../model/run/lines/line-spec.ts';
-import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { hasApprovedWrites, type RunLine } from '../../model/run/lines/run-line.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isStaying } from '../../model/run/purpose/rollback.ts';

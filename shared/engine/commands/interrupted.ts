@@ -4,7 +4,7 @@ import { commandOf } from '../../advice/command.ts';
 import { type Advice, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import { rollbackStep } from '../../model/run/advice/run-steps.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';

@@ -1,8 +1,7 @@
 /** Runs a command in a tool job, and describes how it ended. */
 
 import { type Advice, advised } from '../../errors/advice.ts';
-import type { Problem } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { type Problem, RetryLater } from '../../errors/error.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { CommandText, CommandWork } from '../../model/iac/command-work.ts';
@@ -22,8 +21,8 @@ import { storeShownOutput } from '../../store/runs/lines/shown-output.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { deriveCacheKey } from '../stacks/job/cache-key.ts';
-import { toolOutputStep } from '../stacks/job/diagnostics.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from '../stacks/job/job.ts';
+import { toolOutputStep } from '../stacks/job/problem.ts';
 import { storeToolOutput } from '../stacks/job/result.ts';
 import { assumeRole } from '../stacks/job/role-access.ts';
 import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/job/run.ts';

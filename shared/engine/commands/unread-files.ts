@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
-import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/globs.ts';
-import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { expand, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { calledCommands } from '../migrations/guesses/index.ts';
 import { findLoaded } from '../migrations/watch/loaded-files.ts';

@@ -3,8 +3,8 @@ import type { LineResult } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isVerification } from '../../model/run/purpose/selection.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { isRefusedForDrift } from './drift-acceptance.ts';
 import { addressOf, givenOutputs } from './effects.ts';
+import { isRefusedForDrift } from './overrides.ts';
 import type { EvaluatedResource, InspectContext } from './ownership/context.ts';
 import { type Evidence, evaluateResource, type Verdict } from './ownership/evaluate-resource.ts';
 

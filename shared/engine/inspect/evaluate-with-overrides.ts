@@ -4,8 +4,8 @@ import { acceptanceCovers, type DriftedResource } from '../../store/overrides/ac
 import { adoptionCovers, isAdoptRun } from '../../store/overrides/adoption.ts';
 import { isOverrideActive, type Override, readOverride } from '../../store/overrides/override.ts';
 import { formatUtc } from '../../time/timestamps.ts';
-import { driftSnapshotOf, isRefusedForDrift } from './drift-acceptance.ts';
 import { applyIgnoreRules } from './ignored-drift.ts';
+import { driftSnapshotOf, isRefusedForDrift } from './overrides.ts';
 import type { InspectContext } from './ownership/context.ts';
 import { type Evidence, evaluateResource, type Verdict } from './ownership/evaluate-resource.ts';
 

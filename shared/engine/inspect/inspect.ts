@@ -8,12 +8,12 @@ import { type Entry, entryOf, isIntent, type LedgerLine } from '../../model/ledg
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ResourceEntry } from '../../model/ledger/resource-entry.ts';
 import type { LastWrite, OpCall } from '../../model/op/call.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { LiveResource, Reading, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { ShownValue } from '../../model/op/value.ts';
 import { stepScope } from '../../model/run/advice/run-steps.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
-import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../model/run/purpose/purpose.ts';
 import { type Run, reconciles } from '../../model/run/run.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -23,11 +23,10 @@ import { registerOutput } from '../values/encrypted-outputs.ts';
 import { revealListedValues } from '../values/reveal.ts';
 import { secretInIdentity, storableIdAndLabel } from '../values/secret-in-identity.ts';
 import { stateInResources } from '../values/state-database.ts';
-import { isAdoption, nothingToAdopt } from './adoption.ts';
 import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
-import { nothingToAccept } from './drift-acceptance.ts';
 import { evaluateWithOverrides } from './evaluate-with-overrides.ts';
 import { planHasChanged } from './ignored-drift.ts';
+import { isAdoption, nothingToAccept, nothingToAdopt } from './overrides.ts';
 import {
   type ApplyContext,
   type EvaluatedResource,

@@ -5,11 +5,10 @@ import { sha256 } from '../../json/sha256.ts';
 import { findConflicts } from '../migrations/history/conflicts.ts';
 import { listMigrations } from '../migrations/listing/list.ts';
 import { packTableKeys } from '../migrations/tables/keys.ts';
-import { parentQuery } from '../migrations/tables/parent-query.ts';
-import { previewQuery } from '../migrations/tables/preview-query.ts';
+import { parentQuery, previewQuery } from '../migrations/tables/queries.ts';
 import type { InspectContext } from './ownership/context.ts';
 import { askParent } from './rebuild/parent-table.ts';
-import { askPreview, previewReader } from './rebuild/preview-table.ts';
+import { askPreview, previewReader } from './rebuild/rebuild.ts';
 
 type Files = Record<string, string>;
 type Change = [before: Files, after: Files, onMain?: Files];

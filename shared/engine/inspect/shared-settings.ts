@@ -4,12 +4,10 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Problem } from '../../errors/error.ts';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined, type Problem } from '../../errors/error.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../model/config/plan.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { classify } from '../../model/op/line-kind.ts';
-import type { Op } from '../../model/op/op.ts';
+import { declaredOutputs, type Op } from '../../model/op/op.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { activateLines } from '../../plan/activate.ts';

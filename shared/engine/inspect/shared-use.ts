@@ -3,7 +3,7 @@
 import { type Problem, withAdvice } from '../../errors/error.ts';
 import { entryOfKind } from '../../model/ledger/entry.ts';
 import { moveStep } from '../../model/run/advice/run-steps.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
+import { runAddress } from '../../model/run/run.ts';
 import { type Claim, isUser } from '../../store/lease/claim.ts';
 import { readPreviewHolders } from '../../store/lease/preview-holders.ts';
 import {

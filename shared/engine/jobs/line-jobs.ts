@@ -1,6 +1,6 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
 import { usesToolJob } from '../../model/run/lines/line-spec.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/purpose.ts';
 import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
 import { redeployLine } from '../redeploy/redeploy-job.ts';
 import { redeployRestored } from '../restore/redeploy.ts';

@@ -1,7 +1,6 @@
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { pendingIn } from '../../model/op/value.ts';
-import { isRechecking } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isRechecking, runScope } from '../../model/run/run.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';

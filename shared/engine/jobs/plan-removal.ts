@@ -4,23 +4,18 @@ import type { CommonResult, JobOutcome, LineResult } from '../../model/run/lines
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
-import { isRechecking } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isRechecking, runScope } from '../../model/run/run.ts';
 import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { entryCalls } from '../apply/entry-call.ts';
 import type { RemovalPlanJob } from '../kinds/line-kind.ts';
 import { lineKindOfEntry, lineKinds } from '../kinds/line-kinds.ts';
-import type { PlannedRemoval } from '../remove/removal.ts';
-import { previewRemoval, type Removal } from '../remove/removal.ts';
-import { planRestore } from '../restore/evaluate.ts';
-import { spareLiveResources } from '../restore/promoted.ts';
+import { type PlannedRemoval, previewRemoval, type Removal } from '../remove/removal.ts';
+import { planRestore, spareLiveResources } from '../restore/evaluate.ts';
 import { danglingValues, restoreSteps } from '../restore/report.ts';
-import type { EntryFilter } from '../restore/selection.ts';
-import { restoredByUndo } from '../restore/selection.ts';
-import type { LineJob } from '../values/job-outcomes.ts';
-import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
+import { type EntryFilter, restoredByUndo } from '../restore/selection.ts';
+import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
 import { removalFilter } from './undo-job.ts';
 
 /** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */

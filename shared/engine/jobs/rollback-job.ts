@@ -3,8 +3,7 @@
 import { hasCode, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
-import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
-import { wholeKeyOf, wholePart } from '../../model/run/lines/line-result.ts';
+import { type JobOutcome, type LineResult, wholeKeyOf, wholePart } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
@@ -15,8 +14,7 @@ import {
   stayFor,
   stayNote,
 } from '../../model/run/purpose/rollback.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

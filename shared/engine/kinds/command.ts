@@ -1,8 +1,8 @@
 import { commandEntryIn } from '../../model/kinds/command.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import { hasApprovedWrites } from '../../model/run/lines/approved-work.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { hasApprovedWrites } from '../../model/run/lines/run-line.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { withRenewal } from '../apply/renew-entries.ts';
 import { applyCommand } from '../commands/apply.ts';
@@ -13,8 +13,7 @@ import { whyNotDestroyed } from '../commands/teardown/remaining-user.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import type { LineKind, PlanJob } from './line-kind.ts';
 import { limitSize, planWithLedger, unscannable, waitOf } from './plan-result.ts';
-import type { OneTimeRemoval } from './remove-entries.ts';
-import { removeEntries } from './remove-entries.ts';
+import { type OneTimeRemoval, removeEntries } from './remove-entries.ts';
 
 /** Drops an entry that has no `destroy` left to run. */
 const forgetting: OneTimeRemoval<'command'> = {

@@ -3,8 +3,10 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { nothingToAccept, nothingToAdopt } from '../inspect/overrides.ts';
 import type { ApplyContext, InspectContext } from '../inspect/ownership/context.ts';
 import type { EntryRemoval, LedgerReadContext, PlannedRemoval } from '../remove/removal.ts';
 import type { UndoResult } from '../remove/undo-line.ts';
@@ -74,4 +76,10 @@ export interface LineKind<E extends Entry = Entry> {
   planRemoval?(job: RemovalPlanJob, removes: EntryFilter): Promise<PlannedRemoval | JobOutcome | undefined>;
   /** Removes or restores the selected entries of this kind. Every kind is called, because a line's op may have changed. A job outcome ends the job. */
   undo(job: UndoJob, undone: Undone): Promise<Undone | JobOutcome>;
+}
+
+/** Refuses `adopt` and `accept` for a line that has nothing they could apply to. Resources and releases decide once they have been read. */
+export function refuseOverride(job: InspectContext): Problem | undefined {
+  if (lineTraitsOf(job.op).hasObjects) return undefined;
+  return (stackOpOf(job.op)?.inCluster ? undefined : nothingToAdopt(job, [])) ?? nothingToAccept(job);
 }

@@ -7,8 +7,7 @@ import type { InspectContext } from '../inspect/ownership/context.ts';
 import { parentOf } from '../inspect/ownership/parent.ts';
 import { withKeptVariables, withPlannedRedeploy } from '../redeploy/promotions.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
-import type { PlanJob } from './line-kind.ts';
-import { refuseOverride } from './overrides.ts';
+import { type PlanJob, refuseOverride } from './line-kind.ts';
 import { changesWithPendingNames, effectsWithPendingNames, namesWithPlaceholders } from './planned-names.ts';
 
 /** Reads the line's ledger entries, and calls `plan` unless the run asks for an override that the line cannot take. */

@@ -16,8 +16,7 @@ import type { NamedResource } from '../../model/run/lines/line-result.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { type EffectContext, effectOf } from '../inspect/effects.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
-import type { EvaluatedResource, InspectContext } from '../inspect/ownership/context.ts';
-import { emptyReading } from '../inspect/ownership/context.ts';
+import { type EvaluatedResource, emptyReading, type InspectContext } from '../inspect/ownership/context.ts';
 
 type PendingNameContext = EffectContext & Pick<InspectContext, 'params' | 'line'>;
 

@@ -1,7 +1,6 @@
 import type { Entry, EntryOf } from '../../model/ledger/entry.ts';
 import type { LineKindName } from '../../model/op/line-kind.ts';
-import type { EntryRemoval, LedgerReadContext } from '../remove/removal.ts';
-import { previewRemoval } from '../remove/removal.ts';
+import { type EntryRemoval, type LedgerReadContext, previewRemoval } from '../remove/removal.ts';
 import type { OneTimeUndoResult, UndoContext, UndoEntry } from '../remove/undo-line.ts';
 import { finishOneTimeUndo, undoLine } from '../remove/undo-line.ts';
 import type { EntryFilter } from '../restore/selection.ts';

@@ -3,9 +3,9 @@
  * either point, or the fence or ledger version changed, the reads may be inconsistent and the findings are discarded.
  */
 
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { LineActivity } from '../../model/run/lines/run-line.ts';
-import { all, equal, lacks } from '../../ports/condition.ts';
+import { all, equal, lacks } from '../../ports/table.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { lineKey } from '../../table/keys.ts';

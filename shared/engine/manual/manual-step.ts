@@ -16,8 +16,7 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { isUnused, type Override, readOverride } from '../../store/overrides/override.ts';
 import { findOneTimeEntry } from '../apply/one-time-entry.ts';
-import type { InspectContext } from '../inspect/ownership/context.ts';
-import { emptyReading } from '../inspect/ownership/context.ts';
+import { emptyReading, type InspectContext } from '../inspect/ownership/context.ts';
 
 export interface StepEvaluation {
   readonly step: Step;
@@ -120,7 +119,6 @@ export function todoOf(
   return { manual, ...(drift ? { drift: [drift] } : {}) };
 }
 
-/** Confirms a manual step or its undo. */
 export const confirmStep = (line: string, run: Run): AdviceStep => ({ verb: 'confirm', line, scope: stepScope(run) });
 
 /** The problem reported while a line or its removal waits for a manual step. */

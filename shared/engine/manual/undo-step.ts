@@ -3,8 +3,7 @@
 import { commandOf } from '../../advice/command.ts';
 import type { ManualEntry } from '../../model/ledger/manual-entry.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
-import type { LedgerContext } from '../apply/intents.ts';
-import { replaceEntry } from '../apply/intents.ts';
+import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
 import type { EntryRemoval, LedgerReadContext } from '../remove/removal.ts';
 import { entryEffect } from '../remove/removal-effects.ts';
 import type { OneTimeUndoResult } from '../remove/undo-line.ts';

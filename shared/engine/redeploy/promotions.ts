@@ -1,17 +1,15 @@
 import { reachable } from '../../model/config/reachable.ts';
-import { isScan } from '../../model/run/purpose/run-kind.ts';
-import type { Registry } from './with-redeploys.ts';
+import { hasPurpose, isScan } from '../../model/run/purpose/purpose.ts';
+import { promotedBy, type Registry } from './with-redeploys.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
 import type { OpCall } from '../../model/op/call.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { stayOf } from '../../model/run/lines/run-line.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import type { LineDependency } from '../values/inputs.ts';
-import { promotedBy } from './with-redeploys.ts';
 
 /** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
 export function orderPromotions(ports: Registry, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {

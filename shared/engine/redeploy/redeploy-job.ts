@@ -1,20 +1,20 @@
 import { together } from '../../async/together.ts';
+import { advised } from '../../errors/advice.ts';
 import { requestOf } from '../../errors/details.ts';
-import { isOutage, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { isOutage, LockkeeperError, ownAdviceOf, type Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { reachable } from '../../model/config/reachable.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import type { Entry, HeldLease, LedgerLine } from '../../model/ledger/entry.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
+import type { Remembered } from '../../model/op/resource.ts';
 import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { type Deadline, deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
@@ -23,6 +23,7 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
+import { toLookupTarget } from '../apply/intents.ts';
 import {
   addressFields,
   type ExternalOutputs,
@@ -32,14 +33,11 @@ import {
   pollExternalOutputs,
 } from '../inspect/await-external.ts';
 import { registerOutputs } from '../inspect/inspect.ts';
-import { failedLineBehind } from '../values/failed-dependency.ts';
+import { failedLineBehind } from '../values/inputs.ts';
 import { emptyResult, type LineJob, leaseLost } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
-import { type Due, dueIn, writtenIn } from './due.ts';
 import { isPlanLine } from './line-results.ts';
-import { redeployFailed } from './redeploy-failed.ts';
-import { atServedCommit } from './served-commit.ts';
-import { groupOf, sameProvider } from './with-redeploys.ts';
+import { groupOf, type Registry, redeployName, sameProvider } from './with-redeploys.ts';
 
 interface RedeployContext {
   readonly ports: WorkerPorts;
@@ -191,3 +189,61 @@ async function findFailedWriter(
 
 const isSameProject = (a: LineSpec, b: LineSpec): boolean =>
   sameProvider(a, b) || (a.adapter === b.adapter && a.account !== undefined && jsonEquals(a.account, b.account));
+
+/** Result of a failed redeploy. It does not stop or roll back the run, but lines that need its outputs are skipped. */
+export function redeployFailed(
+  { adapter, redeploy }: Pick<LineSpec, 'adapter' | 'redeploy'>,
+  cause: Problem,
+): LineResult {
+  const lines = (redeploy?.lines ?? []).map((line) => `\`${line}\``).join(', ');
+  const message = `${lines}: the values were written to ${adapter}, but the redeploy failed: ${cause.message}`;
+  // Advice without a step would not say how to repeat the redeploy.
+  const advice = cause.next ? ['The changes were not rolled back.', ...ownAdviceOf(cause)] : [];
+  const problem = { code: 'REDEPLOY_FAILED', message, ...advised(...advice) } as const;
+  return { status: 'unchanged', changes: [], outputs: {}, problem, externalFailed: problem };
+}
+
+interface Due {
+  readonly ledger: LedgerLine;
+  readonly entries: readonly Entry[];
+}
+
+/** Entries in this redeploy's account and group, from any run, that no build is known to include. */
+export function dueIn(
+  ports: Registry,
+  { adapter, op, redeploy }: LineSpec,
+  call: OpCall,
+  ledger: readonly LedgerLine[],
+): Due[] {
+  const account = accountText(call.identity);
+  const isDue = (entry: Entry): boolean =>
+    entry.redeployDue === redeploy?.group &&
+    entry.adapter === adapter &&
+    redeployName(ports, entry) === redeployName(ports, { adapter, op }) &&
+    accountText(entry.account) === account;
+  return ledger
+    .map((line) => ({ ledger: line, entries: line.entries.filter(isDue) }))
+    .filter(({ entries }) => entries.length > 0);
+}
+
+const accountText = (account: Readonly<Record<string, string>>): string =>
+  JSON.stringify(Object.entries(account).sort(([a], [b]) => (a < b ? -1 : 1)));
+
+/** The due resources. A recorded write time is left out if a later write was begun and not recorded. */
+export const writtenIn = (due: readonly Due[]): Remembered[] =>
+  due
+    .flatMap(({ entries }) => entries)
+    .map((entry) => ({
+      ...toLookupTarget(entry),
+      ...(entry.redeployAfter === undefined || entry.expectedFingerprint ? {} : { changedAt: entry.redeployAfter }),
+    }));
+
+/** A repair, or a rollback whose deployment stays, is approved for values. Its redeploy must not change the code. */
+export async function atServedCommit<Bound extends { readonly op: Op; readonly call: OpCall }>(
+  { redeploy }: LineSpec,
+  bound: Bound,
+): Promise<Bound> {
+  const { op, call } = bound;
+  const sha = redeploy?.keepsCode && (await op.redeploy?.servedCommit?.(redeploy.group, call));
+  return sha ? { ...bound, call: { ...call, context: { ...call.context, sha } } } : bound;
+}

@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { isStaying } from '../../model/run/purpose/rollback.ts';
 import type { Run } from '../../model/run/run.ts';

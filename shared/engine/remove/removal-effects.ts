@@ -3,9 +3,8 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LiveResource } from '../../model/op/resource.ts';
+import { isKeptAfterMerge, type LiveResource } from '../../model/op/resource.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';

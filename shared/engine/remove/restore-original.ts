@@ -1,4 +1,4 @@
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Original } from '../../model/ledger/resource-entry.ts';

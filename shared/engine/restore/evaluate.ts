@@ -1,22 +1,26 @@
 /** Decides from the live state whether an update can be restored. Writes nothing. */
 
+import type { Step } from '../../errors/advice.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { previousContext } from '../../model/kinds/resource.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { PreviousValue } from '../../model/ledger/resource-entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
+import { purposeIf } from '../../model/run/purpose/purpose.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { canDecrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { holderLabels, ownRank, readUsers } from '../../store/lease/uses.ts';
-import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { toLookupTarget } from '../apply/intents.ts';
 import { isWrittenAround, matchesPendingWrite } from '../inspect/ownership/evaluate-resource.ts';
 import type { LedgerReadContext, Removal } from '../remove/removal.ts';
 import { entryEffect, newestFirst } from '../remove/removal-effects.ts';
-import { staysPromoted } from './promoted.ts';
 import type { EntryFilter } from './selection.ts';
 
 export interface Restorable {
@@ -29,7 +33,7 @@ export interface Restorable {
 }
 
 /** `record`: the previous value is already live. `uses`: lines whose outputs the unrestored value may contain. */
-export type RestoreVerdict =
+type RestoreVerdict =
   | Restorable
   | { readonly do: 'record'; readonly previous: PreviousValue; readonly live: LiveResource }
   | { readonly do: 'leave'; readonly reason: string; readonly uses?: readonly string[] };
@@ -128,4 +132,55 @@ export async function planRestore(
     })),
     left: verdicts.flatMap((verdict) => (verdict.do === 'leave' ? `${verdict.label} (${verdict.reason})` : [])),
   };
+}
+
+interface Spared {
+  /** Selects the entries that may still be deleted. */
+  readonly removes: EntryFilter;
+  /** Labels, each with the reason. */
+  readonly kept: readonly string[];
+  readonly next?: readonly Step[];
+}
+
+/** Why a restore leaves a promotion. A promoted deployment keeps the values it was built with, and the rebuild is only staged. */
+const staysPromoted =
+  'it stays live with the values it was built with; promote the staged rebuild, or apply the reverted plan';
+
+/** Keeps a run that restores from deleting what the live deployment may use. */
+export async function spareLiveResources(
+  ports: Pick<Ports, 'registry' | 'table'>,
+  run: Run,
+  line: LedgerLine,
+  removes: EntryFilter,
+): Promise<Spared> {
+  const restoring = purposeIf(run, 'undo')?.restore === true || run.settings.rollback === 'restore';
+  if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
+  const ledger = await readLedger(ports.table, runScope(run));
+  const promotions = ledger
+    .flatMap(({ entries }) => entries)
+    .filter(({ adapter, op }) => ports.registry.find(adapter, op)?.promotes !== undefined);
+  if (promotions.length === 0 || !buildInputs(ports, ledger).has(line.line)) return { removes, kept: [] };
+  const isLive: EntryFilter = (entry) => promotions.some((promotion) => isPromotedSince(promotion, entry));
+  const live = line.entries.filter((entry) => removes(entry) && isLive(entry));
+  const next = live.map(
+    ({ label, run: id }): Step => ({ verb: 'undo', run: id, to: `remove ${label}`, first: 'promote the rebuild' }),
+  );
+  return {
+    removes: (entry) => removes(entry) && !isLive(entry),
+    kept: live.map(({ label }) => `${label} (the promoted deployment may use it)`),
+    ...(next.length > 0 && { next }),
+  };
+}
+
+/** The creating run's own promotion counts only if it finished. */
+const isPromotedSince = ({ updatedBy, expectedFingerprint, previous }: Entry, created: Entry): boolean =>
+  updatedBy === created.run
+    ? expectedFingerprint === undefined
+    : previous === undefined || previous.fence > created.fence;
+
+/** The lines that deployed values depend on, directly or not. */
+function buildInputs({ registry }: Pick<Ports, 'registry'>, ledger: readonly LedgerLine[]): ReadonlySet<string> {
+  const needsOf = new Map(ledger.map(({ line, needs }) => [line, needs]));
+  const direct = ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs);
+  return reachable(direct, (line) => needsOf.get(line));
 }

@@ -1,5 +1,5 @@
 import type { Step } from '../../errors/advice.ts';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';

@@ -13,7 +13,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readPlan } from '../../plan/read/read.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { undoRun } from '../../store/runs/undo.ts';

@@ -1,8 +1,7 @@
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
-import type { WithPurpose } from '../../model/run/purpose/purpose.ts';
-import { purposeIf } from '../../model/run/purpose/purpose.ts';
+import { purposeIf, type WithPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { finalizedFence } from '../../store/ledger/created-by-run.ts';
 import type { Head } from '../../store/ledger/head.ts';

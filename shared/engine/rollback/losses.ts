@@ -4,12 +4,10 @@ import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { stackJobOf } from '../../model/kinds/stack.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
-import type { Op } from '../../model/op/op.ts';
+import { declaredOutputs, type Op } from '../../model/op/op.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/lines/line-result.ts';
-import { declaredKeysOf, wholeKeyOf } from '../../model/run/lines/line-result.ts';
+import { declaredKeysOf, type LineResult, wholeKeyOf } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { inStack } from '../stacks/changes/effects.ts';
 

@@ -2,9 +2,9 @@
 
 import { reachable } from '../../model/config/reachable.ts';
 import { lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
-import { hasApprovedWrites } from '../../model/run/lines/approved-work.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import { isAppliedWhole, isDownstreamOf, isOpaqueLine, mayBuildFor } from '../../model/run/lines/line-spec.ts';
+import { hasApprovedWrites } from '../../model/run/lines/run-line.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { outputsIn } from '../../plan/references.ts';

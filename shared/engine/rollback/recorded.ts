@@ -10,7 +10,7 @@ import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText } from '../../text/quoted.ts';
 import { openValues, resultWithOutputs } from '../commands/records/values.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 

@@ -20,12 +20,10 @@ import { appliedNotes, earlierJobSteps } from './applied-notes.ts';
 import { buildApplyCommand } from './approval.ts';
 import { approvedChanges, savedPlanOf, stackChanges } from './changes/effects.ts';
 import { refusalFor } from './job/cluster-refusal.ts';
-import { excludedResult } from './job/excluded.ts';
 import { stackLabel } from './job/job.ts';
 import { missingOutputs, storeStackOutputs } from './job/outputs.ts';
 import { failureProblem, listAddresses, lostProblem, wroteNothing } from './job/problem.ts';
-import { progressFields } from './job/progress.ts';
-import { blockedChanges, stackDrift, stackNames, stackResult } from './job/result.ts';
+import { blockedChanges, excludedResult, progressFields, stackDrift, stackNames, stackResult } from './job/result.ts';
 import type { ToolRunStatus } from './job/run.ts';
 import { keptDriftResult } from './other-lines-drift.ts';
 import { interruptedEntry, withPreviousRevision } from './restore.ts';
@@ -38,8 +36,7 @@ import {
   withReleasedInputs,
 } from './state/entry.ts';
 import { encryptInputs } from './state/inputs.ts';
-import { rememberEdits, settleEdits } from './state/known-edits.ts';
-import { withPartsOfLedger } from './state/parts.ts';
+import { rememberEdits, settleEdits, withPartsOfLedger } from './state/known-edits.ts';
 import { recordJobEnd, recordNoWrites, type StackApplyContext } from './state/record.ts';
 import { deletesExisting } from './state/state-problem.ts';
 import { targetedEntry } from './state/targeting.ts';

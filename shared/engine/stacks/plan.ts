@@ -8,8 +8,8 @@ import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { appliesPlan, isScan } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan, isScan } from '../../model/run/purpose/run-kind.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
@@ -26,7 +26,6 @@ import { withPolicyBackend } from './job/backend.ts';
 import { recordedRevision, withRoleAccount } from './job/cluster.ts';
 import { planNotes } from './job/cluster-notes.ts';
 import { permissionsOf } from './job/cluster-refusal.ts';
-import { excludedResult } from './job/excluded.ts';
 import {
   checkStackRunnable,
   driftOptions,
@@ -41,14 +40,13 @@ import {
 } from './job/job.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.ts';
 import { failureProblem, lostProblem } from './job/problem.ts';
-import { blockedChanges, stackDrift, stackNames, stackResult } from './job/result.ts';
+import { blockedChanges, excludedResult, stackDrift, stackNames, stackResult } from './job/result.ts';
 import { runForPlan } from './job/run.ts';
 import { checkPlan, findOwnStack } from './state/check-plan.ts';
 import { planAppliedBy } from './state/entry.ts';
 import { withFormerSecrets } from './state/former-secrets.ts';
-import { rememberEdits } from './state/known-edits.ts';
-import { lastApplyOf } from './state/last-apply.ts';
-import { withPartsOfLedger } from './state/parts.ts';
+import { rememberEdits, withPartsOfLedger } from './state/known-edits.ts';
+import { lastApplyOf } from './state/record.ts';
 import { storeSavedPlan } from './state/saved-plan.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';

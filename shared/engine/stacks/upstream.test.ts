@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { Run } from '../../model/run/run.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { renderTerminal } from '../../render/terminal/terminal.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { readStaleRecords, recordWaitEnded } from '../../store/approvals/stale-plans.ts';

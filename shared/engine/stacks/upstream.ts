@@ -5,7 +5,7 @@ import { isWrite } from '../../model/approval/effect.ts';
 import { asStackSpec } from '../../model/kinds/stack.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
-import { isScan } from '../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../model/run/purpose/purpose.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/ownership/context.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { createHarness, type Harness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';

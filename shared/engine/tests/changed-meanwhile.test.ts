@@ -7,11 +7,11 @@ import { createHarness, type Harness, scopeOf } from '../../../test/support/harn
 import { things } from '../../../test/support/ports/example-op.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
 import { createRegistry } from '../../adapters/registry.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
 const x = (value: string) => [{ id: 'a', things: { x: value } }];

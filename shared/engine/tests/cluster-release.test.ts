@@ -7,7 +7,7 @@ import { commitOf } from '../../../test/support/harness/harness.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { neverReady } from '../../../test/support/ports/fake-clusters.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import { appOf, openScope, preview, production } from './cluster.fixture.ts';
 import { offering } from './steps.fixture.ts';

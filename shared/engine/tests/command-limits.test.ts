@@ -7,7 +7,7 @@ import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
 import { commitOf, type Harness } from '../../../test/support/harness/harness.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { offering } from './steps.fixture.ts';
 
 const seed = commandLine('seed', { env: { URL: { secret: 'env://URL' }, NAME: 'a' }, destroy: './drop' });

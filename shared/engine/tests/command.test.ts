@@ -7,7 +7,7 @@ import { countedKeys } from '../../../test/support/ports/test-keys.ts';
 import { codedError } from '../../errors/error.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run.ts';
 import { encryptionKey, fingerprintKey } from '../../secrets/keys.ts';
 import { keysNeededBy } from '../../store/keys/key-use.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';

@@ -3,7 +3,7 @@ import { createHarness, type Harness, scopeOf } from '../../../test/support/harn
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { codedError } from '../../errors/error.ts';
 import { entryCodec } from '../../model/ledger/codec.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { ledgerKey } from '../../table/keys.ts';
 

@@ -3,7 +3,7 @@ import { createHarness, type Harness, type HarnessOptions, scopeOf } from '../..
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { exampleRegistry, things } from '../../../test/support/ports/example-op.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';

@@ -8,8 +8,7 @@ import { createStackHarness, stackLine } from '../../../test/support/harness/sta
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { runKey } from '../../table/keys.ts';
 import { targetingOf } from '../stacks/state/targeting.ts';

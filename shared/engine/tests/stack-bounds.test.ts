@@ -7,7 +7,7 @@ import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
 import { stackEntriesIn } from '../../model/kinds/stack.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { summarizeAbandonedJob } from '../../store/tool-jobs/abandoned-job.ts';
+import { summarizeAbandonedJob } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 
 /** DynamoDB's item size limit. */
 const largestItem = 400 * 1024;

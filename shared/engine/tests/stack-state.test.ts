@@ -12,7 +12,7 @@ import {
   stacksPolicy,
 } from '../../../test/support/harness/stacks.ts';
 import { type FakeState, toolFailed } from '../../../test/support/ports/fake-stacks.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { stackEntriesIn, stackInputsContext } from '../../model/kinds/stack.ts';
@@ -20,7 +20,7 @@ import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { absent, present } from '../../ports/condition.ts';
+import { absent, present } from '../../ports/table.ts';
 import { encrypt } from '../../secrets/encryption.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import { offering } from './steps.fixture.ts';

@@ -6,7 +6,7 @@ import { type ExtraState, runUntilIdle, sweepFaults } from '../../../test/suppor
 import type { Harness } from '../../../test/support/harness/harness.ts';
 import { type StackHarness, stackLine, stacksOn, withRoot } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
 const benches = new WeakMap<Harness, StackHarness>();

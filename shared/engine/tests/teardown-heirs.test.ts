@@ -10,7 +10,7 @@ import type { RunInput } from '../../../test/support/harness/stored-request.ts';
 import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
 import { ledgerKey } from '../../table/keys.ts';

@@ -9,7 +9,7 @@ import { countedKeys } from '../../../test/support/ports/test-keys.ts';
 import { codedError } from '../../errors/error.ts';
 import { commandEntryIn } from '../../model/kinds/command.ts';
 import { entryCodec } from '../../model/ledger/codec.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { keysNeededBy } from '../../store/keys/key-use.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';

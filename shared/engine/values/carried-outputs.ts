@@ -3,8 +3,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import type { LineResult } from '../../model/run/lines/line-result.ts';
-import { wholePart } from '../../model/run/lines/line-result.ts';
+import { type LineResult, wholePart } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { CarriedOutputs } from '../../model/run/purpose/rollback.ts';
 import type { Ports } from '../../runtime/ports.ts';

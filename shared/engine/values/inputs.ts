@@ -1,14 +1,14 @@
 import { together } from '../../async/together.ts';
-import type { Problem } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { detailsOf, lineOfProblem } from '../../errors/details.ts';
+import { type Problem, RetryLater } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
-import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
+import { continuesOnFailure, isHeldByDependency, isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import { outputsIn, splitReference } from '../../plan/references.ts';
 import { leaves, type OutputSource, resolveParams } from '../../plan/resolve.ts';
@@ -17,7 +17,6 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import { plannedOutcome } from './carried-outputs.ts';
 import { decryptLineOutputs } from './encrypted-outputs.ts';
-import { skippedAfter } from './failed-dependency.ts';
 import type { RunSecrets } from './run-secrets.ts';
 
 /** A line that another line depends on, plus the redeploy that provides its external outputs if the dependent waits for those. */
@@ -199,4 +198,20 @@ function decryptOutputs(
     ([name]) => !(isAppliedWhole(line.spec) || line.spec.rebuilds) || result.outputs[name] === null,
   );
   return Object.fromEntries([...known, ...sensitive]);
+}
+
+/** The id of the line whose failure kept this one from running, or its own id if it failed itself. */
+export function failedLineBehind({ spec, result }: RunLine): string {
+  if (!result?.problem || !isHeldByDependency(result)) return spec.id;
+  return detailsOf(result.problem, 'DEPENDENCY_BLOCKED').failed ?? lineOfProblem(result.problem) ?? spec.id;
+}
+
+/** Why a line is skipped in a run that continues after a failure. Names the line to fix, however far away it is. */
+function skippedAfter(dependency: RunLine): Problem {
+  const failed = failedLineBehind(dependency);
+  const { id, redeploy } = dependency.spec;
+  const [line, what] = redeploy ? [redeploy.lines[0] ?? id, 'the deployment of line'] : [id, 'line'];
+  const why = failed === id ? 'failed' : `cannot run because line ${failed} failed`;
+  const message = `This line depends on ${what} ${line}, which ${why}.`;
+  return { code: 'DEPENDENCY_BLOCKED', message, details: { line, failed } };
 }

@@ -7,7 +7,7 @@ import { registry } from '../../adapters/registry.ts';
 import { codedError, type Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Op, OpRegistry } from '../../model/op/op.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { createOneTimeKey } from '../../secrets/one-time-key.ts';
 import { derivedUsesKey } from '../../table/keys.ts';
 

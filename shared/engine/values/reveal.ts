@@ -1,4 +1,4 @@
-import { holdsSensitive, isSensitivePath } from '../../drift/format/sensitive-key.ts';
+import { holdsSensitive, isSensitivePath } from '../../drift/format/masking.ts';
 import { mayShow, parseShowPattern } from '../../drift/readers/parsing/show.ts';
 import { parseAttributePath } from '../../json/attribute-path.ts';
 import type { FieldChange, ResourceChange } from '../../model/op/resource.ts';

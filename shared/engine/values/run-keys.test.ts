@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent } from '../../ports/table.ts';
 import { createRedactor } from '../../redact/redactor.ts';
 import { keysOf, reloadableKeys, ringsOf } from '../../secrets/key-ring.ts';
 import { encryptSecretSet } from '../../secrets/secret-set.ts';

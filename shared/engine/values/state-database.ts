@@ -9,12 +9,12 @@ import { type DatabaseAddress, type DatabaseLocation, databasesIn } from '../../
 import { allOps, type Op } from '../../model/op/op.ts';
 import type { LiveResource, Reading } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { isScan } from '../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText } from '../../text/quoted.ts';
 
 type StatePorts = Pick<WorkerPorts, 'registry' | 'stateDatabase'>;
 

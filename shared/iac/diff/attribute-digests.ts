@@ -1,6 +1,6 @@
 /** Fingerprints each value that a plan gives to a resource or takes from it, so that a hold can recognize one among other changes. */
 
-import { parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
+import { parseEmbeddedJson } from '../../drift/format/masking.ts';
 import { markAt } from '../../drift/readers/parsing/sensitive-marks.ts';
 import { valueAt } from '../../json/attribute-path.ts';
 import { isList, isMap, isPlainMap, type Json, jsonEquals, memberOf, toPlainJson } from '../../json/json-value.ts';

@@ -1,6 +1,5 @@
 /** Turns HCL's JSON syntax into the tree of the native syntax. */
-import { isPlainMap } from '../../json/json-value.ts';
-import { tryParseObject } from '../../json/try-parse.ts';
+import { isPlainMap, tryParseObject } from '../../json/json-value.ts';
 import { readTemplate } from './expressions.ts';
 import { HclSyntaxError, Scanner } from './scanner.ts';
 import { type Block, type Body, type Expression, type HclFile, maxDepth } from './syntax.ts';

@@ -5,7 +5,7 @@
  * one build that serves it.
  */
 import { z } from 'zod';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { closedMessage, type Mailbox, mailboxKey } from './mailbox.ts';
 import { parseToolToken } from './tool-token.ts';

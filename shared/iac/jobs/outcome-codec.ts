@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { driftCauses, setApartReasons, statuses } from '../../drift/format/record.ts';
 import { codec } from '../../json/codec.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import { editKinds, editStatuses } from '../../model/iac/known-edit.ts';
 import { maxDigestsLength, maxParts, maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';

@@ -3,7 +3,7 @@
  * invalid only leaves an earlier one on display.
  */
 import { z } from 'zod';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import { type JobProgress, progressLimits } from '../../model/iac/job-progress.ts';
 import { decrypt } from '../../secrets/encryption.ts';
 import { deriveMessageKey, type Mailbox, mailboxKey, result, workerKey } from './mailbox.ts';

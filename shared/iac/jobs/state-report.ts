@@ -3,7 +3,7 @@
  * once the ledger records that state. Without an answer the job ends with `state-unexpected`, and the worker starts another.
  */
 import { z } from 'zod';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { StateLimits } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';

@@ -1,5 +1,4 @@
-import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
-import { objectKeyContext } from '../../model/iac/encrypted-artifact.ts';
+import { type EncryptedArtifact, objectKeyContext } from '../../model/iac/encrypted-artifact.ts';
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';

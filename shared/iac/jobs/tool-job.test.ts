@@ -7,7 +7,7 @@ import {
 } from '../../../test/support/harness/tool-jobs.ts';
 import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import { stackKeys } from '../../../test/support/ports/test-keys.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import { stackResult } from './outcome-codec.ts';
 import { stopToolJob } from './stop-job.ts';

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import type { JobOutcome, JobResult, JobWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';

@@ -3,7 +3,7 @@ import { formatAttributePath } from '../../json/attribute-path.ts';
 import { ExactNumber, type Json, type JsonMap } from '../../json/json-value.ts';
 import { compareObject, type ObjectFacts } from './compare-object.ts';
 import { withoutDelegatedFields } from './delegated-fields.ts';
-import { isEquivalent } from './equivalent.ts';
+import { isEquivalent } from './merge.ts';
 import { addressOf, type KubeObject } from './object.ts';
 
 const widget = (spec: Json, owners: Readonly<Record<string, JsonMap>> = {}): KubeObject => {

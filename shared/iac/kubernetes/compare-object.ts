@@ -1,10 +1,15 @@
-import { type Difference, differences } from '../../json/attribute-path.ts';
-import { isMap, type JsonMap } from '../../json/json-value.ts';
-import type { StackAction } from '../../model/iac/tool-work.ts';
+import { fingerprintJson } from '../../drift/readers/parsing/disclose.ts';
+import type { ShowPattern } from '../../drift/readers/parsing/show.ts';
+import { type Difference, differences, formatAttributePath } from '../../json/attribute-path.ts';
+import { isMap, type JsonMap, jsonEquals } from '../../json/json-value.ts';
+import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
+import type { FingerprintKey } from '../../secrets/keys.ts';
+import type { Mask, ResourceValues } from '../diff/attributes.ts';
+import { publicValues } from '../diff/full-diff.ts';
 import { managedFields, managersOf } from './managed-fields.ts';
 import { type Edit, type Merged, mergeObject } from './merge.ts';
 import { type KubeObject, mapAt, textAt, withoutKeys } from './object.ts';
-import { lastApplied, withEncodedData } from './secret-data.ts';
+import { lastApplied, sensitiveMarks, withEncodedData } from './secret-data.ts';
 
 /** What a plan knows about one object. */
 export interface ObjectFacts {
@@ -110,4 +115,48 @@ function byKey(one: Difference): Difference[] {
 function undoes({ segments: written }: Difference, { segments, after }: Edit): boolean {
   const edited = after === undefined && typeof segments.at(-1) === 'number' ? segments.slice(0, -1) : segments;
   return edited.every((step, index) => index >= written.length || step === written[index]);
+}
+
+interface ChangeContext {
+  readonly key: FingerprintKey;
+  readonly show: readonly ShowPattern[];
+  readonly mask: Mask;
+  readonly maskPath: Mask;
+}
+
+export const valuesOf = ({ before, after, live, previous, desired, validated }: Comparison): ResourceValues => ({
+  before,
+  after,
+  unknown: undefined,
+  // mutation-point: objects.mark-secret-data
+  sensitive: [live, previous, desired, validated].map(sensitiveMarks),
+});
+
+/**
+ * The fingerprints cover the declaration and the live values that it overwrites. What controllers change elsewhere in
+ * the object does not invalidate an approval.
+ */
+export function changeOf(object: Comparison, { key, show, mask, maskPath }: ChangeContext): StackChange {
+  const { address, kind, actions, changed, overwritten = [], before, desired, validated } = object;
+  const change = {
+    address,
+    type: kind,
+    actions,
+    paths: [...new Set(changed.map(({ segments }) => maskPath(formatAttributePath(segments))))].sort(),
+    ...(before && {
+      before: fingerprintJson(
+        key,
+        overwritten.map((edit) => [edit.segments, edit.before ?? null]),
+      ),
+    }),
+    ...(desired && { after: fingerprintJson(key, contentOf(desired)) }),
+    ...(onlyRevertsDrift(object) && ({ putsBack: true } as const)),
+    ...(desired && !validated && ({ unvalidated: true } as const)),
+  };
+  return { ...change, ...publicValues(change, valuesOf(object), show, mask) };
+}
+
+function onlyRevertsDrift({ previous, desired, live, edits, isUnreadable }: Comparison): boolean {
+  if (!previous || !desired || isUnreadable || (live && edits.length === 0)) return false;
+  return jsonEquals(contentOf(previous), contentOf(desired));
 }

@@ -1,5 +1,4 @@
-import { isMap, type Json } from '../../json/json-value.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { isMap, type Json, tryParseJson } from '../../json/json-value.ts';
 import { listAt, textAt } from './object.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Decides where a line may write. Each function returns the reason for a refusal, with the next step. */
 import type { ClusterLimits, ReservedNamespace } from '../../model/config/cluster-limits.ts';
 import { shortDigest } from '../../model/iac/state-facts.ts';
-import { matchesGlob } from '../../policy/name-glob.ts';
+import { matchesGlob } from '../../text/name-glob.ts';
 
 /** Where an object is, or will be. */
 export interface PlacedObject {

@@ -1,6 +1,5 @@
 /** Reads `metadata.managedFields`, in which the server records who set each field and how each list is merged. */
-import { isMap, type Json, type JsonMap, jsonEquals, memberOf } from '../../json/json-value.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { isMap, type Json, type JsonMap, jsonEquals, memberOf, tryParseJson } from '../../json/json-value.ts';
 import { type KubeObject, listAt, mapAt, textAt } from './object.ts';
 
 /** The records about one field. */

@@ -1,6 +1,6 @@
 /** Splits a manifest into documents, and reads them as kubectl does. */
 import { LineCounter, parseAllDocuments } from 'yaml';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import type { Json } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import { GoYamlError, goValueReader } from '../../yaml/go-value.ts';

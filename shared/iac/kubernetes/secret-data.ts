@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { Json } from '../../json/json-value.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { type Json, tryParseJson } from '../../json/json-value.ts';
 import { redacted } from '../../redact/redactor.ts';
 import type { Mask } from '../diff/attributes.ts';
 import { isSecret, type KubeObject, mapAt, refOf, withoutKeys } from './object.ts';

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import { expand, packageFiles } from '../checkout/file-sets.ts';
-import { foldersUp, matchPaths, namesIn, type SourceTree } from '../checkout/tree.ts';
+import { expand, foldersUp, matchPaths, namesIn, packageFiles, type SourceTree } from '../checkout/tree.ts';
 import type { Found } from '../definition/stack-tool.ts';
 import { globsInText, type Walk } from '../file-search/file-search.ts';
 

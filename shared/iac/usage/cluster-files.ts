@@ -1,8 +1,7 @@
 import { posix } from 'node:path';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
-import { expand } from '../checkout/file-sets.ts';
 import { patternOf } from '../checkout/globs.ts';
-import { matchPaths, resolvePath, type SourceTree } from '../checkout/tree.ts';
+import { expand, matchPaths, resolvePath, type SourceTree } from '../checkout/tree.ts';
 
 /**
  * The files that name other files: a chart's `file://` dependencies, and a kustomization's bases, patches and

@@ -1,6 +1,5 @@
 /** The major versions of Node.js that a folder's files ask for. */
-import { isPlainMap } from '../../json/json-value.ts';
-import { tryParseObject } from '../../json/try-parse.ts';
+import { isPlainMap, tryParseObject } from '../../json/json-value.ts';
 
 /** In a command line's `setup_env`, this selects the repository's Node.js. Other lines keep the machine's. */
 export const nodeSwitch = { name: 'LOCKKEEPER_NODE_VERSION', value: 'auto' } as const;

@@ -3,8 +3,7 @@
  * towards too few, because each one becomes a warning.
  */
 
-import { expand } from '../checkout/file-sets.ts';
-import { foldersUp, matchPaths, resolvePath, type SourceTree } from '../checkout/tree.ts';
+import { expand, foldersUp, matchPaths, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import type { Missing } from '../definition/stack-tool.ts';
 import { stackTool } from '../stack-tools.ts';
 import { loadedByCluster } from './cluster-files.ts';

@@ -1,8 +1,7 @@
 import type { ToolWork } from '../../model/iac/tool-work.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import { resolvePath, type SourceTree } from '../checkout/tree.ts';
-import type { Usage, Walk } from '../file-search/file-search.ts';
-import { searchFiles } from '../file-search/file-search.ts';
+import { searchFiles, type Usage, type Walk } from '../file-search/file-search.ts';
 import type { Expression } from '../hcl/syntax.ts';
 import { stackTool } from '../stack-tools.ts';
 import { type ClusterSource, clusterFiles } from './cluster-files.ts';

@@ -2,9 +2,16 @@
 
 import { posix } from 'node:path';
 import type { WatchedFiles } from '../../model/run/lines/stack-job.ts';
-import { digestFiles, expand, findUp, packageFiles } from '../checkout/file-sets.ts';
 import { matchAcrossFolders } from '../checkout/globs.ts';
-import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
+import {
+  digestFiles,
+  expand,
+  findUp,
+  foldersUp,
+  packageFiles,
+  resolvePath,
+  type SourceTree,
+} from '../checkout/tree.ts';
 import { allTools, stackTool } from '../stack-tools.ts';
 import { stackFoldersAbove } from '../terraform/source.ts';
 import { setupFolder } from './setup-folder.ts';

@@ -1,21 +1,26 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
+import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import { purposeOfCommand } from '../../model/run/purpose/command-purpose.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { PlanSource, RunKind } from '../../model/run/purpose/purpose.ts';
+import { runScope } from '../../model/run/run.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
+import { authorizeExec } from '../../policy/authorize/exec-rules.ts';
+import { loginForPrincipal } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import type { Actor } from '../../store/overrides/override.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
-import type { NewRun } from '../../store/runs/create-run.ts';
+import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { startScan } from '../../store/scans/start-scan.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { inDefaultScope, plansDefaultScope } from '../requests/branch-plan.ts';
-import { moveTargetIn } from '../requests/handover.ts';
-import { formerPlan, listedPlan, storedPlans } from '../requests/stored-plans.ts';
+import { formerPlan, listedPlan, moveTargetIn, storedPlans } from '../requests/stored-plans.ts';
 
 type CommandKind = Exclude<RunKind, 'drift'>;
 type RunCommand = CommandRecord & { readonly intent: CommandKind };
@@ -88,7 +93,7 @@ async function requireFormerPlan(
 }
 
 /** Finds the policy's plan with this file path. @throws LockkeeperError PLAN_MISSING. */
-export function requirePlanAt({ plans }: Policy, path: string): PolicyPlan {
+function requirePlanAt({ plans }: Policy, path: string): PolicyPlan {
   const plan = planWithPath(plans, path);
   if (plan) return plan;
   const message = `lockkeeper.yaml on the default branch has no plan at ${quoted(path)}. It lists ${listed(plans.map((one) => one.path))}.`;
@@ -146,4 +151,58 @@ async function assertPushed(
   if (tip !== undefined && (await isOnBranch(ports, { repository }, commit, tip))) return;
   const message = `Commit ${commit.slice(0, 7)} is not on ${where} of ${repository.owner}/${repository.name}.`;
   throw codedError('COMMIT_NOT_PUSHED', message);
+}
+
+/**
+ * Starts the run of `exec`. It reads the plan file of the commit that the scope last applied, so the
+ * caller's checkout does not matter.
+ * @throws LockkeeperError POLICY_DENIED, NOT_AN_APPROVER, NOT_FOUND, PLAN_MISSING.
+ */
+export async function startCommandExec(
+  ports: Ports,
+  { repository, policy, by }: { readonly repository: Repository; readonly policy: Policy; readonly by: Actor },
+  command: CommandRecord,
+): Promise<string> {
+  const { environment, person, exec: request } = command;
+  if (!request) throw codedError('USAGE', 'The exec command names no outputs.');
+  authorizeExec(policy, environment);
+  // mutation-point: exec.push-access
+  await authorizeActor(ports, by, { repository, policy, environments: [environment] });
+  // Like a destroy, it addresses a scope and needs no pushed commit.
+  const where = await buildCommandRun(ports, repository, policy, { ...command, intent: 'destroy' });
+  const head = await readHead(ports.table, runScope(where));
+  const commit = head?.tombstone ? undefined : head?.history.at(-1)?.sha;
+  if (commit === undefined)
+    throw codedError(
+      'NOT_FOUND',
+      `Plan ${where.plan.name} has nothing applied in ${environment}, scope ${where.scope}.`,
+      'Select an open pull request with --pr, and wait for its preview.',
+    );
+  const exec = { ...request, program: ports.redactor.mask(request.program), principal: person.principal };
+  const purpose = purposeOfCommand('plan', { exec });
+  return createRun(ports, command.id, { ...where, purpose, commit, options: { busy: 'fail' } });
+}
+
+/**
+ * Starts a scan of the default branch, regardless of the user's checkout. Using the command id as the slot makes this idempotent.
+ * @throws LockkeeperError PLAN_MISSING, NOT_FOUND.
+ */
+export async function startCommandScan(
+  ports: Ports,
+  repository: Repository,
+  policy: Policy,
+  { id, path, environment, only, person }: CommandRecord,
+): Promise<string> {
+  const plan = requirePlanAt(policy, path);
+  const commit = await ports.codeHost.defaultTip(repository);
+  if (commit === undefined) throw codedError('NOT_FOUND', `Branch ${repository.defaultBranch} was not found.`);
+  // Scans are read-only, so the caller does not have to be mapped to a user.
+  const name = loginForPrincipal(policy, person.principal);
+  const scan = {
+    by: 'person',
+    slot: id,
+    ...(only === undefined ? {} : { lines: [only] }),
+    ...definedFields({ person: name }),
+  } as const;
+  return startScan(ports, { repository, plan: { name: plan.name, path: plan.path }, environment, commit, scan });
 }

@@ -2,8 +2,8 @@ import { type CommandRecord, commandRecord } from '../../../events/command-recor
 import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { TestedReceiver } from '../../../events/notify-test.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
-import { spellProblem } from '../../advice/problem.ts';
 import { readerAt, type Topic } from '../../advice/reader.ts';
+import { spellProblem } from '../../advice/sentences.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/decisions/authorize.ts';
 import { authorizeHold } from '../../approvals/holds/hold-voters.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
@@ -13,12 +13,11 @@ import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { commandCodec } from '../../model/event/codec.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { hasPurpose, isRemoval } from '../../model/run/purpose/purpose.ts';
 import { purposeTraits, traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { equal } from '../../ports/condition.ts';
+import { equal } from '../../ports/table.ts';
 import { testNotifications } from '../../reporting/publish/notifications/test-notifications.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -38,9 +37,7 @@ import { recordHotfix } from '../requests/record-hotfix.ts';
 import { authorizeLineCommand, startLineCommand } from '../requests/record-line-command.ts';
 import { startRollback } from '../requests/start-rollback.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
-import { startCommandExec } from './command-exec.ts';
-import { buildCommandRun } from './command-run.ts';
-import { startCommandScan } from './command-scan.ts';
+import { buildCommandRun, startCommandExec, startCommandScan } from './command-run.ts';
 import { retireRepository, stillReachable } from './retire.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { RetireCommand } from '../../../events/retire-command.ts';
 import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
-import { environmentsOf } from '../../model/run/run-scope.ts';
+import { environmentsOf } from '../../model/run/run.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -15,8 +15,8 @@ import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { type OccupiedScope, occupiedScopes } from '../../store/repositories/repository-scopes.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import { listed } from '../../text/quoted.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { planOfScope } from '../requests/stored-plans.ts';

@@ -4,27 +4,41 @@ import {
   type ConsoleRequest,
   consoleRequest,
 } from '../../../events/console-request.ts';
-import { hintOf } from '../../advice/problem.ts';
 import { type Reader, readerAt } from '../../advice/reader.ts';
-import { codedError, usageError } from '../../errors/error.ts';
+import { hintOf } from '../../advice/sentences.ts';
+import { storedReason } from '../../approvals/decisions/stored-reason.ts';
+import { findIgnoreReason } from '../../approvals/evaluate-request.ts';
+import { withHoldHint } from '../../approvals/holds/hold-instead.ts';
+import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
+import { holdLateRejection } from '../../approvals/holds/unread-rejection.ts';
+import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { Decision, Person } from '../../model/approval/decision.ts';
+import { hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import { equal } from '../../ports/table.ts';
+import { shortDigest } from '../../render/text/approval/approval-text.ts';
+import { formatUtc } from '../../render/text/labels.ts';
 import { findTakeover, takeoverText } from '../../reporting/status/taken-over.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
+import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
+import { openRequestOf } from '../../store/approvals/find-request.ts';
 import { assertNotMoved } from '../../store/moves/move-mark.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { findRun } from '../../store/runs/find-run.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readRun } from '../../store/runs/run-store.ts';
 import { deliveryKey } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { answerOf } from '../requests/hold-command.ts';
 import { isServed } from '../requests/is-served.ts';
 import { recordHotfix } from '../requests/record-hotfix.ts';
 import { rollbackStartedTexts, startRollback } from '../requests/start-rollback.ts';
+import { submitChannelDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
-import { answerConsoleRequest } from './answer.ts';
-import { type ConsoleOrigin, decideInConsole } from './console-decision.ts';
 
 /**
  * Authorizes and performs what a user asked for in the console, and stores the answer (P6). The console vouches only for the login.
@@ -97,4 +111,89 @@ async function assertNotTakenOver({ table }: Ports, run: Run, start: string): Pr
   const other = await findTakeover(table, run);
   if (!other || other.approval.hotfixes?.some((hotfix) => hotfix.start === start)) return;
   throw usageError(takeoverText(other), 'No hotfix was recorded. Reload the page to open that run.');
+}
+
+/** Stores the first answer for the waiting console, and removes the request from the sweep's index. */
+async function answerConsoleRequest(
+  ports: Writer,
+  id: string,
+  status: 'done' | 'died',
+  answer: ConsoleAnswer,
+): Promise<void> {
+  await write(ports, deliveryKey(id), { set: { status, answer }, remove: ['since'] }, equal('status', 'recorded'));
+}
+
+export async function giveUpConsoleRequest(ports: Writer & Pick<BasePorts, 'log'>, id: string): Promise<void> {
+  ports.log.error('console request was dead-lettered', { delivery: id });
+  const message = 'Lockkeeper could not finish this request.';
+  const problem = { code: 'INTERNAL', message, hint: 'Reload the page to see whether it took effect.' };
+  await answerConsoleRequest(ports, id, 'died', { problem });
+}
+
+interface ConsoleOrigin extends Omit<HeldPlace, 'environment'>, Pick<ConsoleRequest, 'id' | 'receivedAt'> {
+  readonly person: Person;
+}
+
+type DecisionAction = Extract<ConsoleAction, { digest: string }>;
+
+/**
+ * Records a decision on the request that was on the user's screen. One that would not count is refused instead. Safe to repeat.
+ * @returns a sentence for the user.
+ * @throws LockkeeperError QUESTION_UNKNOWN, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, ALREADY_DECIDED
+ */
+async function decideInConsole(ports: Ports, origin: ConsoleOrigin, action: DecisionAction): Promise<string> {
+  const { verb: verdict, q, digest } = action;
+  const run = await readRun(ports.table, action.run);
+  if (run?.repository.id !== origin.repository.id || !hasRequest(run))
+    throw codedError('QUESTION_UNKNOWN', 'This approval request was not found.', 'Reload the page.');
+  const reason = verdict === 'reject' && action.reason && storedReason(ports, action.reason).trim();
+  const decision = {
+    verdict,
+    person: origin.person,
+    eventId: origin.id,
+    at: origin.receivedAt,
+    ...(reason && { reason }),
+  };
+  const recorded = `Your ${verdict === 'approve' ? 'approval' : 'rejection'} of plan ${shortDigest(digest)} was recorded.`;
+  const open = await openRequestOf(ports, run);
+  if (open?.q !== q || open.digest !== digest) {
+    if (await wasRecorded(ports, action, decision)) return recorded;
+    return answerClosed(ports, run, action, decision);
+  }
+  if (open.expiresAt <= ports.clock.now()) {
+    await queueStep(ports, run);
+    const message = `This approval request expired at ${formatUtc(open.expiresAt)}. The plan will not be applied.`;
+    throw codedError('QUESTION_UNKNOWN', message, 'Re-run its check to plan again.');
+  }
+  const ignored = await findIgnoreReason(ports, origin.policy, run, decision);
+  if (ignored) throw codedError(ignored.code, ignored.why, 'Nothing was recorded.');
+  const current = await submitChannelDecision(ports, run, open, decision);
+  if ('code' in current) throw new LockkeeperError(current);
+  return recorded;
+}
+
+/** The decision may itself have closed the request, before a crash or a second click. */
+async function wasRecorded({ table }: Ports, { digest, run, q }: DecisionAction, decision: Decision): Promise<boolean> {
+  return (await readDecisions(table, { digest, run, q })).some(
+    ({ person, verdict, ignored }) =>
+      accountOf(person) === accountOf(decision.person) && verdict === decision.verdict && ignored === undefined,
+  );
+}
+
+async function answerClosed(
+  ports: Ports,
+  run: RunWithRequest,
+  { q, digest }: DecisionAction,
+  decision: Decision,
+): Promise<string> {
+  const { request } = run.approval;
+  if (request.q === q && request.digest === digest && (await holdLateRejection(ports, run, decision)))
+    return `The request had just closed, so your rejection of plan ${shortDigest(digest)} holds ${run.environment} instead.`;
+  const message =
+    (await explainClosedRequestInRun(ports, run, digest)) ??
+    `Plan ${shortDigest(digest)} is no longer waiting for approval.`;
+  const problem = { code: 'QUESTION_UNKNOWN', message, hint: 'Nothing was recorded.' } as const;
+  throw new LockkeeperError(
+    decision.verdict === 'reject' ? await withHoldHint(ports.table, run.repository.id, problem) : problem,
+  );
 }

@@ -5,7 +5,7 @@ import { updateDashboardIssue } from '../../reporting/dashboard/update-issue.ts'
 import type { Ports } from '../../runtime/ports.ts';
 import { parseDashboardRequest } from '../../store/dashboard/codec.ts';
 import { type DashboardRequest, isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
-import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import { markDashboardDirty } from '../../store/dashboard/issue-item.ts';
 import { dashboardPartition } from '../../table/keys.ts';
 import { processDashboardRequest } from './process-request.ts';
 

@@ -3,7 +3,7 @@ import { commitOf, planOf, planPath, repository } from '../../../test/support/ha
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { ReadDocument } from '../../drift/format/read-document.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import {
   bodyNow,
   boxesNow,

@@ -2,8 +2,7 @@ import { submitDecision } from '../../approvals/decisions/submit-decision.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { throughDashboard } from '../../model/approval/decision.ts';
 import type { RequestedChanges } from '../../model/dashboard/requested-changes.ts';
-import type { Run, RunWithRequest } from '../../model/run/run.ts';
-import { hasRequest, requestKeyOf } from '../../model/run/run.ts';
+import { hasRequest, type Run, type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
 import { readRequesters, recordRequester } from '../../reporting/dashboard/requesters.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -12,8 +11,7 @@ import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { createRun, runIdOf } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
-import type { RowRequest } from './requested-rows.ts';
-import type { AuthorizedRequest } from './validate-request.ts';
+import type { AuthorizedRequest, RowRequest } from './validate-request.ts';
 
 /** A safety limit on runs for the same checkbox and digest. */
 const maxAttempts = 100;

@@ -1,9 +1,16 @@
 import { authorizeRequester } from '../../approvals/decisions/authorize-requester.ts';
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { loadPlan, protectedEnvironments } from '../../lifecycle/plan/load-plan.ts';
-import { findEffects, normalizeWrites } from '../../model/approval/effects-document.ts';
-import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
-import { isSameCheckbox } from '../../model/dashboard/requested-changes.ts';
+import {
+  effectsDigest,
+  findEffects,
+  findPlanDocument,
+  normalizeWrites,
+  storeEffects,
+} from '../../model/approval/plan-document.ts';
+import type { CheckboxKind } from '../../model/dashboard/checkbox.ts';
+import { isSameCheckbox, type RequestedChanges } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import type { Run, RunTarget, RunWithRequest } from '../../model/run/run.ts';
@@ -12,12 +19,16 @@ import { withDependencies } from '../../plan/with-dependencies.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { migrationWarning } from '../../reporting/dashboard/migration-warning.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { showedWarning } from '../../store/dashboard/checkbox-warning.ts';
-import type { Row } from '../../store/dashboard/row.ts';
+import { parseRow } from '../../store/dashboard/codec.ts';
+import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
+import { changesOfRow, repairAllOf } from '../../store/dashboard/offered-checkboxes.ts';
+import { type Row, showedWarning } from '../../store/dashboard/row.ts';
+import { readRowsOfPlan } from '../../store/dashboard/row-store.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
-import { type CheckedRows, findCheckedRows, type RowRequest } from './requested-rows.ts';
+import { rowKey } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 
 export interface AuthorizedRequest extends Pick<CheckedRows, 'changes'> {
   /** What the run to create acts on. */
@@ -106,3 +117,58 @@ async function awaitsApprovalFor(
     effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === request.digest
   );
 }
+
+/** An apply or repair request. */
+export type RowRequest = DashboardRequest & { readonly box: Exclude<CheckboxKind, 'rescan'> };
+
+interface CheckedRows {
+  readonly rows: readonly Row[];
+  readonly changes: Pick<RequestedChanges, 'box' | 'line' | 'rows' | 'digest'>;
+}
+
+/**
+ * The stored rows and changes that a checkbox stands for, or TICK_STALE. Markers can be edited, so only data that matches the
+ * rows is trusted. @throws LockkeeperError PLAN_CORRUPT.
+ */
+async function findCheckedRows(
+  ports: Pick<Ports, 'table' | 'objects'>,
+  request: RowRequest,
+  repository: Repository,
+): Promise<CheckedRows | Problem> {
+  const { box, plan, environment, line, digest, run } = request;
+  if (box === 'repair-all') return findRowsToRepair(ports, request, repository);
+  const found = await ports.table.get(rowKey(repository.id, plan, environment, line));
+  const row = found && parseRow(found);
+  const now = row && changesOfRow(row, box);
+  const isListed = (box === 'apply' ? row?.pending : row?.drift) !== undefined;
+  // mutation-point: dashboard.stale-request
+  if (now?.digest !== digest || now.run !== run)
+    return stale(
+      isListed ? 'The row has changed since the checkbox was shown.' : 'The row no longer has these changes.',
+    );
+  return { rows: row ? [row] : [], changes: { box, digest, ...definedFields({ line }) } };
+}
+
+async function findRowsToRepair(
+  { table, objects }: Pick<Ports, 'table' | 'objects'>,
+  { plan, environment, digest, run }: RowRequest,
+  repository: Repository,
+): Promise<CheckedRows | Problem> {
+  const rows = await inBatches(
+    await readRowsOfPlan(table, { repository, plan, environment }),
+    async ({ open, ...row }) => {
+      const started = open && (await readIntactRun(table, open.run));
+      return open && started && !hasEnded(started) ? { ...row, open } : row;
+    },
+  );
+  // A run may have started on some of the rows since the page was shown.
+  const all = [repairAllOf(rows), repairAllOf(rows, changesOfRow)].find(
+    (offer) => offer?.digest === digest && offer.run === run,
+  );
+  const effects = await inBatches(all?.changes ?? [], (changes) => findEffects(objects, changes.digest));
+  const joined = await storeEffects(objects, effects.flat());
+  if (!all || joined === undefined) return stale('The rows to repair have changed since the checkbox was shown.');
+  return { rows: all.rows, changes: { box: 'repair', rows: all.changes, digest: joined } };
+}
+
+const stale = (message: string): Problem => ({ code: 'TICK_STALE', message });

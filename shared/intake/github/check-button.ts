@@ -1,6 +1,6 @@
 import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { topicOfRun } from '../../advice/topic.ts';
+import { topicOfRun } from '../../advice/reader.ts';
 import { authorizeHold } from '../../approvals/holds/hold-voters.ts';
 import { holdLateRejection } from '../../approvals/holds/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';

@@ -3,11 +3,9 @@ import { type InboundEvent, type InboundEventOf, inboundEvent } from '../../../e
 import { together } from '../../async/together.ts';
 import { inboundEventCodec } from '../../model/event/codec.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { any, equal } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { any, equal, type Item } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { issueItemOf } from '../../store/dashboard/issue-item.ts';
-import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import { issueItemOf, markDashboardDirty } from '../../store/dashboard/issue-item.ts';
 import { recordRepository } from '../../store/repositories/known-repository.ts';
 import { prefetchForStep, type StepReads } from '../../store/repositories/prefetch.ts';
 import { issueKey, runKey } from '../../table/keys.ts';

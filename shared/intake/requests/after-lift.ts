@@ -5,7 +5,7 @@ import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import type { Advice, Step } from '../../errors/advice.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { type NextRun, waitKinds } from '../../model/run/status/environment-status.ts';
 import { mainScope } from '../../plan/scope.ts';

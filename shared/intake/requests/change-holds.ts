@@ -3,7 +3,7 @@
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import { codedError } from '../../errors/error.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/purpose.ts';
 import { announceHolds } from '../../reporting/publish/notifications/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';

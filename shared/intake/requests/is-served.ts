@@ -1,7 +1,6 @@
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { knownRepository, recordedNames } from '../../store/repositories/known-repository.ts';
-import { isListedByName } from '../../store/repositories/served-repository.ts';
+import { isListedByName, knownRepository, recordedNames } from '../../store/repositories/known-repository.ts';
 
 /**
  * Whether the allow-list admits a repository, as GitHub now describes it. A listed `owner/name` stays with the repository that had it through

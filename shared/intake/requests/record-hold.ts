@@ -9,11 +9,10 @@ import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/purpose.ts';
 import { hasRequest, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { assertKnownEnvironment } from '../../policy/known-environment.ts';
-import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
+import { assertKnownEnvironment, environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import {

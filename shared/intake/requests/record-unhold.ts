@@ -1,7 +1,7 @@
 import { isReleased } from '../../approvals/gate/is-released.ts';
 import { runsByCommit } from '../../approvals/gate/unlisted-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
-import { barredAuthorsOf } from '../../approvals/holds/barred-authors.ts';
+import { barredAuthorsOf } from '../../approvals/holds/answer-holds.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/holds/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/holds/hold-voters.ts';
 import type { Advice } from '../../errors/advice.ts';
@@ -10,8 +10,7 @@ import type { Person } from '../../model/approval/decision.ts';
 import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { assertKnownEnvironment } from '../../policy/known-environment.ts';
-import { environmentsIn } from '../../policy/policy.ts';
+import { assertKnownEnvironment, environmentsIn } from '../../policy/policy.ts';
 import { voteAdvice, votersText } from '../../render/text/approval/hold-commands.ts';
 import { listHolds, updateHold } from '../../store/holds/holds.ts';
 import { checkSide } from '../../store/sides/environment-side.ts';

@@ -4,7 +4,7 @@ import type { RollbackFlags } from '../../../events/rollback-command.ts';
 import { authorizeHold, type HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../model/run/purpose/purpose.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';

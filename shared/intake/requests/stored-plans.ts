@@ -1,6 +1,8 @@
-import { problemOf } from '../../errors/error.ts';
+import type { CommandRecord } from '../../../events/command-record.ts';
+import { codedError, problemOf } from '../../errors/error.ts';
+import type { Policy } from '../../model/config/policy.ts';
 import { isOrphan } from '../../model/ledger/entry.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
+import type { MoveTarget, PlanSource } from '../../model/run/purpose/purpose.ts';
 import { planSpellings, planWithPath } from '../../plan/plan-path.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -9,6 +11,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { latestKey } from '../../store/receipts/chain.ts';
 import { tryParseReceipt } from '../../store/receipts/codec.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 
 /** A plan that has state in a scope, whether or not the policy still lists it. */
 export interface StoredPlan {
@@ -108,4 +111,12 @@ export async function planOfScope(
   const found =
     listed.find((plan) => plan.name === name) ?? formerPlan(listed, await storedPlans(ports, address), name);
   return { name, path: found?.path ?? name };
+}
+
+/** Where a `move` transfers to. @throws LockkeeperError PLAN_MISSING */
+export function moveTargetIn({ plans }: Policy, { to = '', as }: Pick<CommandRecord, 'to' | 'as'>): MoveTarget {
+  const plan = listedPlan(plans, to);
+  if (plan) return { plan, ...(as === undefined ? {} : { line: as }) };
+  const message = `lockkeeper.yaml on the default branch has no plan ${quoted(to)}. It lists ${listed(plans.map(({ name }) => name))}.`;
+  throw codedError('PLAN_MISSING', message, 'Pass a listed plan to --to, or add the file to `plans` first.');
 }

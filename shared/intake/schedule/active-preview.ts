@@ -17,7 +17,7 @@ import { nextOpening } from '../../policy/windows.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Head } from '../../store/ledger/head.ts';
-import { readPreviewContents } from '../../store/previews/preview-contents.ts';
+import { readPreviewContents, unconcerned } from '../../store/previews/preview-contents.ts';
 import {
   expiryOf,
   isIdle,
@@ -25,7 +25,6 @@ import {
   type PreviewTarget,
   type StoredPreview,
 } from '../../store/previews/preview-record.ts';
-import { unconcerned } from '../../store/previews/unconcerned.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 
 type ReviewPorts = Pick<Ports, 'table' | 'clock' | 'codeHost'>;

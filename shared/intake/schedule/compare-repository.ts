@@ -5,7 +5,7 @@ import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope, scopeName, scopeOwner } from '../../plan/scope.ts';
 import type { PullRequest, Repository, RepositoryState } from '../../ports/code-host.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { livePreviews } from '../../store/ledger/head.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Delivery } from '../../ports/code-host.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { deliveriesKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

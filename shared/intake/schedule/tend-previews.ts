@@ -5,7 +5,7 @@ import { startPreviewCheck } from '../../lifecycle/control/preview-check.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
+import { runAddress } from '../../model/run/run.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { exclusionOf, pathRules, previewLimits } from '../../policy/previews.ts';
 import type { PullRequest, Repository, RepositoryState } from '../../ports/code-host.ts';

@@ -1,4 +1,4 @@
-import { equal } from '../../ports/condition.ts';
+import { equal } from '../../ports/table.ts';
 import { deliveryKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 

@@ -1,9 +1,8 @@
 /** The buttons that act on an environment: Hold, Lift hold and Roll back. */
 
 import type { HoldClick, RollbackClick } from '../../../events/slack-click.ts';
-import { problemSentences } from '../../advice/problem.ts';
 import { type Reader, readerAt } from '../../advice/reader.ts';
-import { say } from '../../advice/sentences.ts';
+import { problemSentences, say } from '../../advice/sentences.ts';
 import type { HeldPlace } from '../../approvals/holds/hold-voters.ts';
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import {
   commentRetry,
   editPull,

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseComment } from '../../../events/comments/comment-commands.ts';
-import { sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
+import { sendRetirement } from '../../../functions/cli/backends/remote/backend.ts';
 import { holdResult } from '../../../functions/cli/commands/approval/hold.ts';
 import { pressed, signed } from '../../../infra/simulator/slack/press.ts';
 import { answer, principalOf } from '../../../test/support/harness/approvals.ts';
@@ -16,7 +16,7 @@ import {
 } from '../../../test/support/harness/harness.ts';
 import { lastEphemeral, presses, signingSecret, take } from '../../../test/support/harness/slack.ts';
 import type { Run } from '../../model/run/run.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { painter } from '../../render/terminal/paint.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';

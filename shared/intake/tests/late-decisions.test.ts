@@ -3,7 +3,7 @@ import { runAwaitingApproval } from '../../../test/support/harness/approvals.ts'
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { enableSlackApprovals, lastEphemeral, press } from '../../../test/support/harness/slack.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
-import { withdrawDecisionByDigest } from '../../approvals/decisions/withdraw-decision.ts';
+import { withdrawDecisionByDigest } from '../../approvals/decisions/submit-decision.ts';
 import type { Run } from '../../model/run/run.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';

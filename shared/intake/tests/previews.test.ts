@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { commitOf, createHarness, type Harness, planOf, planPath } from '../../../test/support/harness/harness.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import {
   commentRetry,
   editPull,

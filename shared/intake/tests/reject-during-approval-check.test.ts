@@ -5,9 +5,8 @@ import { createHarness, type Harness, repository } from '../../../test/support/h
 import { enableSlackApprovals, press } from '../../../test/support/harness/slack.ts';
 import { submitDecision } from '../../approvals/decisions/submit-decision.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
-import type { Run } from '../../model/run/run.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { grantLease } from '../../store/lease/lease.ts';

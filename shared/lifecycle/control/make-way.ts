@@ -1,14 +1,12 @@
 /** An installation removes the closed previews that are in a pull request's way, without waiting for the sweep (P13). */
 
-import type { Problem } from '../../errors/error.ts';
-import { StillWorking } from '../../errors/retry-later.ts';
+import { type Problem, StillWorking } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run, RunTarget } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, type RunTarget, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type ClosedPreview, closedPreviews, repeatKey, scopesThatBlocked } from '../../store/previews/in-the-way.ts';
 import { previewTarget } from '../../store/previews/preview-record.ts';

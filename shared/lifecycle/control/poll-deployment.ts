@@ -1,5 +1,5 @@
 import { waitFailure } from '../../engine/inspect/await-external.ts';
-import { atServedCommit } from '../../engine/redeploy/served-commit.ts';
+import { atServedCommit } from '../../engine/redeploy/redeploy-job.ts';
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../http/request.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';

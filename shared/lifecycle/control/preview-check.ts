@@ -2,7 +2,7 @@
 
 import { definedFields } from '../../json/defined-fields.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';

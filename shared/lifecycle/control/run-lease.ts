@@ -1,7 +1,6 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { phaseTraits } from '../../model/phase/phase.ts';
-import { keepsResources, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { keepsResources, type Run, runScope } from '../../model/run/run.ts';
 import { publishQueued } from '../../reporting/publish/publish.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { limitLeaseWait } from '../../runtime/wait-limits.ts';

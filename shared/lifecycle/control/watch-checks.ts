@@ -7,9 +7,8 @@ import { type CheckWait, isStoppedByChecks } from '../../model/run/check-wait.ts
 import { modeTraits } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
+import { followsBranch, type Run, runScope } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
 import { longestCheckWatch } from '../../store/runs/check-watch.ts';

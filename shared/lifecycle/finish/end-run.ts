@@ -1,8 +1,8 @@
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { appliesPlan, isScan } from '../../model/run/purpose/run-kind.ts';
+import { appliesPlan, hasPurpose, isScan } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import {
   followsBranch,
@@ -12,31 +12,35 @@ import {
   isUnconsumed,
   type Run,
   requestKeyOf,
+  runScope,
 } from '../../model/run/run.ts';
 import type { RunChange, RunUpdate } from '../../model/run/run-change.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
 import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
 import { countEndedScan } from '../../reporting/drift/count-ended-scan.ts';
 import { announceRefusal } from '../../reporting/publish/notifications/approval-events.ts';
 import { announcePromoted } from '../../reporting/publish/notifications/promotion-events.ts';
-import { announceRunEnd, notifyRunEnd } from '../../reporting/publish/notifications/run-settled.ts';
-import { notifyWaits } from '../../reporting/publish/notifications/run-waiting.ts';
+import { announceRunEnd, notifyRunEnd, notifyWaits } from '../../reporting/publish/notifications/run-settled.ts';
+import { publish } from '../../reporting/publish/publish.ts';
+import { buildReport } from '../../reporting/report/build-report.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { announceStalePlans } from '../../store/approvals/stale-plans.ts';
-import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
-import { addOpenRun, readHead } from '../../store/ledger/head.ts';
+import { markDashboardDirty } from '../../store/dashboard/issue-item.ts';
+import { addOpenRun, dropOpenRuns, readHead } from '../../store/ledger/head.ts';
+import { countManagedResources } from '../../store/ledger/ledger-line.ts';
 import { storeEndedRun } from '../../store/receipts/ended-run.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { deployWaitsOf, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 import { olderAwaitingRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
+import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
-import { isoTime } from '../../time/timestamps.ts';
+import { freedStep, readIntactLines, readRunLines, saveRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { makeWayAfter } from '../control/make-way.ts';
 import { startQueuedPreviews } from '../control/preview-check.ts';
 import { resumeRun } from '../control/resume.ts';
@@ -206,4 +210,34 @@ function redeployWatchFields(
     since: isoTime(now + firstPollAfter),
     timers: { watchUntil: now + longestDeployWait },
   };
+}
+
+/**
+ * Ends a superseded or cancelled run that is waiting for an event. Its receipt was already written when the wait began.
+ * @returns false if the run was resumed meanwhile.
+ */
+export async function endWaiting(
+  ports: Ports,
+  run: Run,
+  status: 'superseded' | 'cancelled',
+  problem: Problem | undefined,
+): Promise<boolean> {
+  const lines = (await readIntactLines(ports.table, run.id)).filter((line) => line.round === run.round);
+  const managed = await countManagedResources(ports, run);
+  const reason = problem ? { problem } : {};
+  const report = buildReport(run, {
+    status,
+    lines: await withDetails(ports, lines),
+    managed,
+    finishedAt: isoNow(ports.clock),
+    ...reason,
+  });
+  const key = await storeReport(ports, report);
+  await publish(ports, run, report);
+  await notifyRunEnd(ports, run, report);
+  // Delete secrets first: a retry after a crash does not revisit an ended run.
+  await deleteRunSecrets(ports, run);
+  if (status === 'cancelled') await dropOpenRuns(ports, runScope(run), [run.id]);
+  const ended = { phase: 'done' as const, outcome: status, status, progress: { report: key, ...reason } };
+  return (await saveRun(ports, run, ended, ['since', 'timers.resumeAt'])) !== undefined;
 }

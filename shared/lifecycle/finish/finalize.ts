@@ -4,22 +4,17 @@ import { detailsOf } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
-import type { Entry } from '../../model/ledger/entry.ts';
-import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { countManaged, type Entry, type HeldLease, type LedgerLine } from '../../model/ledger/entry.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import { findUnapplied } from '../../model/run/lines/approved-work.ts';
-import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { findUnapplied, type RunLine } from '../../model/run/lines/run-line.ts';
 import { continuesOnFailure, hasFailed } from '../../model/run/on-failure.ts';
-import { purposeIf } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan, isRemoval, purposeIf } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan, isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
-import { isCancelled, type Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { isCancelled, type Run, runAddress, runScope } from '../../model/run/run.ts';
 import { endDeployments } from '../../reporting/publish/github/run-deployment.ts';
 import { publish, publishFencedOut, readsOfPublish } from '../../reporting/publish/publish.ts';
 import { buildReport, mergedResult, roundStatus } from '../../reporting/report/build-report.ts';
@@ -42,7 +37,7 @@ import {
   saveHead,
   withCommit,
 } from '../../store/ledger/head.ts';
-import { countManagedResources } from '../../store/ledger/managed.ts';
+import { countManagedResources } from '../../store/ledger/ledger-line.ts';
 import { writtenBy, writtenByLine } from '../../store/ledger/written-by.ts';
 import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
 import { lineCommitsAfter } from '../../store/receipts/releases.ts';
@@ -66,9 +61,8 @@ import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { awaitLease } from '../control/run-lease.ts';
 import { recordStageResult } from '../promotion/record-result.ts';
 import { endRun, pauseRun } from './end-run.ts';
-import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
+import { bridgeNeeds, clearEmptyLines, markOrphans, resolveScopeIntents, settleNeeds } from './finalize-ledger.ts';
 import { withLiveCommits } from './live-commits.ts';
-import { bridgeNeeds, settleNeeds } from './settle-needs.ts';
 import { endIncludedRequests, supersedeRollbacks } from './supersede.ts';
 
 /**

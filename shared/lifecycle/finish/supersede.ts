@@ -4,10 +4,9 @@ import { includesRequest } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import { dashboardRequestOf, purposeIf } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, runAddress, runScope } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { all, equal, lacks, present } from '../../ports/condition.ts';
+import { all, equal, lacks, present } from '../../ports/table.ts';
 import { commitName } from '../../render/text/commit-text.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { addOpenRun, dropOpenRuns, ensureHead, type Head, liveCommitsOf, readHead } from '../../store/ledger/head.ts';
@@ -18,7 +17,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { endWaiting } from './end-waiting.ts';
+import { endWaiting } from './end-run.ts';
 
 /** Registers the run as open, then returns any newer run that supersedes it. In this order, at least one of two concurrent runs sees the other. */
 export async function registerOpenRun(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<Run | undefined> {

@@ -1,13 +1,11 @@
 import type { Policy } from '../../model/config/policy.ts';
-import type { LineKindName } from '../../model/op/line-kind.ts';
-import { classify } from '../../model/op/line-kind.ts';
+import { classify, type LineKindName } from '../../model/op/line-kind.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { commandController } from './command/controller.ts';
-import type { ControllerKind } from './definition/controller-kind.ts';
-import { withoutPreparation } from './definition/controller-kind.ts';
+import { type ControllerKind, withoutPreparation } from './definition/controller-kind.ts';
 import { stackController } from './stack/controller.ts';
 
 const actionController: ControllerKind = {

@@ -10,7 +10,7 @@ import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { resolveSecretSet } from '../../secrets/secret-set.ts';
 import { isAbandoned, readClaim } from '../../store/lease/claim.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText } from '../../text/quoted.ts';
 import { loadPlan } from '../plan/load-plan.ts';
 import { credentialVariables } from '../prepare/store-secrets.ts';
 

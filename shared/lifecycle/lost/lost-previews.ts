@@ -10,8 +10,7 @@ import {
 import { hasCode } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { RunTarget } from '../../model/run/run.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
+import { type RunTarget, runAddress } from '../../model/run/run.ts';
 import { isProtected } from '../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

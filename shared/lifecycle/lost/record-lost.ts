@@ -1,11 +1,9 @@
 import { lostCreation, markingOf, markPrefix } from '../../engine/inspect/ownership/owner-mark.ts';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import type { ProviderBlock } from '../../model/config/plan.ts';
-import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { type Entry, entryOf, type HeldLease, type LedgerLine } from '../../model/ledger/entry.ts';
 import { purposeIf, removedLine } from '../../model/run/purpose/purpose.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, runAddress, runScope } from '../../model/run/run.ts';
 import { maskProblem, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';

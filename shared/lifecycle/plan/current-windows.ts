@@ -1,13 +1,13 @@
 import { findHotfix } from '../../approvals/decisions/find-hotfix.ts';
 import { removesPreview } from '../../approvals/window-gate.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { windowsOf } from '../../policy/windows.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { hasWritten } from '../finish/has-written.ts';
+import { hasWritten } from '../finish/close-early.ts';
 
 /**
  * The windows that bind a run under this policy, as a change to its settings. None binds a hotfix, or a run that has

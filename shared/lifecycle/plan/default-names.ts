@@ -4,8 +4,7 @@ import { declarationOf, declaresKey, matchesPattern } from '../../engine/inspect
 import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';

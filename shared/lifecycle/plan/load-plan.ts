@@ -1,7 +1,6 @@
 import { type PlanLines, type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { combinedError, requestOf } from '../../errors/details.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { type Problem, problemOf, RetryLater } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -20,9 +19,8 @@ import { closeEarly } from '../finish/close-early.ts';
 import { guardWarnings } from './guard-warnings.ts';
 import { readLivePlan } from './live-plan.ts';
 import type { PastLines } from './past-lines.ts';
-import { policyChangeWarnings } from './policy-changed.ts';
+import { policyChangeWarnings, unknownRuleOp } from './policy-changed.ts';
 import { readRollbackPlan } from './rollback-plan.ts';
-import { unknownRuleOp } from './rule-ops.ts';
 import { type SelectedLines, selectLines } from './select-lines.ts';
 
 export interface LoadedPlan extends SelectedLines, Omit<PlanLines, 'bytes' | 'declared' | 'lines'> {
@@ -119,7 +117,7 @@ export async function loadPlanOrEndRun(
     if (!endsTheRun(problem)) throw error;
     const masked = maskProblem(ports, problem);
     await beforeEnd?.(masked);
-    await closeEarly(ports, run, 'failed', problem.message, masked);
+    await closeEarly(ports, run, 'failed', masked);
     return undefined;
   }
 }

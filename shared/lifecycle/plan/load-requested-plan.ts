@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import { findEffects, type LineEffects } from '../../model/approval/effects-document.ts';
+import { findEffects, type LineEffects } from '../../model/approval/plan-document.ts';
 import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
@@ -31,7 +31,7 @@ export async function loadRequestedPlan(ports: Ports, run: Run): Promise<Request
     };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code !== 'PLAN_CORRUPT') throw error;
-    await closeEarly(ports, run, 'failed', error.message, error.problem);
+    await closeEarly(ports, run, 'failed', error.problem);
     return undefined;
   }
 }

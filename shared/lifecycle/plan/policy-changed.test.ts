@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf, createHarness, repository } from '../../../test/support/harness/harness.ts';
 import { registry } from '../../adapters/registry.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import { policyPath } from '../../policy/policy.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 
 const one = commitOf('one');

@@ -1,11 +1,13 @@
 import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
 import type { Problem } from '../../errors/error.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { namePattern, recipePath } from '../../plan/recipes/schema.ts';
+import { environmentPolicy, policyPath } from '../../policy/policy.ts';
+import { builtinOps, opMistake } from '../../policy/read/plan-rules.ts';
 import { readPolicy } from '../../policy/read/read.ts';
-import type { FileContent } from '../../ports/code-host.ts';
+import type { FileContent, Repository } from '../../ports/code-host.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { unknownRuleOp } from './rule-ops.ts';
 
 /** Warns reviewers that a pull request changes the policy, and of any errors in it. The change takes effect only after the merge. */
 export async function policyChangeWarnings(
@@ -63,3 +65,26 @@ async function describeErrors(
 
 const same = (a: FileContent, b: FileContent): boolean =>
   a === b || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0);
+
+/**
+ * Finds a rule that names an op which no line can have. Any op of a provider with a recipe file in the repository passes.
+ * @param commit where to look for recipes. Default: the tip of the default branch.
+ */
+export async function unknownRuleOp(
+  { codeHost, registry }: Pick<Ports, 'codeHost' | 'registry'>,
+  repository: Repository,
+  policy: Policy,
+  environments: readonly string[],
+  commit?: string,
+): Promise<Problem | undefined> {
+  const rules = environments.flatMap((environment) => environmentPolicy(policy, environment).rules ?? []);
+  const known = rules.length > 0 ? builtinOps(registry) : [];
+  for (const { name, op } of rules.flatMap((rule) => (rule.match.op ?? []).map((op) => ({ ...rule, op })))) {
+    const [mistake, provider = ''] = [opMistake(op, known), ...op.split('.', 1)];
+    if (mistake === undefined || provider.includes('*')) continue;
+    const at = namePattern.test(provider) ? (commit ?? (await codeHost.defaultTip(repository))) : undefined;
+    if (at === undefined || !(await codeHost.file(repository, recipePath(provider), at)))
+      return { code: 'POLICY_INVALID', message: `rule "${name}": ${mistake}` };
+  }
+  return undefined;
+}

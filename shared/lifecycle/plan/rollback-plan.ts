@@ -1,15 +1,14 @@
-/** Reads the plan that a rollback returns to. */
-
+import { linesAt } from '../../approvals/gate/declared-values.ts';
 import { together } from '../../async/together.ts';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { sameProvider } from '../../engine/redeploy/with-redeploys.ts';
-import { codedError } from '../../errors/error.ts';
+import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { stackOpOf, traitsOfKind } from '../../model/op/line-kind.ts';
+import { lineTraitsOf, stackOpOf, traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { rollbackStep } from '../../model/run/advice/run-steps.ts';
 import { purposeIf } from '../../model/run/purpose/purpose.ts';
@@ -20,19 +19,19 @@ import {
   type StayingLine,
   stayFor,
 } from '../../model/run/purpose/rollback.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, runAddress, runScope } from '../../model/run/run.ts';
 import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { assertLineExists } from '../../store/overrides/line-command.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
 import { tryParseOwnReceipt } from '../../store/receipts/codec.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
 import { scopePath } from '../../table/keys.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText, listed } from '../../text/quoted.ts';
 import type { PastPlan } from './past-lines.ts';
-import { readRoles } from './rollback-roles.ts';
 
 /**
  * Undefined for any other run. The plan's `rollback` and `on_failure` do not apply: restoring would bring the fault back.
@@ -184,4 +183,83 @@ function codeKeptBy(
     !isOrphan(entry) && sameProvider(writer, { ...entry, params: {} }) && !peers.some(({ op }) => op === entry.op);
   const added = newer.find(({ writes, entries }) => writes === target && entries.some(isNewDeployer));
   return deployers.find(stays)?.id ?? added?.line;
+}
+
+interface RecordedLines {
+  /** The lines of the earlier commit. */
+  readonly ids: readonly string[];
+  /** The ledger after its release, and now. */
+  readonly released: readonly LedgerLine[];
+  readonly ledger: readonly LedgerLine[];
+}
+
+/**
+ * Decides which of the earlier commit's lines may go back, from the request and `on_rollback`.
+ * @throws LockkeeperError USAGE if the request names a line that the earlier commit does not have.
+ */
+async function readRoles(
+  ports: Ports,
+  run: Run,
+  request: RollbackRequest,
+  lines: RecordedLines,
+): Promise<(line: ActiveLine) => LineRollback['role']> {
+  const { include = [], exclude = [] } = request;
+  for (const id of [...include, ...exclude]) assertEarlierLine(run, id, lines);
+  const excluded = new Set(exclude.flatMap((id) => [id, ...formerLines(id, lines)]));
+  const pinned = new Set((await pinnedSince(ports, run, request)).flatMap((id) => [id, ...formerLines(id, lines)]));
+  return (line) => {
+    if (include.includes(line.id)) return 'named';
+    if (excluded.has(line.id)) return 'excluded';
+    const op = opOf(ports, line);
+    // mutation-point: rollback.forward-only
+    const runs = line.onRollback ? line.onRollback === 'run' : lineTraitsOf(op).hasTarget && !op.forwardOnly;
+    const isGone = !lineTraitsOf(op).hasTarget && !isStillHere(line.id, lines);
+    return runs && !isGone && !pinned.has(line.id) ? 'safe' : 'forward-only';
+  };
+}
+
+/** A command has no claim. If its line has left the plan, another line may run it now, and would not learn of the rollback's run. */
+const isStillHere = (id: string, lines: RecordedLines): boolean =>
+  lines.ledger.some(
+    ({ line, entries }) =>
+      entries.some((entry) => !isOrphan(entry)) && (line === id || formerLines(line, lines).includes(id)),
+  );
+
+/** The earlier commit's lines whose resources this line has now, as after a rename. */
+function formerLines(id: string, { ids, released, ledger }: RecordedLines): string[] {
+  const own = ledger.find(({ line }) => line === id)?.entries ?? [];
+  const known = new Set(
+    own.flatMap((entry) => [identityHash(entry), entry.sequence, ...(describeEntry(entry).continues ?? [])]),
+  );
+  return released
+    .filter(
+      ({ line, entries }) =>
+        ids.includes(line) && entries.some((entry) => known.has(identityHash(entry)) || known.has(entry.sequence)),
+    )
+    .map(({ line }) => line);
+}
+
+function assertEarlierLine({ commit }: Run, id: string, lines: RecordedLines): void {
+  if (lines.ids.includes(id) || !lines.ledger.some(({ line }) => line === id)) {
+    assertLineExists(id, lines.ids);
+    return;
+  }
+  const former = formerLines(id, lines);
+  throw usageError(
+    `Commit ${commit.slice(0, 7)} has no line ${id}.`,
+    former.length > 0
+      ? `Name ${listed(former)} instead, which had its resources then.`
+      : 'A line that was added since always stays, so leave that flag out.',
+  );
+}
+
+/** A change that cannot be reversed brings its `on_rollback: stay` with it, so the live commits count too. */
+async function pinnedSince(ports: Ports, run: Run, { from }: RollbackRequest): Promise<string[]> {
+  // Break-glass applies a plan whose lines have been decided.
+  if (ports.codeHost.unverified) return [];
+  const live = liveCommitsOf(await readHead(ports.table, runScope(run)));
+  const pinned: string[] = [];
+  for (const commit of new Set([from.commit, ...Object.values(live?.lines ?? {})]))
+    for (const { id, onRollback } of await linesAt(ports, run, commit)) if (onRollback === 'stay') pinned.push(id);
+  return pinned;
 }

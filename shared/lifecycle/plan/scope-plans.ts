@@ -8,9 +8,8 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
+import type { PlanSource } from '../../model/run/purpose/purpose.ts';
+import { type Run, runAddress } from '../../model/run/run.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { resolveSecretSet } from '../../secrets/secret-set.ts';
@@ -24,7 +23,6 @@ import { endsTheRun } from './load-plan.ts';
 export type Declared = readonly Declaration[] | 'unreadable';
 
 export interface ScopePlans {
-  /** The plans of the policy. */
   readonly listed: readonly PlanSource[];
   /** A plan that is not listed declares nothing. Each file is read at most once. */
   declared(plan: string): Promise<Declared>;

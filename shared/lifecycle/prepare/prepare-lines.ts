@@ -9,16 +9,13 @@ import type { Effect } from '../../model/approval/effect.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
 import { needsBeforeApply } from '../../model/kinds/former-needs.ts';
-import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { type Entry, type HeldLease, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan, hasPurpose, isScan, purposeIf, type RunKind } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan, isScan, type RunKind } from '../../model/run/purpose/run-kind.ts';
-import { isDashboardRun, type Run, type RunScan } from '../../model/run/run.ts';
+import { environmentsOf, isDashboardRun, type Run, type RunScan, runScope } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
-import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { referencesIn, splitReference } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -80,7 +77,7 @@ export async function prepareLines(
   const secrets = await secretsFor(ports, run, inspected, loaded.policy, entries);
   const leak = secretInSelection(ports, run) ?? stateInSecrets(ports, run, secrets);
   if (leak) {
-    await closeEarly(ports, run, 'failed', leak.message, leak);
+    await closeEarly(ports, run, 'failed', leak);
     return false;
   }
   const accounts = await resolveAccounts(ports, run, inspected, secrets);
@@ -124,7 +121,7 @@ export async function prepareLines(
     appliesPlan(update.kind) &&
     !isDashboardRun(run) && { onFailure: loaded.onFailure };
   if (refusal && lease && run.round === 1 && !continues) {
-    await closeEarly(ports, run, 'failed', refusal.message, refusal);
+    await closeEarly(ports, run, 'failed', refusal);
     return false;
   }
   const context = { ports, run, loaded, predecessor: update.settings?.predecessor };

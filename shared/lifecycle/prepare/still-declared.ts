@@ -12,23 +12,20 @@ import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
-import type { Successors } from '../../model/kinds/successor.ts';
-import { successorsIn } from '../../model/kinds/successor.ts';
+import { type Successors, successorsIn } from '../../model/kinds/successor.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { moveStep, scopeOfPlan } from '../../model/run/advice/run-steps.ts';
-import type { PlanSource } from '../../model/run/purpose/plan-source.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { hasPurpose, type PlanSource } from '../../model/run/purpose/purpose.ts';
+import { followsBranch, keepsResources, type Run, runScope } from '../../model/run/run.ts';
 import { alsoForgets, orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { otherTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from '../plan/scope-plans.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { storeRemovalSecrets } from './store-secrets.ts';
 

@@ -1,4 +1,4 @@
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { ActiveLine, ProviderBlock } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
@@ -6,7 +6,7 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isSecretAllowed } from '../../policy/authorize/authorize-lines.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
-import { absent, equal } from '../../ports/condition.ts';
+import { absent, equal } from '../../ports/table.ts';
 import { credentialsOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { ringsOf } from '../../secrets/key-ring.ts';

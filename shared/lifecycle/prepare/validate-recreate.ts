@@ -2,8 +2,7 @@ import { producersToRecreate, recreateStep } from '../../engine/inspect/values/r
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { unknownLine } from '../../store/overrides/line-command.ts';

@@ -3,15 +3,15 @@
 import { problemOf, unlessUnreadable } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { hasEnded } from '../../model/phase/phase.ts';
+import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import { hasArrived } from '../../model/promotion/position.ts';
 import { type Candidate, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { RunOptions } from '../../model/run/purpose/run-request.ts';
+import type { RunOptions } from '../../model/run/purpose/purpose.ts';
 import { isVerification } from '../../model/run/purpose/selection.ts';
-import type { Run } from '../../model/run/run.ts';
+import { type Run, requestKeyOf, runScope } from '../../model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../model/run/run-codec.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
@@ -22,7 +22,8 @@ import { publishNews } from '../../reporting/publish/publish-again.ts';
 import { showSoakNotices } from '../../reporting/publish/slack/slack-hold.ts';
 import { readLink } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
+import { readDecisions } from '../../store/approvals/decision.ts';
+import { markDirtyIfExists } from '../../store/dashboard/issue-item.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { positionOf } from '../../store/promotion/position.ts';
 import { readStage, type Stage, type StageTarget, stageId, updateStage } from '../../store/promotion/stage.ts';
@@ -34,7 +35,6 @@ import { runKey } from '../../table/keys.ts';
 import { isoNow, secondsUntil } from '../../time/timestamps.ts';
 import { completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
 import { settleCommits } from './settle-commits.ts';
-import { hasTurn } from './turn.ts';
 
 /** A local command may exit before another message is handled, so it takes the step at once. */
 export const wakeStage = (ports: Ports, at: StageTarget): Promise<void> =>
@@ -190,4 +190,20 @@ async function timeSoak(ports: Ports, at: StageTarget, candidate: Candidate, wit
   const [due, now] = [nextStepAt(candidate), ports.clock.now()];
   if (modeOf(ports).hasTimers && candidate.state === 'soaking' && due - now <= withinMs)
     await queueStep(ports, { id: stageId(at), repository: at.repository }, Math.max(0, secondsUntil(due, now)));
+}
+
+/** How long a paused release keeps its turn. Without this, frequent merges would replace it before anyone could act. */
+const turnMs = 60 * 60_000;
+
+/** Whether the release that was admitted last still keeps newer commits waiting. */
+export async function hasTurn(ports: Pick<Ports, 'table' | 'clock'>, { admitted }: Stage): Promise<boolean> {
+  const run = admitted && (await readIntactRun(ports.table, admitted.run));
+  if (!admitted || !run || hasEnded(run)) return false;
+  // mutation-point: promotion.turn
+  if (ports.clock.now() < Date.parse(admitted.at) + turnMs) return true;
+  if (run.phase === 'preparing' && checkWaitOf(run)) return run.approval.hotfixes !== undefined;
+  if (!isAwaitingApproval(run)) return !isWaitingForEvent(run);
+  if (run.approval.hotfixes?.length) return true;
+  const decisions = await readDecisions(ports.table, requestKeyOf(run));
+  return decisions.some(({ verdict, ignored }) => verdict === 'approve' && ignored === undefined);
 }

@@ -6,9 +6,8 @@ import type { Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { triesCommitFirst } from './commit-alone.ts';
 import { failsItsLines } from './unavailable-files.ts';
-import { linesWithUncommitted } from './uncommitted-files.ts';
+import { linesWithUncommitted, triesCommitFirst } from './uncommitted-files.ts';
 
 /** Stores encrypted archives of commits, so that tool jobs need no access to the repository. */
 
@@ -27,7 +26,6 @@ export async function keepSource(
 
 interface StoredSource extends Pick<RunSettings, 'files'> {
   readonly source: CommitSource;
-  /** What was stored. */
   readonly archive?: Uint8Array;
   /** The same, unless the run leaves uncommitted files out: this one has them. */
   readonly working?: Uint8Array;

@@ -1,22 +1,28 @@
 /** Tells the approver of a protected local run about files that are not in its commit, and keeps the approval to those files. */
 
+import { hasEditedPlan } from '../../approvals/gate/uncommitted-source.ts';
 import { recreateStep } from '../../engine/inspect/values/recreate-advice.ts';
 import { filesOfStack } from '../../engine/stacks/files/stack-files.ts';
 import { LockkeeperError, type Problem, withAdvice } from '../../errors/error.ts';
 import { openCheckout, type UncommittedFile } from '../../iac/checkout/checkout.ts';
-import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
-import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
+import { digestFiles, expand, type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
-import { uncommittedDigest } from '../../model/run/lines/uncommitted.ts';
+import { uncommittedDigest } from '../../model/run/lines/run-line.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import { isDashboardRun, type Run, runScope } from '../../model/run/run.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { recordFilesChanged } from '../../store/approvals/stale-plans.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { writerOf } from '../../store/ledger/written-by.ts';
+import { policyIfValid } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import { readRunLines } from '../../store/runs/run-store.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { readRunLine, readRunLines } from '../../store/runs/run-store.ts';
+import { foreignText } from '../../text/quoted.ts';
 
 const maxNamedFiles = 10;
 
@@ -149,4 +155,34 @@ async function markStaleIfChanged(ports: Ports, run: Run, lines: readonly PhaseL
     ({ spec }) => spec.approved?.length !== 0 && approved.get(spec.id) !== uncommittedDigest(spec),
   );
   if (changed) await recordFilesChanged(ports, run, changed.spec.id);
+}
+
+/** Whether a rule could allow the run on the files of its commit alone. An edited plan file is never left out: it is meant to be released. */
+export async function mayUseCommitAlone(ports: Ports, run: Run): Promise<boolean> {
+  const { gated, ruled, files, protects = [] } = run.settings;
+  const { adopt, accept } = run.request.options;
+  if (!modeOf(ports).readsCheckout || !gated || !ruled || files !== undefined || run.approval.consumed) return false;
+  // `adopt` and `accept` hold only in the first round, and a change of files starts another.
+  if ((adopt ?? accept) !== undefined || isDashboardRun(run) || traitsOf(run).appliesReleased) return false;
+  const policy = await policyIfValid(ports, run.repository);
+  const allows = (environment: string): boolean =>
+    policy !== undefined &&
+    (environmentPolicy(policy, environment).rules ?? []).some((rule) => rule.verdict === 'allow');
+  return protects.some(allows) && (isRemoval(run.kind) || !(await hasEditedPlan(ports, run)));
+}
+
+/**
+ * Whether the commit is planned before the working tree. Not if a person has released uncommitted files: while the working tree has nothing
+ * new to write, a rule must not take that release back.
+ * @param users finds the ids of the lines that would use uncommitted files.
+ */
+export async function triesCommitFirst(ports: Ports, run: Run, users: () => readonly string[]): Promise<boolean> {
+  const lines = modeOf(ports).readsCheckout && run.settings.ruled ? users() : [];
+  if (lines.length === 0 || !(await mayUseCommitAlone(ports, run))) return false;
+  for (const { line, entries } of await readLedger(ports.table, runScope(run)))
+    for (const writer of new Set(lines.includes(line) ? entries.flatMap((entry) => writerOf(entry) ?? []) : [])) {
+      const written = await readRunLine(ports.table, writer, line);
+      if (!written || uncommittedDigest(written.spec) !== undefined) return false;
+    }
+  return true;
 }

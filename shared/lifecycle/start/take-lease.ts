@@ -1,8 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { Run } from '../../model/run/run.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type GrantedLease, grantLease, type Lease } from '../../store/lease/lease.ts';
@@ -15,7 +14,7 @@ export async function takeLease(ports: Ports, run: Run): Promise<GrantedLease | 
   if (run.request.options.busy === 'wait') return awaitLease(ports, run);
   const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.settings.leaseTtlMs });
   if (grant.granted) return grant;
-  await closeEarly(ports, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.current));
+  await closeEarly(ports, run, 'failed', leaseHeld(grant.current));
   return undefined;
 }
 

@@ -1,15 +1,13 @@
 import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
-import { absent, equal } from '../../ports/condition.ts';
+import { type Run, runAddress } from '../../model/run/run.ts';
+import { absent, equal } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isAccountedFor, type KeyUse, keyUses } from '../../secrets/key-ring.ts';
 import { keyRecordKey, keysOfScope, listScopes, readKeyRecord } from '../../store/keys/key-use.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { unchangedSince } from '../../table/damaged.ts';
-import { inBatches } from '../../table/in-batches.ts';
-import { write } from '../../table/write.ts';
+import { inBatches, write } from '../../table/write.ts';
 
 /** How many scopes the first run reads to learn which keys an older version used. */
 const maxSampledScopes = 50;

@@ -1,16 +1,18 @@
 import { together } from '../../async/together.ts';
-import { codedError, type LockkeeperError } from '../../errors/error.ts';
+import { codedError, isUnreadable, type LockkeeperError, problemOf } from '../../errors/error.ts';
 import { hasLostEntries, type LedgerLine } from '../../model/ledger/entry.ts';
 import { stepScope } from '../../model/run/advice/run-steps.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { followsBranch, type Run, runAddress, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
+import { readRun } from '../../store/runs/run-store.ts';
 import { scopePath } from '../../table/keys.ts';
 import { listed } from '../../text/quoted.ts';
+import { closeEarly } from '../finish/close-early.ts';
+import { checkBranchState } from './check-commit.ts';
 
 const newestReceipt = ({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<LatestReceipt | undefined> =>
   readLatestReceipt(objects, scopePath(runAddress(run)));
@@ -63,4 +65,22 @@ function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly s
     scope: stepScope(at),
     to: 'preview restoring the ledger from the latest receipt',
   });
+}
+
+/** Runs `step`, and fails the run if the scope's stored state proves unreadable before any line has started. */
+export async function failIfLedgerUnreadable(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
+  try {
+    await step();
+  } catch (error) {
+    const problem = problemOf(error);
+    const now = isUnreadable(problem.code) ? await readRun(ports.table, run.id) : undefined;
+    if (now?.phase !== run.phase) throw error;
+    // The run of a closed pull request fails before it has learned that it is a removal.
+    const isClosed =
+      now.kind === undefined &&
+      now.pullRequest !== undefined &&
+      followsBranch(now) &&
+      (await checkBranchState(ports, now)).is === 'destroy';
+    await closeEarly(ports, isClosed ? { ...now, kind: 'destroy' } : now, 'failed', problem);
+  }
 }

@@ -1,18 +1,17 @@
 /** Transfers entries between the run's plan and another plan of its scope, under both leases (P11). */
 
 import { together } from '../../async/together.ts';
-import type { Problem } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { type Problem, RetryLater } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { countManaged, type HeldLease, type LedgerLine } from '../../model/ledger/entry.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { type PurposeOf, purposeIf } from '../../model/run/purpose/purpose.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, runAddress, runScope } from '../../model/run/run.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { type HoldPorts, readHolds, setHold } from '../../store/holds/holds.ts';
 import { grantLease } from '../../store/lease/lease.ts';
 import { ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -22,7 +21,6 @@ import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { pollForLease, releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
-import { carryHolds } from './carry-holds.ts';
 import { type LeasedScope, type Transfer, transferLine } from './transfer-line.ts';
 
 /** The same transfer in either direction. */
@@ -141,4 +139,21 @@ export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLi
       });
     }
   });
+}
+
+/**
+ * Gives a plan the holds of the one whose resources it is about to receive, so that renaming a plan or moving a line
+ * escapes none. The old plan keeps its own. Safe to repeat.
+ * @param isRenamed the policy no longer lists `from`, so the default branch's holds follow from any scope.
+ */
+export async function carryHolds(
+  ports: HoldPorts,
+  { repository, environment, scope }: Run,
+  { from, to, isRenamed }: { readonly from: string; readonly to: string; readonly isRenamed: boolean },
+): Promise<void> {
+  for (const one of await readHolds(ports.table, { repository: repository.id, plan: from, environment })) {
+    const binds = one.state !== 'ended' || one.refused.length > 0;
+    if (binds && (one.scope === scope || (isRenamed && one.scope === mainScope)))
+      await setHold(ports, repository.id, { ...one, plan: to });
+  }
 }

@@ -7,12 +7,10 @@ import type { Identity } from '../../model/ledger/identity.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
 import { wholeKeyOf } from '../../model/run/lines/line-result.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { appliesPlan, isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { appliesPlan, hasPurpose, isRemoval } from '../../model/run/purpose/purpose.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
-import { always } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { always, type Item } from '../../ports/table.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isUser, readClaim, saveClaim } from '../../store/lease/claim.ts';
@@ -24,9 +22,8 @@ import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freeStep, readIntactLine } from '../../store/runs/run-store.ts';
 import { unchangedSince } from '../../table/damaged.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { derivedUsesKey, type ScopeAddress, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
-import { write } from '../../table/write.ts';
+import { inBatches, write } from '../../table/write.ts';
 
 /** True too for a run that writes nothing, and so needs no uses. `exec` must know what protected environments use. */
 export async function hasDerivedUses({ table }: Pick<Ports, 'table'>, run: Run): Promise<boolean> {

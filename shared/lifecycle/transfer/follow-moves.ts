@@ -2,8 +2,7 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { followsBranch, type Run, runScope } from '../../model/run/run.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
@@ -13,8 +12,7 @@ import type { ScopeAddress } from '../../table/keys.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import type { LoadedPlan } from '../plan/load-plan.ts';
 import { plansOfRun, type ScopePlans, scopePlans } from '../plan/scope-plans.ts';
-import { type BothWays, withOtherPlan } from './between-plans.ts';
-import { carryHolds } from './carry-holds.ts';
+import { type BothWays, carryHolds, withOtherPlan } from './between-plans.ts';
 import { beginMoveSearch, checkTakeBack, findMoves, leftBehindWarnings, type Move } from './find-moves.ts';
 import { transferLine } from './transfer-line.ts';
 

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
-import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
+import { appliesPlan } from '../../model/run/purpose/purpose.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { readLatestReceipt, receiptsOf } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';

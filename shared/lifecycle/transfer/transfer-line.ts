@@ -1,8 +1,7 @@
 import { mergeWrittenEnvironments } from '../../engine/apply/inherit.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import { storedSize } from '../../model/ledger/codec.ts';
-import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { type Entry, type HeldLease, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -15,7 +14,7 @@ import {
   saveLedgerLine,
 } from '../../store/ledger/ledger-line.ts';
 import { consumeOverride, copyOverride, readOverrides } from '../../store/overrides/override.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { inBatches } from '../../table/write.ts';
 
 export interface LeasedScope {
   readonly scope: string;

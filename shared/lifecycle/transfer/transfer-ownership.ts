@@ -1,12 +1,10 @@
 import { posix } from 'node:path';
 import { together } from '../../async/together.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
-import { countManaged } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { RetryLater } from '../../errors/error.ts';
+import { countManaged, type HeldLease } from '../../model/ledger/entry.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, runAddress, runScope } from '../../model/run/run.ts';
 import type { Item } from '../../ports/table.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
@@ -16,8 +14,8 @@ import { ensureHead, finalizedBy, type Head, listHeads, readHead, saveHead } fro
 import { readLedger, removeLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { receiptKey, receiptsOf, storeReceipt } from '../../store/receipts/chain.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';

@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import type { Effect } from './effect.ts';
-import { findEffects, storeEffects } from './effects-document.ts';
-import { effectsDigest } from './plan-document.ts';
+import { effectsDigest, findEffects, storeEffects } from './plan-document.ts';
 
 const of = (mac: string) => ({ key: '0a1b2c3d', mac: mac.repeat(64) });
 const effect = (name: string, action: Effect['action'] = 'update'): Effect => ({

@@ -1,5 +1,5 @@
 /** The hidden HTML comments in the dashboard issue. Their format must stay stable. Only markers and checkbox states are parsed, never the visible text. */
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import type { CheckboxKind, CheckboxMarker } from './checkbox.ts';
 
 /** Increment when older code could misread the body. Older code leaves a newer body untouched. */

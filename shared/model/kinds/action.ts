@@ -1,8 +1,6 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { ActionEntry } from '../ledger/action-entry.ts';
-import { lacksUndo, undoRequestsOf } from '../ledger/action-entry.ts';
-import type { EntryKind } from './entry-kind.ts';
-import { withoutCiphertexts } from './entry-kind.ts';
+import { type ActionEntry, lacksUndo, undoRequestsOf } from '../ledger/action-entry.ts';
+import { type EntryKind, withoutCiphertexts } from './entry-kind.ts';
 
 export const actionEntries: EntryKind<ActionEntry> = {
   ...withoutCiphertexts,

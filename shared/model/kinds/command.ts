@@ -1,15 +1,12 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { objectKeyContext } from '../iac/encrypted-artifact.ts';
-import type { CommandAttempt, CommandEntry } from '../ledger/command-entry.ts';
-import { commandContext, hasDestroyCommand } from '../ledger/command-entry.ts';
-import type { LedgerLine } from '../ledger/entry.ts';
-import { entriesOfKind } from '../ledger/entry.ts';
+import { type CommandAttempt, type CommandEntry, commandContext, hasDestroyCommand } from '../ledger/command-entry.ts';
+import { entriesOfKind, type LedgerLine } from '../ledger/entry.ts';
 import { possibleTeardowns } from '../ledger/teardown.ts';
 import type { CommandJobRecord, CommandSettings } from '../run/lines/command-job.ts';
 import type { CommandPart, KindPart } from '../run/lines/line-result.ts';
 import type { LineSpec } from '../run/lines/line-spec.ts';
-import type { EntryKind } from './entry-kind.ts';
-import { convertSealed } from './entry-kind.ts';
+import { convertSealed, type EntryKind } from './entry-kind.ts';
 
 export const commandEntries: EntryKind<CommandEntry> = {
   describe({ record, run }) {

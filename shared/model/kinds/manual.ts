@@ -1,6 +1,5 @@
 import type { ManualEntry } from '../ledger/manual-entry.ts';
-import type { EntryKind } from './entry-kind.ts';
-import { withoutCiphertexts } from './entry-kind.ts';
+import { type EntryKind, withoutCiphertexts } from './entry-kind.ts';
 
 export const manualEntries: EntryKind<ManualEntry> = {
   ...withoutCiphertexts,

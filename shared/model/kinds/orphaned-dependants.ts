@@ -1,5 +1,4 @@
-import type { Entry, LedgerLine } from '../ledger/entry.ts';
-import { isOrphan } from '../ledger/entry.ts';
+import { type Entry, isOrphan, type LedgerLine } from '../ledger/entry.ts';
 import { describeEntry } from './entry-kinds.ts';
 
 /** The lines whose orphans run a program when they are removed, and may need this line for it. */

@@ -1,9 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { Identity } from '../ledger/identity.ts';
-import { identityHash } from '../ledger/identity.ts';
+import { type Identity, identityHash } from '../ledger/identity.ts';
 import type { ResourceEntry } from '../ledger/resource-entry.ts';
-import type { EntryKind } from './entry-kind.ts';
-import { convertSealed } from './entry-kind.ts';
+import { convertSealed, type EntryKind } from './entry-kind.ts';
 
 export const originalContext = (identity: Identity): string => `original ${identityHash(identity)}`;
 export const previousContext = (identity: Identity): string => `previous ${identityHash(identity)}`;

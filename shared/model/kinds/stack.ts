@@ -1,15 +1,11 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { Entry, LedgerLine } from '../ledger/entry.ts';
-import { entriesOfKind, entryOfKind } from '../ledger/entry.ts';
-import type { Identity } from '../ledger/identity.ts';
-import { identityHash } from '../ledger/identity.ts';
-import type { StackEntry } from '../ledger/stack-entry.ts';
-import { knownState } from '../ledger/stack-entry.ts';
+import { type Entry, entriesOfKind, entryOfKind, type LedgerLine } from '../ledger/entry.ts';
+import { type Identity, identityHash } from '../ledger/identity.ts';
+import { knownState, type StackEntry } from '../ledger/stack-entry.ts';
 import type { KindPart, StackPart } from '../run/lines/line-result.ts';
 import type { LineSpec, StackLineSpec } from '../run/lines/line-spec.ts';
 import type { StackJobRecord } from '../run/lines/stack-job.ts';
-import type { EntryKind } from './entry-kind.ts';
-import { convertSealed } from './entry-kind.ts';
+import { convertSealed, type EntryKind } from './entry-kind.ts';
 
 export const stackInputsContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
 export const stackOutputsContext = (identity: Identity): string => `outputs of stack ${identityHash(identity)}`;

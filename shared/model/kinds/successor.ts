@@ -1,6 +1,6 @@
 /** Finds the declared entry that manages an orphan's object under another key. Pure. */
 
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { type Entry, isIntent, type LedgerLine } from '../ledger/entry.ts';
 import type { StoredRequest } from '../op/kinds.ts';

@@ -1,6 +1,5 @@
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
-import type { LineKindName } from '../op/line-kind.ts';
-import { traitsOfKind } from '../op/line-kind.ts';
+import { type LineKindName, traitsOfKind } from '../op/line-kind.ts';
 import type { ActionEntry } from './action-entry.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { type Identity, identityHash } from './identity.ts';
@@ -95,3 +94,9 @@ export const countManaged = (ledger: readonly Pick<LedgerLine, 'entries'>[]): nu
 export const isIntent = (entry: Entry): boolean => entry.createdBy === 'intent';
 /** Whether the resource is still managed but no line declares it. */
 export const isOrphan = (entry: Entry): boolean => entry.orphan === true;
+
+/** A held lease: the fence that writes carry, and the local time by which they must finish. */
+export interface HeldLease {
+  readonly fence: number;
+  readonly deadline: number;
+}

@@ -1,7 +1,6 @@
 import { storedSize } from './codec.ts';
 import type { Entry, LedgerLine } from './entry.ts';
-import type { RecordedValue, ResourceEntry } from './resource-entry.ts';
-import { valueFields } from './resource-entry.ts';
+import { type RecordedValue, type ResourceEntry, valueFields } from './resource-entry.ts';
 
 export const recordedValue = (entry: Entry): RecordedValue =>
   Object.fromEntries(valueFields.filter((name) => entry[name] !== undefined).map((name) => [name, entry[name]]));

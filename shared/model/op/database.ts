@@ -1,4 +1,4 @@
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import type { Params } from '../config/plan.ts';
 import type { OpCall } from './call.ts';
 import type { Outputs } from './resource.ts';

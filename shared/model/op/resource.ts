@@ -164,3 +164,9 @@ export interface Remembered {
 /** Whether `drift absorb` can copy the live value into the plan file. */
 export const isAbsorbable = ({ before, after }: Pick<FieldChange, 'before' | 'after'>): boolean =>
   before.state === 'literal' && after.state === 'literal';
+
+/** The `recall` of a resource that is still needed once its pull request is merged, so that a destroy then leaves it. */
+export const keptAfterMerge = (isKept: boolean): Recall => ({ keep_after_merge: isKept });
+
+export const isKeptAfterMerge = ({ recall }: { readonly recall?: Recall }): boolean =>
+  recall?.['keep_after_merge'] === true;

@@ -2,7 +2,7 @@
 
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
-import { appliesPlan } from './purpose/run-kind.ts';
+import { appliesPlan } from './purpose/purpose.ts';
 import type { LineReport, LineStatus, RunReport } from './report.ts';
 import type { Run } from './run.ts';
 

@@ -9,8 +9,8 @@ import { assertReadableItem } from '../../table/damaged.ts';
 import { runPartition } from '../../table/keys.ts';
 import { decisionCodec } from '../approval/decision.ts';
 import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
+import type { RunRequest } from './purpose/purpose.ts';
 import { decodeOptions, encodeOptions } from './purpose/purpose-codec.ts';
-import type { RunRequest } from './purpose/run-request.ts';
 import type { Run, RunCore, RunParts } from './run.ts';
 
 /**

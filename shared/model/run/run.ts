@@ -1,12 +1,20 @@
 import type { Repository } from '../../ports/code-host.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import type { Hold } from '../approval/hold.ts';
+import { type LedgerLine, writtenEnvironments } from '../ledger/entry.ts';
 import { type IdlePhase, phaseTraits, type WorkingPhase } from '../phase/phase.ts';
 import type { AsOf } from '../scan/scan-options.ts';
-import type { PlanSource } from './purpose/plan-source.ts';
-import type { WithPurpose } from './purpose/purpose.ts';
-import { dashboardRequestOf } from './purpose/purpose.ts';
+import {
+  dashboardRequestOf,
+  initialKind,
+  isScan,
+  type PlanSource,
+  purposeIf,
+  type RunKind,
+  type RunRequest,
+  type WithPurpose,
+} from './purpose/purpose.ts';
 import { traitsOf } from './purpose/purpose-traits.ts';
-import { initialKind, isScan, type RunKind } from './purpose/run-kind.ts';
-import type { RunRequest } from './purpose/run-request.ts';
 import type { RunStatus } from './report.ts';
 import type { RequestedApproval, RunApproval } from './run-approval.ts';
 import type { RunProgress, RunTimers } from './run-progress.ts';
@@ -129,3 +137,26 @@ export function reconciles(run: Run, line: string): boolean {
 /** Whether the run is gated only to wait for a release window: it changes no protected environment. */
 export const needsNoApprover = ({ settings, request }: Pick<Run, 'settings' | 'request'>): boolean =>
   settings.gated === true && settings.protects?.length === 0 && !isDashboardRun({ request });
+
+/** Whether the hold comes from taking back what this run takes back, and so does not bind it. */
+export const isOwnUndo = (run: Run, cause: Hold['cause']): boolean =>
+  cause.is === 'rollback'
+    ? traitsOf(run).appliesReleased
+    : cause.is === 'undo' && cause.undone === purposeIf(run, 'undo')?.run;
+
+export const runAddress = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): ScopeAddress => ({
+  repository: run.repository.id,
+  plan: run.plan.name,
+  environment: run.environment,
+  scope: run.scope,
+});
+
+// mutation-point: run.scope
+export const runScope = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string =>
+  scopeKey(runAddress(run));
+
+/** The run's environment, plus every environment that the line writes to or wrote to earlier. */
+export const environmentsOf = (run: Pick<Run, 'environment'>, line: Pick<LedgerLine, 'writes' | 'wrote'>): string[] => [
+  run.environment,
+  ...writtenEnvironments(line),
+];

@@ -8,7 +8,8 @@ import { quoted } from '../../text/quoted.ts';
 import type { Path, PositionOf } from '../../yaml/path.ts';
 import { byPosition } from '../../yaml/problem-collector.ts';
 import { readYaml } from '../../yaml/read.ts';
-import { shapeProblems } from '../../yaml/shape-problems.ts';
+import { shapeProblems, valueAt } from '../../yaml/shape-problems.ts';
+import { type ChooseReading, readingBySchema } from '../../yaml/unquoted.ts';
 import { planFile } from '../plan-file.ts';
 import { sampleValue } from '../recipes/example.ts';
 import { type Recipe, type RecipeOp, type RecipeParam, recipePath, recipeSchema } from '../recipes/schema.ts';
@@ -18,7 +19,6 @@ import { lineKeys } from '../schema.ts';
 import { unsupportedFeatures } from '../unsupported.ts';
 import { validateValues } from '../value-rules.ts';
 import { paramSchema, recipeKeys } from './recipe-params.ts';
-import { recipeScalarReading } from './recipe-scalars.ts';
 
 /** `recipe` is set only if `problems` is empty. */
 export interface RecipeRead {
@@ -134,4 +134,32 @@ function templateProblems(op: RecipeOp, at: Path, registry: OpRegistry, check: C
   const examples = Object.entries(op.params ?? {}).map(([name, param]) => [name, sampleValue(name, param)]);
   const line = expandTemplate(op, 'api', Object.fromEntries(examples));
   return check.shape(registry.find('http', op.kind)?.params, line, at);
+}
+
+/** Reads a recipe's unquoted numbers and booleans as a plan would read them in the same place of an HTTP line. */
+function recipeScalarReading(registry: OpRegistry): ChooseReading {
+  const schema = recipeSchema();
+  return (scalar, path, root) => {
+    const [section, name = '', part, ...inner] = path;
+    const provider = registry.find('http', 'resource')?.provider;
+    if (section === 'api' && provider) return readingBySchema(provider, path, scalar);
+    if (section === 'ops' && part === 'params' && ['default', 'example', 'enum'].includes(String(inner[1]))) {
+      const type = valueAt(root, [...path.slice(0, 4), 'type']);
+      if (type === 'string') return 'text';
+      return (type === 'list' || type === 'map') && !scalar.roundTrips ? 'ambiguous' : 'parsed';
+    }
+    const op =
+      section === 'ops' && part === 'http'
+        ? registry.find('http', String(valueAt(root, ['ops', name, 'kind'])))
+        : undefined;
+    if (!op) return readingBySchema(schema, path, scalar);
+    // A part that prints as it was typed keeps its type, and so the recipe its stored hash.
+    if (inner.at(-2) === 'join') return scalar.roundTrips ? 'parsed' : 'text';
+    const reading = readingBySchema(op.params, inner, scalar);
+    if (reading !== 'ambiguous') return reading;
+    const line = { ...(valueAt(root, ['ops', name, 'http']) as object), api: 'api' };
+    return op.keepsType?.({ path: inner, value: scalar.value, source: scalar.source, line, block: root })
+      ? reading
+      : 'text';
+  };
 }

@@ -1,6 +1,5 @@
 import type { ProviderBlock } from '../../model/config/plan.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { OpRegistry } from '../../model/op/op.ts';
+import { declaredOutputs, type OpRegistry } from '../../model/op/op.ts';
 import { exampleLine, exampleProviders, flowYaml } from '../recipes/example.ts';
 import type { Recipe, RecipeOp, RecipeParam } from '../recipes/schema.ts';
 import { expandTemplate } from '../recipes/template.ts';

@@ -1,6 +1,6 @@
 import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
-import type { Op } from '../../model/op/op.ts';
+import type { Op, OutputSpec } from '../../model/op/op.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 
 /** Returns a single-valued parameter, or undefined if it is omitted. */
@@ -65,3 +65,7 @@ export const nothingToKeep = (param: string, missing: string, advice: string): L
     message: `\`${param}\` is \`keep\`, but ${missing}. ${advice}`,
     details: { param, missing },
   });
+
+export const plainOutput = (about: string): OutputSpec => ({ available: 'immediate', about });
+export const secretOutput = (about: string): OutputSpec => ({ available: 'immediate', sensitive: true, about });
+export const deployOutput = (about: string): OutputSpec => ({ available: 'external', event: 'deploy', about });

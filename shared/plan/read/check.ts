@@ -1,8 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Params, Plan, PlanLine, PlanPath } from '../../model/config/plan.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { Op, OpRegistry } from '../../model/op/op.ts';
+import { declaredOutputs, type Op, type OpRegistry } from '../../model/op/op.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { type AddProblem, collectProblems } from '../../yaml/problem-collector.ts';

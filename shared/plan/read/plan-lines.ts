@@ -13,7 +13,6 @@ import { referencesIn } from '../references.ts';
 import { lineKeys, lineSchema } from '../schema.ts';
 import { validateValues } from '../value-rules.ts';
 
-/** A line and its index in `changes`. */
 export interface IndexedLine {
   readonly line: PlanLine;
   readonly index: number;

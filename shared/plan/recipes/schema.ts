@@ -1,6 +1,6 @@
 /** The format of a recipe file. Built-in recipes have the same shape. */
 import { z } from 'zod';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 
 export const recipeFolder = 'lockkeeper-recipes';
 export const recipePath = (provider: string): string => `${recipeFolder}/${provider}.yaml`;

@@ -1,5 +1,4 @@
-import type { Condition } from '../../ports/condition.ts';
-import type { Change } from '../../ports/table.ts';
+import type { Change, Condition } from '../../ports/table.ts';
 
 /** Allocates expression attribute names and values for one request. */
 export interface Placeholders {

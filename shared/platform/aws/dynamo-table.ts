@@ -8,9 +8,9 @@ import {
   UpdateCommand,
 } from '@aws-sdk/lib-dynamodb';
 import type { Clock } from '../../ports/clock.ts';
-import type { Condition } from '../../ports/condition.ts';
 import {
   type Change,
+  type Condition,
   type IndexQuery,
   type Item,
   type Key,

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readPolicyFiles } from '../../approvals/conftest/job-source.ts';
+import { readPolicyFiles } from '../../approvals/conftest/job.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import type { ConftestPolicy } from '../../model/config/policy.ts';
 import { gitCodeHost } from './code-host.ts';

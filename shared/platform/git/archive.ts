@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { type Checkout, maxCheckoutBytes, packCheckout, type UncommittedFile } from '../../iac/checkout/checkout.ts';
 import { commitFiles } from './commit-files.ts';
-import { type Git, gitFailed, gitIn } from './git.ts';
-import { records } from './index-entries.ts';
+import { type Git, gitFailed, gitIn, records } from './git.ts';
 import { statsOf } from './read-files.ts';
 import { folderFiles, workingFiles } from './working-files.ts';
 

@@ -4,12 +4,10 @@ import { maxBytes } from '../../input/limits.ts';
 import type { Ancestry, CodeHost, FileContent, NewerQuery, TipQuery } from '../../ports/code-host.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
 import { archiveOf } from './archive.ts';
-import { defaultTip, fetchedTip, tipOf } from './default-tip.ts';
 import { describeCommits } from './describe-commits.ts';
 import { type Git, gitFailed, gitIn } from './git.ts';
-import { newerCommit } from './newer-commit.ts';
-import { isRealTip } from './real-tip.ts';
-import { isRemoved } from './removed-commit.ts';
+import { isRemoved, newerCommit } from './newer-commit.ts';
+import { defaultTip, fetchedTip, isRealTip, tipOf } from './tips.ts';
 import { isUnpushed } from './unpushed.ts';
 
 interface GitHostOptions {

@@ -10,8 +10,7 @@ import {
   submoduleGap,
 } from '../../iac/checkout/checkout.ts';
 import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
-import { type Git, gitIn } from './git.ts';
-import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';
+import { type Git, gitIn, type IndexEntry, indexEntries, isSubmodule, records } from './git.ts';
 import { type Budget, readFiles } from './read-files.ts';
 
 export interface Clone {

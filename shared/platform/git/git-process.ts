@@ -1,6 +1,6 @@
 /** The only module that starts git. It sets the environment and the limits, and reports how git ended without throwing. */
 import { execFile, execFileSync } from 'node:child_process';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText } from '../../text/quoted.ts';
 import { offlineGitEnvironment, remoteGitEnvironment } from './environment.ts';
 
 export interface GitCall {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError, permanentError } from '../../errors/error.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../iac/checkout/source-size.ts';
 import { type GitCall, type GitEnd, runGit } from './git-process.ts';
 
 /** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
@@ -25,7 +26,7 @@ export interface Git {
 const largeTimeoutMs = 30_000;
 
 /** What every command gets: variables (undefined removes one), `-c` arguments, and standard input. */
-export interface GitOptions {
+interface GitOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly settings?: readonly string[];
   readonly input?: string;
@@ -71,3 +72,31 @@ function foldersUp(folder: string): string[] {
   const above = dirname(folder);
   return above === folder ? [folder] : [folder, ...foldersUp(above)];
 }
+
+export interface IndexEntry {
+  readonly path: string;
+  /** `100644`, `100755`, `120000` for a link, `160000` for a submodule. */
+  readonly mode: string;
+  readonly id: string;
+  /** Marked skip-worktree, as everything outside a sparse checkout is. */
+  readonly skipped: boolean;
+}
+
+/** The NUL-separated records that a git command prints. */
+export async function records(git: Git, ...args: string[]): Promise<string[]> {
+  const { bytes } = await git.runLarge(maxSourceBytes, sourceTooLarge, ...args);
+  return bytes.toString('utf8').split('\0').slice(0, -1);
+}
+
+/** The index, one entry per path. Lockkeeper's own state holds keys, so it is left out even if it was committed. */
+export async function indexEntries(git: Git): Promise<IndexEntry[]> {
+  const entries = new Map<string, IndexEntry>();
+  for (const record of await records(git, 'ls-files', '-z', '--stage', '-t')) {
+    const [tag, mode = '', id = ''] = record.split(' ', 3);
+    const path = record.slice(record.indexOf('\t') + 1);
+    if (!path.split('/').includes('.lockkeeper')) entries.set(path, { path, mode, id, skipped: tag === 'S' });
+  }
+  return [...entries.values()];
+}
+
+export const isSubmodule = ({ mode }: IndexEntry): boolean => mode === '160000';

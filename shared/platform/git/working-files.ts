@@ -6,8 +6,7 @@ import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
 import type { TarFile } from '../../iac/checkout/tar-file.ts';
 import { allTools } from '../../iac/stack-tools.ts';
 import { type Clone, commitFiles, submoduleFiles } from './commit-files.ts';
-import { type Git, gitIn } from './git.ts';
-import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';
+import { type Git, gitIn, type IndexEntry, indexEntries, isSubmodule, records } from './git.ts';
 import { type Budget, readFiles, statsOf } from './read-files.ts';
 
 /** Directories whose untracked files are always excluded: git data, Lockkeeper's state and keys, and tool caches. */

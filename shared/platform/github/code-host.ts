@@ -1,10 +1,8 @@
 import type { CodeHost, Repository } from '../../ports/code-host.ts';
-import { changedFiles } from './changed-files.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { repositoryApi } from './client/api.ts';
 import { appDeliveries } from './client/deliveries.ts';
-import type { Author } from './client/identity.ts';
-import { type GithubCredentials, githubIdentity } from './client/identity.ts';
+import { type Author, type GithubCredentials, githubIdentity } from './client/identity.ts';
 import { type GithubTransport, githubSend } from './client/send.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
 import { appReader, commitChecks, openSuites } from './commit-checks.ts';
@@ -16,7 +14,7 @@ import { githubInventory } from './inventory.ts';
 import { githubIssues } from './issues.ts';
 import { mergeResultOf } from './merge-result.ts';
 import { prefetch } from './prefetch.ts';
-import { pullRequestAt, pullRequestMergedAs, pullRequestsWithHead } from './pull-requests.ts';
+import { changedFiles, pullRequestAt, pullRequestMergedAs, pullRequestsWithHead } from './pull-requests.ts';
 import { revisionOf, treeIdOf } from './pull-revision.ts';
 import { authorsOf, inTeam, isPerson, permissionOf } from './users.ts';
 

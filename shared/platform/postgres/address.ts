@@ -1,7 +1,6 @@
 /** Reads a PostgreSQL URL. Does not load the driver, and no error quotes the URL. */
 
-import { codedError, type LockkeeperError } from '../../errors/error.ts';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { codedError, type LockkeeperError, orUndefined } from '../../errors/error.ts';
 import { isStateSecret } from '../../redact/credentials.ts';
 
 /** How much of the server's certificate is checked. `off` is plain text. */

@@ -1,7 +1,7 @@
 /** Reads the files that a URL names, so that a secret can carry them to another machine. */
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import { inlinePem, type PostgresAddress, parseAddress } from './address.ts';
 import { logIn, readPem } from './client.ts';
 import { connectFailure, databaseError } from './failures.ts';

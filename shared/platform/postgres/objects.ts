@@ -2,8 +2,7 @@ import { hash, randomUUID } from 'node:crypto';
 import type { Objects } from '../../ports/objects.ts';
 import type { StoreSide } from '../../table/side.ts';
 import { serverNow } from './clock.ts';
-import { fromKeyText, startsWith, toKeyText } from './key-text.ts';
-import type { Statements } from './statements.ts';
+import { fromKeyText, type Statements, startsWith, toKeyText } from './statements.ts';
 
 const pageSize = 1000;
 const ofKey = 'FROM lockkeeper.objects WHERE (side, key) = ($1, $2)';

@@ -4,8 +4,8 @@
  */
 import type { Client } from 'pg';
 import type { PostgresAddress } from './address.ts';
+import { logIn } from './client.ts';
 import { findTables } from './history-tables.ts';
-import { readOnly } from './read-only.ts';
 
 /**
  * `recorded`: the last commit wrote the row of a complete migration. `schema`: a commit after the last row changed the schema.
@@ -79,4 +79,25 @@ async function lastWriter(client: Client, table: string, ids: readonly string[])
   const select = `SELECT DISTINCT xmin::text AS xid FROM ${table} WHERE xmin::text = ANY($1)`;
   const writers = new Set((await client.query<{ xid: string }>(select, [ids])).rows.map(({ xid }) => xid));
   return ids.findLastIndex((id) => writers.has(id));
+}
+
+const timeoutMs = 15_000;
+
+/** Runs `read` in a read-only transaction on a user's database. Each query sees what was committed before it. */
+export async function readOnly<T>(
+  address: PostgresAddress,
+  ending: AbortSignal,
+  read: (client: Client) => Promise<T>,
+): Promise<T> {
+  const signal = AbortSignal.any([ending, AbortSignal.timeout(timeoutMs)]);
+  const client = await logIn(address, signal);
+  signal.addEventListener('abort', () => client.connection.stream.destroy());
+  try {
+    await client.query('BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY');
+    // A query that waits for a lock would otherwise outlive its connection.
+    await client.query(`SET LOCAL statement_timeout = ${timeoutMs}`);
+    return await read(client);
+  } finally {
+    await client.end();
+  }
 }

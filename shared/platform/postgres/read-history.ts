@@ -1,7 +1,7 @@
 import { type TableRows, withoutSchema } from '../../ports/migration-history.ts';
 import type { PostgresAddress } from './address.ts';
 import { findTables } from './history-tables.ts';
-import { readOnly } from './read-only.ts';
+import { readOnly } from './read-commits.ts';
 
 /** For each tool: its distinct keys, and the rows of all its tables. */
 const [maxKeys, maxRows] = [50_000, 1_000_000];

@@ -1,12 +1,10 @@
 import { sha256Bytes } from '../../json/sha256.ts';
-import type { Condition } from '../../ports/condition.ts';
-import type { Change, Item, Key, Table, WriteResponse } from '../../ports/table.ts';
+import type { Change, Condition, Item, Key, Table, WriteResponse } from '../../ports/table.ts';
 import { applyChange } from '../../table/apply-change.ts';
 import { evaluateCondition } from '../../table/evaluate-condition.ts';
 import { decodeItem, encodeItem, indexKey } from '../../table/item-json.ts';
 import type { StoreSide } from '../../table/side.ts';
-import { fromKeyText, startsWith, toKeyText } from './key-text.ts';
-import type { Statements } from './statements.ts';
+import { fromKeyText, type Statements, startsWith, toKeyText } from './statements.ts';
 
 interface Row {
   readonly pk: string;

@@ -2,7 +2,7 @@ import type { CommandOutcome } from '../../ports/command-outcome.ts';
 import type { Redactor } from '../../redact/redactor.ts';
 import type { Scheme, SecretReference } from '../../secrets/reference.ts';
 import type { Resolution, SecretSource } from '../../secrets/source.ts';
-import { foreignText } from '../../text/foreign-text.ts';
+import { foreignText } from '../../text/quoted.ts';
 import type { Environment } from '../aws/aws-clients.ts';
 import { gcpPayload } from './api/gcp-payload.ts';
 import { parseJson } from './api/session.ts';

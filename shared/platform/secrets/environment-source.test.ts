@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { environmentSource } from './environment-source.ts';
+import { environmentSource } from './local-stores.ts';
 
 test('resolves non-empty variables and explains missing ones', async () => {
   const source = environmentSource({ A: 'value', EMPTY: '' });

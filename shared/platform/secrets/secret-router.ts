@@ -1,6 +1,5 @@
-import type { Scheme } from '../../secrets/reference.ts';
+import { type Scheme, storeSettingIn } from '../../secrets/reference.ts';
 import type { SecretSource } from '../../secrets/source.ts';
-import { storeSettingIn } from '../../secrets/store-settings.ts';
 
 /** Routes each reference to the source for its scheme. Refuses the stores' own settings, with which a plan could bypass the policy. */
 export function routeByScheme(

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { tryParseObject } from '../../json/try-parse.ts';
+import { tryParseObject } from '../../json/json-value.ts';
 
 /** The Slack app's credentials, stored as one JSON secret. */
 export interface SlackSecret {

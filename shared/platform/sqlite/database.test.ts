@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { absent, always } from '../../ports/condition.ts';
+import { absent, always } from '../../ports/table.ts';
 import { createDatabase, openDatabase } from './database.ts';
 import { sqliteObjects } from './objects.ts';
 import { putItem, sqliteTable } from './table.ts';

@@ -1,8 +1,7 @@
 import { accessSync, constants, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
-import { diskFault } from '../../errors/disk-fault.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { diskFault, LockkeeperError } from '../../errors/error.ts';
 import { schema, schemaVersion } from './schema.ts';
 
 /** A SQLite database that several connections and processes can share. Failures are LockkeeperErrors with the code STORE_UNREACHABLE. */

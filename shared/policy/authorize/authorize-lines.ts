@@ -12,14 +12,12 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { EnvironmentPolicy, Policy } from '../../model/config/policy.ts';
 import { secretOwnership } from '../../secrets/ownership.ts';
 import { describeInvalidReference, parseReference, type SecretReference } from '../../secrets/reference.ts';
+import { matchesGlob } from '../../text/name-glob.ts';
 import { listed, quoted } from '../../text/quoted.ts';
-import { matchesGlob } from '../name-glob.ts';
 import { notifySecrets } from '../notify.ts';
-import { environmentPolicy, isProtected } from '../policy.ts';
-import { policyPath } from '../policy-file.ts';
+import { environmentPolicy, isProtected, policyPath } from '../policy.ts';
 import { deniedRoles } from './aws-roles.ts';
-import { urlsOf } from './line-urls.ts';
-import { entryHint, entryHost, privateHostAt } from './private-hosts.ts';
+import { entryHint, entryHost, privateHostAt, urlsOf } from './private-hosts.ts';
 
 /** `called` formats a list's location in the policy file for error messages. */
 interface AllowLists extends EnvironmentPolicy {

@@ -4,7 +4,7 @@ import { isPlainMap } from '../../json/json-value.ts';
 import type { AwsRoles } from '../../model/config/aws-roles.ts';
 import type { EnvironmentPolicy } from '../../model/config/policy.ts';
 import { quoted } from '../../text/quoted.ts';
-import { policyPath } from '../policy-file.ts';
+import { policyPath } from '../policy.ts';
 
 /** An installation may assume only roles with such a name. Its own roles, and the one that a CI job signs in with, are named otherwise. */
 const rolePrefix = 'lockkeeper-stack-';

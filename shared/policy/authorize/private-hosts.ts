@@ -1,13 +1,12 @@
 /** Queries of an environment's `private_hosts`. */
 import { type Advice, advised } from '../../errors/advice.ts';
 import type { CodedProblem } from '../../errors/error.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { EnvironmentPolicy, Policy } from '../../model/config/policy.ts';
 import type { PrivateHost } from '../../model/config/private-host.ts';
 import { quoted } from '../../text/quoted.ts';
-import { environmentPolicy } from '../policy.ts';
-import { policyPath } from '../policy-file.ts';
-import { urlsOf } from './line-urls.ts';
+import { environmentPolicy, policyPath } from '../policy.ts';
 
 /** The `host` of the entry that would allow a URL. Without a port it means 443, whatever the scheme. */
 export function entryHost({ protocol, hostname, port }: URL): string {
@@ -42,7 +41,6 @@ export interface Withheld {
   readonly advice: Advice;
 }
 
-/** A denial for each line that calls a private host. */
 export const privateHostDenials = (
   policy: Policy,
   environment: string,
@@ -55,3 +53,21 @@ export const privateHostDenials = (
     const message = `line ${quoted(line.id)}: the private host ${quoted(called.host)} ${why}`;
     return { code: 'POLICY_DENIED', message, ...advised(...advice), details: { line: line.id, environment } };
   });
+
+/** The URLs of the API that a line calls and of its OAuth2 token endpoint. One is undefined if the plan alone does not determine it. */
+export function urlsOf({ adapter, params, provider }: ActiveLine): readonly (URL | undefined)[] {
+  const api = isPlainMap(params['verify']) ? params['verify']['api'] : params['api'];
+  if (adapter !== 'http' && (adapter !== 'manual' || api === undefined)) return [];
+  const block = typeof api === 'string' && Object.hasOwn(provider, api) ? provider[api] : undefined;
+  if (!isPlainMap(block) || block['base_url_env'] !== undefined) return [undefined];
+  const url = httpUrl(block['base_url']);
+  const oauth = isPlainMap(block['auth']) ? block['auth']['oauth2_client_credentials'] : undefined;
+  if (!isPlainMap(oauth)) return [url];
+  const isFixed = oauth['token_url_env'] === undefined;
+  return [url, isFixed ? httpUrl(oauth['token_url'], String(block['base_url'])) : undefined];
+}
+
+function httpUrl(address: unknown, base?: string): URL | undefined {
+  const url = typeof address === 'string' ? URL.parse(address, base) : null;
+  return url?.protocol === 'https:' || url?.protocol === 'http:' ? url : undefined;
+}

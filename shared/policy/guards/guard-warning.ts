@@ -1,7 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Path, PositionOf } from '../../yaml/path.ts';
 import { readYaml, type YamlRead } from '../../yaml/read.ts';
-import { policyFile, policyPath } from '../policy-file.ts';
+import { policyFile, policyPath } from '../policy.ts';
 
 /** A guard that is valid, but has no effect or another than it seems to. Never an error: that would stop all releases. */
 export interface GuardWarning {

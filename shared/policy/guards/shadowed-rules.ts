@@ -1,6 +1,6 @@
 import type { Rule } from '../../model/config/policy.ts';
 import { type RuleAction, ruleActions, verdicts } from '../../model/config/rule.ts';
-import { matchesGlob } from '../name-glob.ts';
+import { matchesGlob } from '../../text/name-glob.ts';
 import type { OpShape } from './op-shapes.ts';
 
 /** What else a `deny` or `review` rule matches in an action. */

@@ -1,7 +1,7 @@
 /** Finds a well-formed `type`, `address` or `path` that no effect can have. */
 
+import { matchesGlob, normalizedPath } from '../../text/name-glob.ts';
 import { nearest } from '../../text/nearest.ts';
-import { matchesGlob, normalizedPath } from '../name-glob.ts';
 import { globsOverlap, type KnownLine, type OpShape } from './op-shapes.ts';
 
 /** What a value is compared with. */

@@ -3,9 +3,8 @@ import { isPlainMap } from '../../json/json-value.ts';
 import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import { quoted } from '../../text/quoted.ts';
 import type { Path } from '../../yaml/path.ts';
-import { durationMs } from '../schema/duration.ts';
-import { aboutPath, type PolicyCheck } from './policy-check.ts';
-import { selectStrings, selectValues } from './select.ts';
+import { durationMs } from '../schema/fields.ts';
+import { aboutPath, type PolicyCheck, selectStrings, selectValues } from './policy-check.ts';
 
 export function validateAccess(check: PolicyCheck): void {
   for (const { path } of selectValues(check.root, ['environments', '*'])) {

@@ -2,13 +2,12 @@ import { parseShowPattern } from '../../drift/readers/parsing/show.ts';
 import type { Problem } from '../../errors/error.ts';
 import { parseAttributePath } from '../../json/attribute-path.ts';
 import { isPlainMap } from '../../json/json-value.ts';
+import type { Plan } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { didYouMean, nearest } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
-import { environmentPolicy } from '../policy.ts';
-import { policyPath } from '../policy-file.ts';
-import type { PolicyCheck } from './policy-check.ts';
-import { selectStrings, selectValues } from './select.ts';
+import { environmentPolicy, policyPath } from '../policy.ts';
+import { type PolicyCheck, selectStrings, selectValues } from './policy-check.ts';
 
 const rules = ['environments', '*', 'drift', 'ignore', '*'] as const;
 
@@ -75,4 +74,21 @@ export function unknownLineWarnings(policy: Policy, environment: string, lines: 
     code: 'POLICY_DOUBTFUL',
     message: `${policyPath}: ${quoted(what)} for ${environment} refers to ${quoted(line)}, which is not a line in that environment${didYouMean(line, lines)}: ${so}.`,
   }));
+}
+
+/** Warns where `after` names an environment that the plan lacks. Each file is valid by itself. */
+export const planReferenceWarnings = (policy: Policy, plan: Plan): Problem[] =>
+  plan.environments.flatMap((name) => unknownUpstream(policy, plan, name));
+
+function unknownUpstream(policy: Policy, { environments }: Plan, name: string): Problem[] {
+  const upstream = environmentPolicy(policy, name).after?.environment;
+  if (upstream === undefined || environments.includes(upstream)) return [];
+  const lacking = `${quoted(upstream)}, which the plan does not declare${didYouMean(upstream, environments)}`;
+  return [
+    {
+      code: 'POLICY_DOUBTFUL',
+      message: `${policyPath}: ${name} comes after ${lacking}: no commit can reach ${name}.`,
+      hint: 'Correct `after.environment`, or add that environment to the plan’s `environments`.',
+    },
+  ];
 }

@@ -2,10 +2,8 @@
 import { isPlainMap } from '../../json/json-value.ts';
 import { didYouMean, nearest } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
-import { alwaysProtected, defaultEnvironments } from '../policy.ts';
-import { policyPath } from '../policy-file.ts';
-import type { PolicyCheck } from './policy-check.ts';
-import { type StringMatch, selectStrings, selectValues } from './select.ts';
+import { alwaysProtected, defaultEnvironments, policyPath } from '../policy.ts';
+import { type PolicyCheck, type StringMatch, selectStrings, selectValues } from './policy-check.ts';
 
 export function validateNames(check: PolicyCheck): void {
   const { root, refuse, positionText } = check;

@@ -1,8 +1,7 @@
 /** Rejects a `required` above the number of approvers, and a lease too short for the work it covers. */
 
-import { durationMs, leasePattern } from '../schema/duration.ts';
-import { countApprovers, type PolicyCheck } from './policy-check.ts';
-import { selectStrings, selectValues } from './select.ts';
+import { durationMs, leasePattern } from '../schema/fields.ts';
+import { countApprovers, type PolicyCheck, selectStrings, selectValues } from './policy-check.ts';
 
 /** Minimum lease duration (P3), unless the installation's own lease is shorter. */
 export const defaultMinLeaseMs = 5 * 60_000;

@@ -3,11 +3,10 @@
 import { isPlainMap } from '../../json/json-value.ts';
 import { allOps, type OpRegistry } from '../../model/op/op.ts';
 import { builtinRecipes } from '../../plan/recipes/builtin/index.ts';
+import { matchesGlob } from '../../text/name-glob.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { quoted } from '../../text/quoted.ts';
-import { matchesGlob } from '../name-glob.ts';
-import { countApprovers, isInProtected, type PolicyCheck } from './policy-check.ts';
-import { selectStrings, selectValues } from './select.ts';
+import { countApprovers, isInProtected, type PolicyCheck, selectStrings, selectValues } from './policy-check.ts';
 
 const keysOfVerdict = { required: 'review', approvers: 'review', including: 'allow' } as const;
 

@@ -1,10 +1,10 @@
 /** What the cross-field rules of a policy file share. They also run on a file whose shape is invalid. */
 import type { Problem } from '../../errors/error.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { quoted } from '../../text/quoted.ts';
 import type { Path, PositionOf } from '../../yaml/path.ts';
 import type { AddProblem } from '../../yaml/problem-collector.ts';
 import { alwaysProtected } from '../policy.ts';
-import { selectStrings, selectValues } from './select.ts';
 
 export interface PolicyCheck {
   readonly root: unknown;
@@ -44,4 +44,35 @@ export function countApprovers(root: unknown, path: Path): number | undefined {
   const people = selectStrings(root, [...path, 'approvers', '*', 'github']).map(({ value }) => value.toLowerCase());
   const hasTeam = selectValues(root, [...path, 'approvers', '*', 'team']).length > 0;
   return people.length === 0 || hasTeam ? undefined : new Set(people).size;
+}
+
+interface PathMatch {
+  readonly value: unknown;
+  readonly path: Path;
+}
+export interface StringMatch extends PathMatch {
+  readonly value: string;
+}
+
+/**
+ * Finds values by path, in file order. `*` matches any key or index. Missing or malformed parts are skipped, so cross-field rules also work on
+ * an invalid file.
+ */
+export function selectValues(root: unknown, pattern: Path): readonly PathMatch[] {
+  let found: readonly PathMatch[] = [{ value: root, path: [] }];
+  for (const step of pattern) found = found.flatMap((parent) => children(parent, step));
+  return found;
+}
+
+export const selectStrings = (root: unknown, pattern: Path): readonly StringMatch[] =>
+  selectValues(root, pattern).filter((match): match is StringMatch => typeof match.value === 'string');
+
+function children({ value, path }: PathMatch, step: string | number): readonly PathMatch[] {
+  if (!Array.isArray(value) && !isPlainMap(value)) return [];
+  if (step !== '*')
+    return Object.hasOwn(value, step)
+      ? [{ value: (value as Record<string, unknown>)[step], path: [...path, step] }]
+      : [];
+  const inside = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
+  return inside.map(([key, item]) => ({ value: item, path: [...path, key] }));
 }

@@ -1,6 +1,5 @@
 import { patternMistake } from '../path-patterns.ts';
-import { isInProtected, type PolicyCheck } from './policy-check.ts';
-import { selectStrings, selectValues } from './select.ts';
+import { isInProtected, type PolicyCheck, selectStrings, selectValues } from './policy-check.ts';
 
 /** Rejects `previews` in a protected environment, and `paths` that cannot match. */
 export function validatePreviewRules({ root, refuse }: PolicyCheck): void {

@@ -1,8 +1,7 @@
 import { quoted } from '../../text/quoted.ts';
 import { approverPaths } from '../every-approver.ts';
 import { parsePrincipal } from '../schema/principal.ts';
-import type { PolicyCheck } from './policy-check.ts';
-import { type StringMatch, selectStrings } from './select.ts';
+import { type PolicyCheck, type StringMatch, selectStrings } from './policy-check.ts';
 
 interface Mapping {
   readonly login: string;

@@ -1,8 +1,7 @@
 import { knownSchemes, schemeName } from '../../secrets/reference.ts';
 import { quoted } from '../../text/quoted.ts';
 import type { Path } from '../../yaml/path.ts';
-import type { PolicyCheck } from './policy-check.ts';
-import { selectStrings } from './select.ts';
+import { type PolicyCheck, selectStrings } from './policy-check.ts';
 
 const schemePattern = new RegExp(`^(${schemeName})://.`);
 

@@ -3,8 +3,7 @@
 import type { Policy } from '../../model/config/policy.ts';
 import { approverPaths, everyApprover } from '../every-approver.ts';
 import { matchesPrincipal, parsePrincipal } from '../schema/principal.ts';
-import { aboutPath, type PolicyCheck } from './policy-check.ts';
-import { selectStrings } from './select.ts';
+import { aboutPath, type PolicyCheck, selectStrings } from './policy-check.ts';
 
 /** Only IAM Identity Center can assume these roles, and it sets the session name to the user name. */
 const identityCenterSession = /:assumed-role\/AWSReservedSSO_/;

@@ -1,8 +1,7 @@
 import { releaseWindowOf } from '../schema/window-text.ts';
 import { windows } from '../schema/windows.ts';
 import { everyWeek, nextOpening } from '../windows.ts';
-import type { PolicyCheck } from './policy-check.ts';
-import { selectValues } from './select.ts';
+import { type PolicyCheck, selectValues } from './policy-check.ts';
 
 /** Rejects windows that never open, or only in some seasons. */
 export function validateWindows({ root, refuse }: PolicyCheck): void {

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { durationMs, durationPattern } from './duration.ts';
-import { durationHint, environmentName, patternString } from './fields.ts';
+import { durationHint, durationMs, durationPattern, environmentName, patternString } from './fields.ts';
 
 /** The upstream environment takes no other commit during a soak. */
 const maxSoak = '14d';

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { durationMs, durationPattern } from './duration.ts';
-import { durationHint, patternString } from './fields.ts';
+import { durationHint, durationMs, durationPattern, patternString } from './fields.ts';
 
 /** The schedule runs every 15 minutes, so scans cannot be more frequent. */
 const minScanInterval = '15m';

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { durationMs, durationPattern } from './duration.ts';
-import { durationHint, patternString } from './fields.ts';
+import { durationHint, durationMs, durationPattern, patternString } from './fields.ts';
 
 /** The sweep runs every 15 minutes, and has to warn before it removes. */
 const minIdle = '1h';

@@ -3,8 +3,7 @@ import { isPluginsVariable } from '../../input/plugins-variable.ts';
 import { machineSizes } from '../../ports/tool-runner.ts';
 import { isCredentialName } from '../../redact/credentials.ts';
 import { azure, google } from './clouds.ts';
-import { durationMs, durationPattern } from './duration.ts';
-import { durationHint, patternString, variable } from './fields.ts';
+import { durationHint, durationMs, durationPattern, patternString, variable } from './fields.ts';
 import { kubernetes } from './kubernetes.ts';
 
 /** Time limit for one run of an infrastructure tool. */

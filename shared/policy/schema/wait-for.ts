@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { RequiredCheck, WaitForPolicy } from '../../model/config/policy.ts';
-import { durationMs, durationPattern } from './duration.ts';
-import { durationHint, patternString } from './fields.ts';
+import { durationHint, durationMs, durationPattern, patternString } from './fields.ts';
 
 const maxChecks = 20;
 const defaultTimeout = '1h';

@@ -1,12 +1,11 @@
 /** Renders the dashboard issue. The output is deterministic, with no relative times, so unchanged data causes no update. */
 
 import { commandOf } from '../../advice/command.ts';
-import { hintOf } from '../../advice/problem.ts';
-import { say } from '../../advice/sentences.ts';
+import { hintOf, say } from '../../advice/sentences.ts';
 import { needsLine, respellStored } from '../../advice/stored.ts';
 import { type Code, codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/purpose.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
 import { compareTexts } from '../../text/compare.ts';
 import { consolePage, pageLink } from '../text/console-page.ts';
@@ -17,9 +16,8 @@ import type { CommandTarget, DashboardData } from './dashboard-data.ts';
 import { environmentParts } from './environments.ts';
 import { countsLine, statusBanner } from './header.ts';
 import { fitParts, fixedPart, type Part } from './layout.ts';
-import { renderRepairAll } from './repair-all.ts';
 import { requestNotes } from './request-notes.ts';
-import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
+import { renderCheckbox, renderRepairAll, renderRowCheckboxes } from './row-checkboxes.ts';
 import {
   byText,
   commitLink,

@@ -1,11 +1,12 @@
 import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
-import { offeredChanges } from '../../store/dashboard/offered-checkboxes.ts';
-import { type Row, repairCounts } from '../../store/dashboard/row.ts';
+import { offeredChanges, repairAllOf } from '../../store/dashboard/offered-checkboxes.ts';
+import { type DriftedResource, type Row, repairCounts } from '../../store/dashboard/row.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import type { DashboardData } from './dashboard-data.ts';
+import { rowName } from './row-text.ts';
 
 export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
   const { plan, environment, line, pending, drift } = row;
@@ -57,7 +58,7 @@ function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolea
 }
 
 /** Warns of what repairing these rows deletes or replaces. */
-export function destroysWarning(rows: readonly NonNullable<Row['drift']>[]): string {
+function destroysWarning(rows: readonly NonNullable<Row['drift']>[]): string {
   const warnings = (['delete', 'replace'] as const).flatMap((action) => {
     const total = rows.reduce((all, { destroys }) => all + (destroys?.[action] ?? 0), 0);
     return total === 0 ? [] : `${action}s ${count(total, 'resource')}`;
@@ -69,4 +70,25 @@ export function destroysWarning(rows: readonly NonNullable<Row['drift']>[]): str
 function stackSuffix(drift: Row['drift']): string {
   const repaired = drift ? sum(repairCounts(drift)) : 0;
   return ` · applies the whole stack${repaired > 0 ? ` and repairs ${count(repaired, 'drifted resource')}` : ''}`;
+}
+
+/** One checkbox for each plan and environment in which several rows have a Repair checkbox. */
+export function renderRepairAll(rows: readonly Row[], facts: DashboardData): string[] {
+  const places = Map.groupBy(rows, ({ plan, environment }) => JSON.stringify([plan, environment]));
+  return [...places.values()].flatMap((ofPlace) => {
+    const all = repairAllOf(ofPlace);
+    if (!all) return [];
+    const { plan, environment } = ofPlace[0] as Row;
+    const text = `**Repair all** of ${rowName({ plan, environment })}: ${summaryOf(all.rows)}${destroysWarning(all.rows.flatMap(({ drift }) => drift ?? []))}`;
+    return renderCheckbox({ box: 'repair-all', plan, environment, run: all.run, digest: all.digest }, text, facts);
+  });
+}
+
+/** Calls out missing resources, because they are recreated without their data. */
+function summaryOf(rows: readonly Row[]): string {
+  const total = (kind: DriftedResource['kind']): number =>
+    rows.reduce((sum, { drift }) => sum + ((drift && repairCounts(drift)[kind]) ?? 0), 0);
+  const gone = total('gone');
+  const recreated = gone === 0 ? '' : `, recreates ${count(gone, 'missing resource')}`;
+  return `${count(total('changed') + total('replaced') + gone, 'drifted resource')} in ${count(rows.length, 'row')}${recreated}`;
 }

@@ -2,8 +2,7 @@ import { asciiJson, code, jsonBlock, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { listBlock, shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
-import { type Check, checkName, MAX_CHECK_TEXT_BYTES, renderCheck } from './check.ts';
-import { checkActions } from './check-actions.ts';
+import { type Check, checkActions, checkName, MAX_CHECK_TEXT_BYTES, renderCheck } from './check.ts';
 
 const intro = [
   'This is a preview of the changes after the merge. It was planned with read-only credentials and the default branch’s policy.',

@@ -1,13 +1,16 @@
+import { formatButtonId } from '../../../events/check-button.ts';
 import { commandOf } from '../../advice/command.ts';
-import { hintOf } from '../../advice/problem.ts';
 import type { Reader, StateOptions, Topic } from '../../advice/reader.ts';
 import { spellReport } from '../../advice/report.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
-import { isReadOnly, type RunKind } from '../../model/run/purpose/run-kind.ts';
+import { appliesPlan, isReadOnly, type RunKind } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
-import { onlyDifference } from '../text/approval/review-text.ts';
+import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
+import { offersChannel, shortDigest } from '../text/approval/approval-text.ts';
+import { isRejectedPreview, onlyDifference } from '../text/approval/review-text.ts';
 import { asciiJson, code, jsonBlock, message, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/run/outcome.ts';
@@ -15,7 +18,6 @@ import { managedCount } from '../text/run/progress-summary.ts';
 import { listBlock, shorten } from '../text/shorten.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import type { SectionName } from '../view/section.ts';
-import { checkActions } from './check-actions.ts';
 import { omissionNote } from './comment.ts';
 import { detailsSection } from './lines-table.ts';
 import { markdownBlocks } from './markdown-view.ts';
@@ -36,7 +38,7 @@ export interface Check {
 }
 
 /** A check run that is still in progress. */
-export type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
+type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
 
 /**
  * Renders the check for a paused or finished run: problems in the summary, then the lines and machine-readable JSON in the text.
@@ -114,7 +116,7 @@ export const renderDamagedRun = (problem: Problem, reader: Reader): Omit<Check, 
   conclusion: 'failure',
 });
 
-export interface StillManaged {
+interface StillManaged {
   readonly plan: { readonly name: string; readonly path: string };
   readonly environment: string;
   readonly scope: string;
@@ -191,3 +193,33 @@ const conclusions: Readonly<Record<RunReport['status'], CheckConclusion>> = {
   failed: 'failure',
   'fenced-out': 'failure',
 };
+
+/**
+ * The buttons of a check run. GitHub allows three, with 20 characters for labels and identifiers and 40 for descriptions. Approval buttons
+ * carry the request tag and digest, so a click applies only to the displayed plan.
+ */
+export function checkActions(report: RunReport): readonly CheckAction[] {
+  if ((report.status === 'awaiting' || report.review) && report.approvalRequest) {
+    if (!offersChannel(report, 'check') || isRejectedPreview(report)) return [];
+    const request = { run: report.run, q: report.approvalRequest.q ?? 1 };
+    const names = { digest: shortDigest(report.approvalRequest.digest), requestTag: approvalRequestTag(request) };
+    return [
+      {
+        label: 'Approve',
+        description: 'Approve the changes in this plan',
+        identifier: formatButtonId({ verb: 'approve', ...names }),
+      },
+      {
+        label: 'Reject',
+        description: report.review ? 'Reject the changes in this plan' : 'End the run; nothing more is applied',
+        identifier: formatButtonId({ verb: 'reject', ...names }),
+      },
+    ];
+  }
+  if (linesBlockedByDrift(report).length === 0) return [];
+  const description = 'Revert changes made outside Lockkeeper';
+  return [{ label: 'Reconcile', description, identifier: formatButtonId({ verb: 'reconcile' }) }];
+}
+
+export const linesBlockedByDrift = ({ kind, lines }: RunReport): string[] =>
+  appliesPlan(kind) ? lines.filter(({ problem }) => problem?.code === 'DRIFT_CHANGED').map(({ id }) => id) : [];

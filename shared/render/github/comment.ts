@@ -1,16 +1,17 @@
+import type { Reader } from '../../advice/reader.ts';
 import { say } from '../../advice/sentences.ts';
-import { isWithheld } from '../../model/run/preview-state.ts';
-import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { type ActivePreview, isWithheld, type PreviewState } from '../../model/run/preview-state.ts';
+import { isReadOnly } from '../../model/run/purpose/purpose.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
 import { consolePage, linked, pageLink } from '../text/console-page.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { outcomeOf } from '../text/run/outcome.ts';
+import { previewText, removalText } from '../text/run/preview-state.ts';
 import { managedCount } from '../text/run/progress-summary.ts';
 import { shorten } from '../text/shorten.ts';
 import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { detailsSection } from './lines-table.ts';
 import { markdownBlocks, type SectionBlock } from './markdown-view.ts';
-import { previewNote } from './preview-note.ts';
 
 /** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
 export const MAX_COMMENT_LENGTH = 60_000;
@@ -115,4 +116,23 @@ function footer(report: ShownReport): string {
   const run = `Commit ${code(report.commit.slice(0, 7))} · run ${code(report.run, 40)}`;
   const managed = isReadOnly(report.kind) ? 'scope' : `${managedCount(report)} managed in`;
   return `<sub>${run} · ${managed} ${code(report.scope, 100)}.${took}${pageLink(consolePage(report, report.run), ' ')}</sub>`;
+}
+
+const marker = '<!-- lockkeeper preview -->';
+
+const paragraph = (text: string, lead = ''): string => (text === '' ? '' : `\n${lead}${message(text)} ${marker}\n`);
+
+/** The paragraph about a preview's state. In a comment it is marked, so that the sweep can replace it. */
+export const previewNote = (preview: PreviewState | undefined, reader: Reader): string =>
+  paragraph(preview ? previewText(preview, reader) : '');
+
+export const expiryWarning = (preview: ActivePreview, reader: Reader): string =>
+  paragraph(removalText(preview, reader), '⚠️ **Expires soon.** ');
+
+/** Replaces the note in a plan's comment. `top` is below the marker and the headline, `bottom` above the footer. */
+export function withPreviewNote(body: string, note: string, place: 'top' | 'bottom'): string {
+  const without = body.replace(new RegExp(`\\n.* ${marker}\\n`), '');
+  return place === 'top'
+    ? without.replace(/^.*\n.*\n/, (head) => head + note)
+    : without.replace(/(?:\n<sub>.*\n?)?$/, (foot) => note + foot);
 }

@@ -1,7 +1,7 @@
 /** Lays out a run's view as GitHub Markdown. */
 
-import { hintOf } from '../../advice/problem.ts';
 import type { Reader } from '../../advice/reader.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { PreviewAddress } from '../../model/run/report.ts';
 import { isLinkable } from '../../plan/preview-address.ts';

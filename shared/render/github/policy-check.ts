@@ -1,7 +1,7 @@
 import { anyReader } from '../../advice/reader.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import { policyPath } from '../../policy/policy.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { listBlock, shorten } from '../text/shorten.ts';

@@ -1,6 +1,6 @@
 /** The part of an in-progress check that says how far the running stacks and commands are. It never shows their output. */
 
-import type { RunningLine } from '../../model/run/lines/line-progress.ts';
+import type { RunningLine } from '../../model/run/lines/run-line.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 import { code } from '../text/escape.ts';
 

@@ -1,4 +1,4 @@
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import { codec } from '../../json/codec.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LineReport, PlanStale, ReportedDecision, RunReport } from '../../model/run/report.ts';

@@ -12,12 +12,10 @@ import { removalOf } from '../text/run/outcome.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { actions, type Button, button, context, limits, section } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
-import type { CardContext } from './frame.ts';
-import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { holdButton } from './hold-notice.ts';
 import { mentionGroup, mrkdwn } from './mrkdwn.ts';
 import { countsOf, rowsOf } from './rows.ts';
-import { viewBlocks } from './slack-view.ts';
+import { type CardContext, fallback, footer, nameOf, sourceLine, viewBlocks } from './slack-view.ts';
 
 const maxNameLength = 120;
 

@@ -21,11 +21,9 @@ import { rollbackOffer } from '../text/run/rollback-offer.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
 import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';
-import type { CardContext } from './frame.ts';
-import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { code, link, mrkdwn } from './mrkdwn.ts';
 import { rowsOf } from './rows.ts';
-import { problemText, viewBlocks } from './slack-view.ts';
+import { type CardContext, fallback, footer, nameOf, problemText, sourceLine, viewBlocks } from './slack-view.ts';
 
 /** The card shown while an approved plan is applied. */
 export function approvedCard(

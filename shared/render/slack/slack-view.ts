@@ -1,20 +1,20 @@
 /** Lays out a run's view as Slack blocks. */
 
-import { hintOf } from '../../advice/problem.ts';
 import type { Reader } from '../../advice/reader.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import type { ChatBlock } from '../../ports/chat.ts';
-import { offersChannel } from '../text/approval/approval-text.ts';
+import { offersChannel, shortDigest } from '../text/approval/approval-text.ts';
 import { verdictText } from '../text/approval/ruling-text.ts';
 import { consolePage } from '../text/console-page.ts';
-import type { ReadReport } from '../text/shown-report.ts';
+import type { ReadReport, ShownReport } from '../text/shown-report.ts';
 import { howToDecide } from '../view/decide.ts';
 import { viewOf } from '../view/run-view.ts';
 import { itemText, layOut, type Markup, type ProblemItem, type Section } from '../view/section.ts';
 import { countFrom, leftOutText, type Rows, shortenView } from '../view/shorten.ts';
 import { context, sections } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
-import type { CardContext } from './frame.ts';
 import { clipEscaped, code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
 
 const slack: Markup = {
@@ -31,7 +31,7 @@ const maxRowLength = 2900;
 const maxInstructionLength = 600;
 
 /** The rows of the changes, and how many resources each stands for. */
-export interface ChangeRows {
+interface ChangeRows {
   readonly rows: readonly string[];
   readonly counts?: readonly number[];
 }
@@ -116,3 +116,36 @@ function problemRow({ problem, of, reader }: ProblemItem, report: ReadReport): s
 
 export const problemText = (problem: Problem, reader: Reader): string =>
   `${code(problem.code)} ${message(problem.message, 400)}\n*Next:* ${slack.message(hintOf(problem, reader))}`;
+
+/** Card data that is not in the report. */
+export interface CardContext {
+  /** The block id used to find the message again. */
+  readonly id: string;
+  /** GitHub login of the user who started the run. */
+  readonly asker?: string;
+  readonly checkUrl?: string;
+  /** Base URL for commit and pull request links. */
+  readonly repositoryUrl?: string;
+}
+
+export const nameOf = ({ repository, plan }: RunReport): string =>
+  `${repository.owner}/${repository.name}${plan.name === 'main' ? '' : `, plan ${plan.name}`}`;
+
+/** The repository, pull request, commit and requester, with links. */
+export function sourceLine(report: RunReport, { asker, repositoryUrl }: CardContext): string {
+  const { pullRequest, commit } = report;
+  const at = (path: string, text: string) =>
+    repositoryUrl === undefined ? text : link(`${repositoryUrl}/${path}`, text);
+  const pull = pullRequest === undefined ? '' : `, ${at(`pull/${pullRequest}`, `pull request #${pullRequest}`)}`;
+  const of = repositoryUrl === undefined ? code(commit.slice(0, 7)) : at(`commit/${commit}`, commit.slice(0, 7));
+  return `${mrkdwn(nameOf(report), 200)}${pull}, commit ${of}${asker === undefined ? '' : `, requested by ${mrkdwn(asker, 60)}`}`;
+}
+
+/** Shows the short digest and run id, which all commands accept. */
+export function footer(report: ShownReport, { checkUrl }: CardContext): string {
+  const plan = report.approvalRequest ? `Plan ${code(shortDigest(report.approvalRequest.digest))} · ` : '';
+  return `${plan}run ${code(report.run.slice(0, 12))}${checkUrl === undefined ? '' : ` · ${link(checkUrl, 'check run')}`}${slackPageLink(consolePage(report, report.run), ' · ')}`;
+}
+
+/** The notification text. Slack parses mrkdwn there too, so it is escaped. */
+export const fallback = (text: string): string => mrkdwn(text, 600);

@@ -21,7 +21,7 @@ import { shownValueText } from '../text/shown-value.ts';
 import { isToolLine } from '../text/values-hint.ts';
 import { type EffectRow, rowLabel, stackRows } from './effect-rows.ts';
 import type { Painter } from './paint.ts';
-import { verdictRows } from './ruling.ts';
+import { verdictRows } from './terminal.ts';
 
 const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> & { readonly symbol: string }>> = {
   'no-op': { symbol: '=', tone: 'same', word: 'unchanged' },

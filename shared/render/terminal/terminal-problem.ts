@@ -1,6 +1,5 @@
-import { hintOf, hintSentences } from '../../advice/problem.ts';
 import type { Reader } from '../../advice/reader.ts';
-import type { Sentence } from '../../advice/sentences.ts';
+import { hintOf, hintSentences, type Sentence } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import { plain } from '../text/escape.ts';
 import { sentence } from '../text/labels.ts';

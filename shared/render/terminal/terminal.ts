@@ -1,14 +1,14 @@
 import { commandOf } from '../../advice/command.ts';
 import { offersFor } from '../../advice/offers.ts';
-import { anyReader, type Reader } from '../../advice/reader.ts';
+import { anyReader, type Reader, topicOfReport } from '../../advice/reader.ts';
 import { sentencesOf } from '../../advice/sentences.ts';
-import { topicOfReport } from '../../advice/topic.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../model/run/purpose/purpose.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { capitalize } from '../../text/quoted.ts';
 import { shortDigest } from '../text/approval/approval-text.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
+import { effectText, type VerdictRow } from '../text/approval/ruling-text.ts';
 import { plain } from '../text/escape.ts';
 import { equalChanges } from '../text/group-changes.ts';
 import {
@@ -33,10 +33,9 @@ import { viewOf } from '../view/run-view.ts';
 import { itemText, layOut, type Section, type SectionName, type SectionOf } from '../view/section.ts';
 import { countFrom } from '../view/shorten.ts';
 import { type Painter, painter } from './paint.ts';
-import { verdictRows } from './ruling.ts';
 import { problemRows, problemText, sentenceRows } from './terminal-problem.ts';
 
-export interface TerminalOptions {
+interface TerminalOptions {
   readonly reader?: Reader;
   readonly colour: boolean;
   /** The wrap width in columns. Values and commands are never split. */
@@ -253,3 +252,12 @@ function replacedText({ replaces, createsFirst }: ShownChange): string {
   if (!replaces) return '';
   return createsFirst ? ': create replacement, then delete' : ': delete, then create replacement';
 }
+
+const tones = { allow: 'done', review: 'open', deny: 'bad' } as const;
+
+/** Each effect's verdict, with its reason below. Resources are never split, so that they can be copied into a rule. */
+export const verdictRows = (rows: readonly VerdictRow[], paint: Painter, width: number): string[] =>
+  rows.flatMap((row) => [
+    `  ${paint(tones[row.verdict], row.verdict.padEnd(6))}  ${plain(row.line || 'the plan')}  ${plain(effectText(row))}`.trimEnd(),
+    ...wrap(plain(row.reason), ' '.repeat(10), width, ' '.repeat(10)),
+  ]);

@@ -1,6 +1,5 @@
-import { type Channel, type Reader, readerAt } from '../../advice/reader.ts';
+import { type Channel, type Reader, readerAt, topicOfReport } from '../../advice/reader.ts';
 import { withStoredAdvice } from '../../advice/report.ts';
-import { topicOfReport } from '../../advice/topic.ts';
 import { type Mode, modeTraits } from '../../model/run/mode.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { PromotionStatus } from '../../model/run/status/promotion-status.ts';

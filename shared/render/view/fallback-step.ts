@@ -1,6 +1,6 @@
 import type { Step } from '../../errors/advice.ts';
 import { changesSomething } from '../../errors/verbs.ts';
-import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../model/run/purpose/purpose.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { ReadReport } from '../text/shown-report.ts';

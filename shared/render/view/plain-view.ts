@@ -1,8 +1,7 @@
 /** A run's view as plain text with code in backticks, for notifications and the console. */
 
-import { hintSentences } from '../../advice/problem.ts';
 import type { Reader } from '../../advice/reader.ts';
-import { type Sentence, sentencesOf } from '../../advice/sentences.ts';
+import { hintSentences, type Sentence, sentencesOf } from '../../advice/sentences.ts';
 import { verdictText } from '../text/approval/ruling-text.ts';
 import { plain } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';

@@ -5,7 +5,7 @@ import { type Advice, adviceFrom } from '../../errors/advice.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import { clusterNotes, type ManualTodo, setupNote } from '../../model/run/report.ts';
 import { decisionTexts, expirySteps, resourceLabelsOf, stopText } from '../text/approval/approval-text.ts';
 import { shownRulings } from '../text/approval/ruling-text.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, rootMarker } from '../../model/dashboard/marker.ts';
 import type { IssueEdit } from '../../ports/code-host.ts';
-import { findCheckboxEdits } from './checkbox-edits.ts';
+import { findCheckboxEdits } from './collect-requests.ts';
 
 const box = (kind: CheckboxMarker['box'], no = 0): CheckboxMarker => ({
   box: kind,

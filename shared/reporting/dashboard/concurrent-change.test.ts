@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { repository } from '../../../test/support/harness/harness.ts';
-import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import { markDashboardDirty } from '../../store/dashboard/issue-item.ts';
 import { harnessWithDashboard, pushed, requestsNow, selecting, theIssue } from './dashboard.fixture.ts';
 
 test('a change made just before an update clears the dirty flag gets another update [MUT-37]', async () => {

@@ -1,9 +1,8 @@
 import { dashboardMessage } from '../../../events/control/control-codec.ts';
-import { readerAt } from '../../advice/reader.ts';
-import { topicOfRun } from '../../advice/topic.ts';
+import { readerAt, topicOfRun } from '../../advice/reader.ts';
 import type { Step } from '../../errors/advice.ts';
 import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
-import { findEffects } from '../../model/approval/effects-document.ts';
+import { findEffects } from '../../model/approval/plan-document.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';

@@ -1,6 +1,6 @@
 /** A row takes nothing from a scan that began before its last read. If that read was a run's, the scan's findings would be lost. */
 
-import { isScan } from '../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { isOlder, type Row } from '../../store/dashboard/row.ts';

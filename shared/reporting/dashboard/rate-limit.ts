@@ -1,5 +1,4 @@
-import type { IssueItem } from '../../store/dashboard/issue-item.ts';
-import { debounceSeconds } from '../../store/dashboard/mark-dirty.ts';
+import { debounceSeconds, type IssueItem } from '../../store/dashboard/issue-item.ts';
 
 /** GitHub allows an App 500 content writes per hour. After this many, updates slow down for the rest of the hour. */
 const slowAfterWrites = 300;

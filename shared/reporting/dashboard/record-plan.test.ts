@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { storeEffects } from '../../model/approval/effects-document.ts';
+import { storeEffects } from '../../model/approval/plan-document.ts';
 import { parseCheckboxes } from '../../model/dashboard/marker.ts';
 import { migrationsNote } from '../../model/ledger/migration-record.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';

@@ -1,13 +1,12 @@
 import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
-import { storeEffects } from '../../model/approval/effects-document.ts';
+import { storeEffects } from '../../model/approval/plan-document.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
 import { overwritesOf } from '../../model/run/lines/overwrites.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isDashboardRun, type Run, runScope } from '../../model/run/run.ts';
 import { overwriteText } from '../../render/text/approval/overwrite-text.ts';
 import { isOutput } from '../../render/text/planned-changes.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';

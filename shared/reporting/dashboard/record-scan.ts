@@ -4,7 +4,7 @@ import { firstCause } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
 import { isOutput } from '../../render/text/planned-changes.ts';
-import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
+import type { DashboardPorts } from '../../store/dashboard/issue-item.ts';
 import {
   type Drift,
   type DriftedResource,

@@ -1,11 +1,8 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
-import { appliesPlan, isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { appliesPlan, dashboardRequestOf, isRemoval } from '../../model/run/purpose/purpose.ts';
 import { type LineReport, notRevertedNote, type RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isDashboardRun, type Run, runScope } from '../../model/run/run.ts';
 import type { ScanOptions } from '../../model/scan/scan-options.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readRowsOfPlan } from '../../store/dashboard/row-store.ts';

@@ -3,7 +3,7 @@ import type { LineReport, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
 import { withoutUndefined } from '../../store/dashboard/row-store.ts';
-import { stackResultPatch } from './stack-result.ts';
+import { stackResultPatch } from './record-run.ts';
 
 const source = { run: 'r2', commit: 'c2', asOf: { fence: 2, at: '2026-01-02T00:00:00Z' } };
 const before = {

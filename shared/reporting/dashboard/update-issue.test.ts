@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { commitOf, createHarness, repository } from '../../../test/support/harness/harness.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
 import { policyFrom } from '../../policy/read/read.ts';
-import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import { markDashboardDirty } from '../../store/dashboard/issue-item.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import {
   bodyNow,

@@ -1,16 +1,22 @@
 import { dashboardMessage } from '../../../events/control/control-codec.ts';
 import { failedRequest } from '../../errors/details.ts';
-import { LockkeeperError, problemOf } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { LockkeeperError, problemOf, RetryLater } from '../../errors/error.ts';
 import { markerVersion, parseDashboardVersion } from '../../model/dashboard/marker.ts';
+import { waitKinds } from '../../model/run/status/environment-status.ts';
 import { hasDashboard } from '../../policy/policy.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
-import { all, equal, has, present } from '../../ports/condition.ts';
+import { all, equal, has, present } from '../../ports/table.ts';
 import { renderDashboard, renderDisabledDashboard } from '../../render/dashboard/dashboard.ts';
+import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
-import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
-import { debounceSeconds, markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import {
+  type DashboardPorts,
+  debounceSeconds,
+  type IssueItem,
+  issueItemOf,
+  markDashboardDirty,
+} from '../../store/dashboard/issue-item.ts';
 import { closeDashboardRequests, readDashboardRequests } from '../../store/dashboard/request-store.ts';
 import { policyIfValid } from '../../store/repositories/load-policy.ts';
 import { claimMargin } from '../../store/runs/run-store.ts';
@@ -22,7 +28,6 @@ import { collectDashboardRequests, expireUnattributed } from './collect-requests
 import { createDashboardIssue, findIssue } from './find-issue.ts';
 import { loadDashboard } from './load-dashboard.ts';
 import { notifyRequesters } from './notify-requesters.ts';
-import { markIfOutOfDate, outOfDateAt } from './out-of-date.ts';
 import { countIssueWrite, nextWriteAt } from './rate-limit.ts';
 
 /**
@@ -235,4 +240,19 @@ async function releaseClaim(ports: BasePorts, claimed: IssueItem): Promise<void>
 async function recoverFromLostClaim(ports: BasePorts, { repository, number }: IssueItem): Promise<void> {
   if (number === undefined) await write(ports, issueKey(repository.id), { remove: ['number'] }, present);
   await markDashboardDirty(ports, repository);
+}
+
+/**
+ * When the dashboard goes out of date without a write, as when a freeze ends. Until then it stays in the sweep's index.
+ * A run that is shown as running may move on at any moment, or may have just done so.
+ */
+function outOfDateAt({ environments = [] }: DashboardData, clock: DashboardPorts['clock']): string | undefined {
+  const waits = environments.flatMap(({ holds, next }) => [...holds, ...next.flatMap((run) => run.waits)]);
+  if (waits.some(({ reason }) => waitKinds[reason] === 'running')) return isoNow(clock);
+  // mutation-point: dashboard.out-of-date
+  return waits.flatMap(({ until }) => until ?? []).sort()[0];
+}
+
+async function markIfOutOfDate(ports: DashboardPorts, item: IssueItem | undefined): Promise<void> {
+  if (item?.since !== undefined && item.since <= isoNow(ports.clock)) await markDashboardDirty(ports, item.repository);
 }

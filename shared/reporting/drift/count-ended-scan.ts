@@ -1,4 +1,4 @@
-import { topicOfRun } from '../../advice/topic.ts';
+import { topicOfRun } from '../../advice/reader.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { scanOf } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';

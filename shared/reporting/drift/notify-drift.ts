@@ -1,12 +1,10 @@
-import { readerAt } from '../../advice/reader.ts';
-import { topicOfRun } from '../../advice/topic.ts';
+import { readerAt, topicOfRun } from '../../advice/reader.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
-import { findEffects } from '../../model/approval/effects-document.ts';
+import { findEffects } from '../../model/approval/plan-document.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { Remedy } from '../../render/drift-advice.ts';
 import { type DriftNotice, renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
 import { driftNotice } from '../../render/notice.ts';

@@ -1,10 +1,9 @@
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type DriftState, deleteDriftState, readDriftStates, updateDriftState } from '../../store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { recordScanEnd } from '../../store/scans/record-scan-end.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { recordScanEnd } from '../../store/scans/update-schedule.ts';
+import { inBatches } from '../../table/write.ts';
 import { rescanIfOvertaken } from '../dashboard/overtaken-scan.ts';
 import { recordScanOnDashboard } from '../dashboard/record-scan.ts';
 import { nextDriftState } from './line-finding.ts';

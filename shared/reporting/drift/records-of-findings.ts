@@ -1,8 +1,8 @@
 import { resourceAddress } from '../../drift/format/address.ts';
 import { driftRecord } from '../../drift/format/drift-record.ts';
+import { isSensitivePath } from '../../drift/format/masking.ts';
 import { anyGraph, nodeOf } from '../../drift/format/placement.ts';
 import type { Attribute, DriftRecord, Ownership, Unobserved, UnobservedReason } from '../../drift/format/record.ts';
-import { isSensitivePath } from '../../drift/format/sensitive-key.ts';
 import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { defaultToolOf, stackTools } from '../../iac/stack-tools.ts';

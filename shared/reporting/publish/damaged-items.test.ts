@@ -8,8 +8,7 @@ import { commandLine, createCommandHarness } from '../../../test/support/harness
 import { pass } from '../../../test/support/harness/deliver-until.ts';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import { enableSlackApprovals, lastEphemeral, presses } from '../../../test/support/harness/slack.ts';
-import { always, present } from '../../ports/condition.ts';
-import type { Item, Key } from '../../ports/table.ts';
+import { always, type Item, type Key, present } from '../../ports/table.ts';
 import { chatKey, runKey } from '../../table/keys.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];

@@ -1,6 +1,5 @@
 import { checkPauseMs, firstCheckUpdateMs } from '../../model/iac/job-progress.ts';
-import { runningLine } from '../../model/run/lines/line-progress.ts';
-import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { type RunLine, runningLine } from '../../model/run/lines/run-line.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
 import { progressHeading, renderProgress } from '../../render/github/progress.ts';
 import { hasOwnCheck, isPublished } from './github/run-check.ts';

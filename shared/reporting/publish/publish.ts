@@ -1,17 +1,15 @@
-import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
+import { hasEnded, isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import type { CheckWait } from '../../model/run/check-wait.ts';
 import { isOpaqueLine } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan, hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import { isPartialRun, isVerification } from '../../model/run/purpose/selection.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
-import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
+import { isDashboardRun, isRechecking, type Run, runAddress, runScope } from '../../model/run/run.ts';
 import type { ConsumedApproval } from '../../model/run/run-approval.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
 import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../render/github/check.ts';
 import { type CommentTopic, renderPlanSection, showsWait } from '../../render/github/plans-comment.ts';
 import { checkWaitText, checkWaitTitle } from '../../render/text/approval/check-wait.ts';
@@ -20,14 +18,18 @@ import { lockWaits } from '../../render/text/run/lock-waits.ts';
 import { shorten } from '../../render/text/shorten.ts';
 import type { ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { countManagedResources } from '../../store/ledger/ledger-line.ts';
+import { storeEndedRun } from '../../store/receipts/ended-run.ts';
+import { withDetails } from '../../store/runs/lines/line-detail.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
-import { readIntactRun } from '../../store/runs/run-store.ts';
-import { markUnpublished } from '../../store/runs/unpublished.ts';
+import { readIntactLinesOfRound, readIntactRun, saveRun } from '../../store/runs/run-store.ts';
+import { clearUnpublished, markUnpublished, readUnpublished } from '../../store/runs/unpublished.ts';
+import { ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
 import type { Read } from '../../table/read-ahead.ts';
+import { buildReport } from '../report/build-report.ts';
 import { showPreviewDenial } from './github/denial-comment.ts';
 import { showDroppedCommand } from './github/dropped-command.ts';
-import { formerPlans } from './github/former-plans.ts';
 import { commentOnMergedPullRequest } from './github/merged-comment.ts';
 import { showPartialComment } from './github/partial-comment.ts';
 import { commentRead, readSection, showSection } from './github/plans-comment.ts';
@@ -39,9 +41,9 @@ import {
   showOnCheck,
   showReportOnCheck,
 } from './github/run-check.ts';
-import { showDeploymentResult } from './github/run-deployment.ts';
+import { formerPlans, showDeploymentResult } from './github/run-deployment.ts';
 import { originOfProgress, originOfQueue, originOfReport } from './outbox/origin.ts';
-import type { OutboxPorts } from './outbox/outbox.ts';
+import { type OutboxPorts, republishForMs } from './outbox/outbox.ts';
 import { logRefusal, tryPublish, withChainState, withInstallationName } from './outbox/published.ts';
 import { showResultOnCard } from './slack/slack-card.ts';
 import { postHotfixNotice } from './slack/slack-hotfix.ts';
@@ -60,7 +62,7 @@ export async function publish(ports: Ports, run: Run, report: RunReport): Promis
 const retrySeconds = 60;
 
 /** Returns false if something that the outbox does not repeat was left undone. */
-export async function publishOnce(ports: Ports, run: Run, result: RunReport): Promise<boolean> {
+async function publishOnce(ports: Ports, run: Run, result: RunReport): Promise<boolean> {
   const report = isPublished(ports, run) ? await withChainState(ports, run, result) : result;
   const isHotfixPosted = await postHotfixNotice(ports, run);
   const isInSlack = (await showResultOnCard(ports, run, report)) && isHotfixPosted;
@@ -233,3 +235,58 @@ const inProgress = (run: Run): ShownCheck => ({
   }),
   status: 'in_progress',
 });
+
+/**
+ * Publishes a paused or ended run again, if something was left undone (P12). Whatever a later run has published since stays.
+ * @returns whether it was tried.
+ */
+export async function republish(ports: Ports, run: Run): Promise<boolean> {
+  if (run.progress.unpublished && isIdle(run)) await convertOldMark(ports, run);
+  const mark = await readUnpublished(ports.table, run.id);
+  if (!mark) return false;
+  let isDone = false;
+  await tryPublish(ports, run, async () => {
+    isDone = await publishOnce(ports, run, await currentReport(ports, run, mark.since));
+  });
+  const isAbandoned = !isDone && ports.clock.now() - Date.parse(mark.since) > republishForMs;
+  if (isAbandoned) ports.log.error('gave up publishing to GitHub or Slack', { run: run.id });
+  if (isDone || isAbandoned) await clearUnpublished(ports, mark);
+  return true;
+}
+
+/** Older versions marked the run itself, after a break-glass approval. */
+async function convertOldMark(ports: Ports, run: Run): Promise<void> {
+  await markUnpublished(ports, run);
+  // A run with a timer shares these attributes, and keeps them.
+  const status = hasEnded(run) ? (run.outcome ?? 'failed') : 'waiting';
+  await saveRun(
+    ports,
+    run,
+    { status },
+    run.timers.resumeAt === undefined && hasEnded(run) ? ['progress.unpublished', 'since'] : ['progress.unpublished'],
+  );
+}
+
+/** A run that the dead-letter function ended has no report of its failure, and no record in the audit trail. */
+async function currentReport(ports: Ports, run: Run, finishedAt: string): Promise<RunReport> {
+  const stored =
+    run.progress.report === undefined ? undefined : await readCurrentReport(ports, run).catch(() => undefined);
+  if (!hasEnded(run) || !run.outcome || stored?.status === run.outcome) return stored ?? readCurrentReport(ports, run);
+  if (stored && run.outcome !== 'failed') return { ...stored, status: run.outcome };
+  const lines = await withDetails(ports, await readIntactLinesOfRound(ports.table, run));
+  const [managed, notUndone] = [await countManagedResources(ports, run), await writtenLines(ports, run)];
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status: run.outcome, lines, managed, notUndone, finishedAt }),
+  );
+  await storeEndedRun(ports, run, report);
+  return report;
+}
+
+/** Taken from the ledger, because a run whose lines are damaged would seem to have changed nothing. */
+async function writtenLines({ table }: Ports, run: Run): Promise<string[]> {
+  if (!appliesPlan(run.kind) || run.progress.problem?.code !== 'RECEIPT_CORRUPT') return [];
+  const written = (await table.query(scopePartition(runScope(run)), ledgerPrefix)).filter(
+    ({ lastRun, entries }) => lastRun === run.id && Array.isArray(entries) && entries.length > 0,
+  );
+  return written.map((item) => `line ${lineOfKey(item, ledgerPrefix)} (it may have been applied)`);
+}

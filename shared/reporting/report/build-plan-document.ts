@@ -13,12 +13,11 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
-import { purposeIf, selectionOf } from '../../model/run/purpose/purpose.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { isRemoval, purposeIf, selectionOf } from '../../model/run/purpose/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isGuardWarning } from '../../policy/guards/guard-warning.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readPlanState } from '../../store/runs/plan-state.ts';
+import { readPlanState } from '../../store/runs/run-store.ts';
 
 /** Builds the plan document and stores it under its digest. */
 export async function buildAndStorePlan(

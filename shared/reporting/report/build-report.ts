@@ -6,16 +6,20 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
-import { cancelledAdvice } from '../../model/run/advice/cancelled-hint.ts';
-import { supersededAdvice } from '../../model/run/advice/superseded-hint.ts';
+import { cancelledAdvice, supersededAdvice } from '../../model/run/advice/ended-hint.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
-import type { LineSpec } from '../../model/run/lines/line-spec.ts';
-import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
+import { isAppliedWhole, type LineSpec } from '../../model/run/lines/line-spec.ts';
 import { overwritesOf } from '../../model/run/lines/overwrites.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
-import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose/purpose.ts';
-import { appliesPlan, isRemoval } from '../../model/run/purpose/run-kind.ts';
+import {
+  appliesPlan,
+  dashboardRequestOf,
+  hasPurpose,
+  isRemoval,
+  purposeIf,
+  selectionOf,
+} from '../../model/run/purpose/purpose.ts';
 import { isVerification } from '../../model/run/purpose/selection.ts';
 import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';

@@ -5,7 +5,7 @@ import type { Problem } from '../../errors/error.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
+import { linesBlockedByDrift } from '../../render/github/check.ts';
 import { listed } from '../../text/quoted.ts';
 
 /** The lines that drift has blocked, and those that the run was asked to reconcile but has not applied. */

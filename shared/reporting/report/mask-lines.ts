@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withoutSecretNames } from '../../engine/inspect/effects.ts';
-import type { LineResult } from '../../model/run/lines/line-result.ts';
-import { kindPartOf } from '../../model/run/lines/line-result.ts';
+import { kindPartOf, type LineResult } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
 import type { Redactor } from '../../redact/redactor.ts';

@@ -7,8 +7,7 @@ import {
 import { type AdviceParts, advised, type Step } from '../../errors/advice.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { orphanedDependants } from '../../model/kinds/orphaned-dependants.ts';
-import type { Successors } from '../../model/kinds/successor.ts';
-import { successorsIn } from '../../model/kinds/successor.ts';
+import { type Successors, successorsIn } from '../../model/kinds/successor.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';

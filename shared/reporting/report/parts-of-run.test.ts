@@ -4,7 +4,7 @@ import { planOf, role, rolePolicy } from '../../drift/readers/refresh.fixture.ts
 import { readTerraformPlan } from '../../drift/readers/terraform-plan.ts';
 import { scannedStack } from '../../engine/stacks/changes/scan-result.ts';
 import { stackDrift } from '../../engine/stacks/job/result.ts';
-import { withPartsOfLedger } from '../../engine/stacks/state/parts.ts';
+import { withPartsOfLedger } from '../../engine/stacks/state/known-edits.ts';
 import { stateFactsOf } from '../../iac/terraform/state/state-facts.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';

@@ -1,5 +1,5 @@
 import { isFrom, isKeep, isSecret, isText, type PlanValue, type Scalar } from '../../model/config/plan.ts';
-import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { InputState } from '../../model/run/report.ts';

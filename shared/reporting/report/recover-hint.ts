@@ -1,7 +1,6 @@
 import { detailsOf } from '../../errors/details.ts';
 import { adviceOf, type Problem, withAdvice } from '../../errors/error.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import { scopeAddress } from '../../table/keys.ts';
 

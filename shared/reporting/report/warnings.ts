@@ -1,7 +1,6 @@
-import { toolOutputStep } from '../../engine/stacks/job/diagnostics.ts';
+import { toolOutputStep } from '../../engine/stacks/job/problem.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { LineResult } from '../../model/run/lines/line-result.ts';
-import { wholeKeyOf } from '../../model/run/lines/line-result.ts';
+import { type LineResult, wholeKeyOf } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';

@@ -4,10 +4,9 @@ import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { holdText } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Position, Progress, Turn } from '../../model/promotion/position.ts';
-import { isOwnUndo } from '../../model/run/own-hold.ts';
+import { appliesPlan } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
-import { kindOf, type Run } from '../../model/run/run.ts';
+import { isOwnUndo, kindOf, type Run } from '../../model/run/run.ts';
 import type { CurrentRelease, NextRun, Wait, WaitReason } from '../../model/run/status/environment-status.ts';
 import { isAutomatic, type Link, positionOf, progressIn, successorOf } from '../../store/promotion/position.ts';
 import {

@@ -2,8 +2,8 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { CommitSummaries } from '../../model/run/commit-summary.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import type {
   AppliedCommit,

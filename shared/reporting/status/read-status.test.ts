@@ -9,7 +9,7 @@ import {
 } from '../../../test/support/harness/harness.ts';
 import type { EnvironmentStatus } from '../../model/run/status/environment-status.ts';
 import { policyFrom } from '../../policy/read/read.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { environmentParts } from '../../render/dashboard/environments.ts';
 import { fitParts } from '../../render/dashboard/layout.ts';
 import { statusTitle } from '../../render/text/status-rows.ts';

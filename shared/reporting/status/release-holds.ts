@@ -17,8 +17,8 @@ import {
 } from '../../render/text/approval/hold-commands.ts';
 import { plain } from '../../render/text/escape.ts';
 import { listHolds } from '../../store/holds/holds.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 import { liveRelease } from './current-release.ts';
 

@@ -1,7 +1,6 @@
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { Table } from '../../ports/table.ts';
 import { releaseName } from '../../render/text/commit-text.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';

@@ -2,8 +2,7 @@
 
 import type { Advice, Step, StepScope } from '../../errors/advice.ts';
 import { lineOfProblem } from '../../errors/details.ts';
-import type { Problem } from '../../errors/error.ts';
-import { adviceOf, hasCode } from '../../errors/error.ts';
+import { adviceOf, hasCode, type Problem } from '../../errors/error.ts';
 import { changesSomething, type VerbRow, verbs } from '../../errors/verbs.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';

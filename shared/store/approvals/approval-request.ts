@@ -1,8 +1,7 @@
 import { sha256Bytes } from '../../json/sha256.ts';
 import { number, oneOf, record, text } from '../../json/shape.ts';
 import { damagedRunItem } from '../../model/run/lines/run-line-codec.ts';
-import { absent, all, any, below, equal, lacks, present } from '../../ports/condition.ts';
-import type { Item, Key, Table } from '../../ports/table.ts';
+import { absent, all, any, below, equal, type Item, type Key, lacks, present, type Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { approvalRequestKey, planPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

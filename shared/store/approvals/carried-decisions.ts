@@ -3,8 +3,7 @@
 import { type Decision, decisionCodec } from '../../model/approval/decision.ts';
 import type { CarrySource } from '../../model/approval/review.ts';
 import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
-import { absent, all, equal, has, lacks, present } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { absent, all, equal, has, lacks, present, type Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';

@@ -1,11 +1,13 @@
 import { type Advice, type Advised, adviceFrom, advised, type Step } from '../../errors/advice.ts';
+import { detailsOf } from '../../errors/details.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
-import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
+import { appliesPlan, hasPurpose } from '../../model/run/purpose/purpose.ts';
+import { isDashboardRun, kindOf, type Run, runScope } from '../../model/run/run.ts';
+import type { Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
-import { latestRuns } from '../runs/latest-runs.ts';
-import { laterRunOf } from './later-run.ts';
+import { latestRuns, recentRuns } from '../runs/latest-runs.ts';
+import { isNewer } from '../runs/open-runs.ts';
+import { readIntactRun } from '../runs/run-store.ts';
 import { readStaleRecords } from './stale-plans.ts';
 
 type Reads = Pick<BasePorts, 'table'>;
@@ -104,3 +106,22 @@ export const undoStep = (run: string): Step => ({
   to: 'remove them',
   note: 'With `--restore`, that also takes back its updates.',
 });
+
+const maxSteps = 10;
+
+/** The run that has taken the place of one that ended: the one that superseded it, or else the scope's newest later run of its kind. */
+export async function laterRunOf(table: Table, run: Run): Promise<Run | undefined> {
+  if (!hasEnded(run) || run.outcome === 'complete') return undefined;
+  let later = run;
+  for (let step = 0; step < maxSteps; step++) {
+    const { by } = detailsOf(later.progress.problem ?? later.progress.stopping?.problem, 'SUPERSEDED');
+    const next = by === undefined ? undefined : await readIntactRun(table, by);
+    if (!next) break;
+    later = next;
+  }
+  if (later !== run) return later;
+  const newest = (await recentRuns(table, run.repository.id)).find(
+    (other) => runScope(other) === runScope(run) && other.request.intent === run.request.intent && isNewer(other, run),
+  );
+  return newest && readIntactRun(table, newest.id);
+}

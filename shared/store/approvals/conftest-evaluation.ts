@@ -1,11 +1,10 @@
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { ConftestPolicy } from '../../model/config/policy.ts';
 import type { Finding } from '../../model/iac/conftest-work.ts';
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { DetailRef } from '../../model/run/lines/job-record.ts';
-import { equal, lacks } from '../../ports/condition.ts';
-import type { Key, Table } from '../../ports/table.ts';
+import { equal, type Key, lacks, type Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runPartition } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

@@ -1,6 +1,5 @@
 import { type Decision, decision, decisionCodec, type Person, verdicts } from '../../model/approval/decision.ts';
-import { absent, all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { absent, all, any, below, equal, has, lacks, present, type Table } from '../../ports/table.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { decisionKey, decisionPrefix, planPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

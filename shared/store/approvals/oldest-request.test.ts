@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent } from '../../ports/table.ts';
 import { approvalRequestKey, runKey } from '../../table/keys.ts';
 import { oldestApprovalRequestSeconds } from './oldest-request.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createHarness } from '../../../test/support/harness/harness.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
-import { absent } from '../../ports/condition.ts';
+import { RetryLater } from '../../errors/error.ts';
+import { absent } from '../../ports/table.ts';
 import { runKey } from '../../table/keys.ts';
 import { registerRequest } from './review.ts';
 

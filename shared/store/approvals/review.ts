@@ -1,10 +1,8 @@
 /** Where `approve_on_pull_request` finds a pull request's preview and a scope's latest request (P7). */
 
-import { RetryLater } from '../../errors/retry-later.ts';
-import { hasRequest, type Run, type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
-import { absent, equal, present } from '../../ports/condition.ts';
-import type { Item, Key, Table } from '../../ports/table.ts';
+import { RetryLater } from '../../errors/error.ts';
+import { hasRequest, type Run, type RunWithRequest, requestKeyOf, runScope } from '../../model/run/run.ts';
+import { absent, equal, type Item, type Key, present, type Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { approvalRequestKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

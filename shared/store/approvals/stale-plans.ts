@@ -11,7 +11,7 @@ import { planStaleCodec } from '../../model/run/report-codec.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
 import type { Run } from '../../model/run/run.ts';
 import { wasApproved } from '../../model/run/run-approval.ts';
-import { absent, all, lacks, present } from '../../ports/condition.ts';
+import { absent, all, lacks, present } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { runPartition, staleKey, stalePrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

@@ -1,6 +1,6 @@
 import { together } from '../../async/together.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { inBatches } from '../../table/write.ts';
 import { listOpenReviews, listPendingApprovals, type PendingApproval } from './find-request.ts';
 
 /**

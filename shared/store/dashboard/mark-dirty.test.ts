@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { repository } from '../../../test/support/harness/harness.ts';
 import { harnessWithDashboard, issueNow, pushed } from '../../reporting/dashboard/dashboard.fixture.ts';
-import { markDashboardDirty } from './mark-dirty.ts';
+import { markDashboardDirty } from './issue-item.ts';
 
 test('a mark set while the previous one is cleared still triggers a write', async () => {
   const harness = harnessWithDashboard();

@@ -4,8 +4,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { type CheckboxMarker, rescanRun } from '../../model/dashboard/checkbox.ts';
 import type { RowChanges, RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import { compareTexts } from '../../text/compare.ts';
-import { markerRun } from './checkbox-warning.ts';
-import { type Row, rowState } from './row.ts';
+import { markerRun, type Row, rowState } from './row.ts';
 
 /** What a checkbox of this kind stands for, even while a run hides it. */
 export function changesOfRow(row: Row, box: RowCheckboxKind): RowChanges | undefined {

@@ -1,12 +1,11 @@
 import { type CheckboxMarker, checkboxId } from '../../model/dashboard/checkbox.ts';
-import { absent, all, any, below, equal } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { absent, all, any, below, equal, type Table } from '../../ports/table.ts';
 import { dashboardPartition, dashboardRequestKey, dashboardRequestPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { epochSeconds, isoNow } from '../../time/timestamps.ts';
 import { openRequestStatus, parseDashboardRequest, requestCodec } from './codec.ts';
 import { type DashboardRequest, isActiveRequest } from './dashboard-request.ts';
-import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
+import { type DashboardPorts, markDashboardDirty } from './issue-item.ts';
 
 const retentionSeconds = 90 * 24 * 3600;
 

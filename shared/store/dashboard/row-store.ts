@@ -1,12 +1,11 @@
 import { definedFields } from '../../json/defined-fields.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/purpose.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { absent, equal } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { absent, equal, type Table } from '../../ports/table.ts';
 import { dashboardPartition, rowKey, rowPrefix, stackRowPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { parseRow, rowCodec } from './codec.ts';
-import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
+import { type DashboardPorts, markDashboardDirty } from './issue-item.ts';
 import type { Row } from './row.ts';
 
 export interface RowAddress {

@@ -1,9 +1,11 @@
 import type { DriftCause } from '../../drift/format/record.ts';
 import type { Step } from '../../errors/advice.ts';
 import type { Code } from '../../errors/codes.ts';
+import { sha256 } from '../../json/sha256.ts';
+import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/purpose.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';
 
@@ -92,7 +94,7 @@ export interface Drift extends Difference {
   readonly repairs?: DriftCounts;
 }
 
-export type DriftCounts = Partial<Readonly<Record<DriftedResource['kind'], number>>>;
+type DriftCounts = Partial<Readonly<Record<DriftedResource['kind'], number>>>;
 
 export const repairCounts = ({ repairs, counts }: Drift): DriftCounts => repairs ?? counts;
 
@@ -188,3 +190,12 @@ export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' 
 // mutation-point: dashboard.row-order
 export const isOlder = (a: AsOf, b: AsOf | undefined): boolean =>
   b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
+
+const suffixFor = (warning: string): string => `.${sha256(warning).slice(0, 16)}`;
+
+/** The `run` in a checkbox's marker. It identifies the migration warning beside the checkbox, so a request proves what its page showed. */
+export const markerRun = ({ migrations }: Row, changes: Pending | Drift): string =>
+  migrations && migrations.digest === changes.digest ? changes.run + suffixFor(migrations.text) : changes.run;
+
+export const showedWarning = ({ run }: Pick<CheckboxMarker, 'run'>, warning: string): boolean =>
+  run.endsWith(suffixFor(warning));

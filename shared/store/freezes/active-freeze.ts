@@ -1,12 +1,15 @@
 import { advised, type Step } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import type { ReleaseWindow, WindowsByEnvironment } from '../../model/config/release-window.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
-import { formatUtc } from '../../time/timestamps.ts';
-import { closedWindow } from './closed-window.ts';
-import { type FreezePorts, readFreeze } from './freeze.ts';
+import { policyPath } from '../../policy/policy.ts';
+import { covers, isOpen, nextOpening } from '../../policy/windows.ts';
+import { formatUtc, isoTime } from '../../time/timestamps.ts';
+import { formatInZone } from '../../time/wall-clock.ts';
+import { type FreezePorts, noEnd, readFreeze } from './freeze.ts';
 
-export interface FreezeTarget {
+interface FreezeTarget {
   readonly repository: { readonly id: string };
   readonly environment: string;
   readonly settings: Pick<RunSettings, 'protects' | 'windows'>;
@@ -50,4 +53,33 @@ export function frozenProblem(freeze: Freeze, run?: { readonly id: string }): Pr
   const thaw = freeze.window ? [forWindow] : ['Wait for the freeze to end.', unfreezeStep(freeze.environment)];
   const advice = advised(...thaw, run && { verb: 'retry', run: run.id, when: 'After that' });
   return { code: 'FROZEN', message: freezeText(freeze), ...advice, details: { ...freeze } };
+}
+
+/** The freeze that lasts until all these environments are open at once. Undefined if they are open now. */
+export function closedWindow(windows: WindowsByEnvironment | undefined, now: number): Freeze | undefined {
+  const all = Object.entries(windows ?? {});
+  const closed = all.find(([, set]) => !isOpen(set, now));
+  if (!closed) return undefined;
+  const [environment, set] = closed;
+  const opensAt = nextOpening(Object.values(windows ?? {}), now);
+  if (opensAt === undefined) {
+    const reason = `the windows of ${all.map(([name]) => name).join(' and ')} are never open at the same time`;
+    return { environment, reason, until: noEnd, by: policyPath, window: {} };
+  }
+  const causes = closingEntries(set, now);
+  const { zone } = causes.find((cause) => covers(cause, opensAt)) ?? (causes[0] as ReleaseWindow);
+  const reason = causes.map(({ effect, text, zone }) => `${effect} ${text} ${zone}`).join('; ');
+  return {
+    environment,
+    reason,
+    until: isoTime(opensAt),
+    by: policyPath,
+    window: { opens: formatInZone(zone, opensAt) },
+  };
+}
+
+/** The `deny` entries that apply, or else the `allow` entries that do not. */
+function closingEntries(set: readonly ReleaseWindow[], now: number): ReleaseWindow[] {
+  const denying = set.filter((window) => window.effect === 'deny' && covers(window, now));
+  return denying.length > 0 ? denying : set.filter(({ effect }) => effect === 'allow');
 }

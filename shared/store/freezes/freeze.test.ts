@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { answer, localUser, runAwaitingApproval, writeDecision } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import type { LockkeeperError } from '../../errors/error.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { freezeKey } from '../../table/keys.ts';
 import { freeze, readFreeze, unfreeze } from './freeze.ts';
 

@@ -8,8 +8,7 @@ import type { Item, Table } from '../../ports/table.ts';
 import { unchangedSince } from '../../table/damaged.ts';
 import { freezeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
-import { type Actor, actorSchema } from '../overrides/override.ts';
-import { parseUntil } from '../overrides/until.ts';
+import { type Actor, actorSchema, parseUntil } from '../overrides/override.ts';
 import { type GateEvent, recordGateEvent } from '../receipts/gate-event.ts';
 
 /** Longer freezes must be renewed, so that a forgotten one cannot block releases forever. */

@@ -1,18 +1,19 @@
 /** Each hold is a `HOLD` item in its environment's partition. It is not fenced, and changes by compare-and-swap. */
 
+import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { type Hold, hold, isActive } from '../../model/approval/hold.ts';
+import type { Person } from '../../model/approval/decision.ts';
+import { causeText, type Hold, hold, isActive } from '../../model/approval/hold.ts';
+import { channelOf } from '../../model/run/status/decision-channel.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { absent, type Condition, equal } from '../../ports/condition.ts';
-import type { Item, Table } from '../../ports/table.ts';
+import { absent, type Condition, equal, type Item, type Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { freezeKey, holdKey, holdKeys, holdPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
-import { gateEventKey, recordGateEvent } from '../receipts/gate-event.ts';
+import { type GateEvent, gateEventKey, recordGateEvent } from '../receipts/gate-event.ts';
 import { runTtl } from '../runs/run-log.ts';
-import { holdEvents } from './hold-events.ts';
 
 const format = 1;
 
@@ -121,4 +122,42 @@ async function recordHold(ports: HoldPorts, repository: string, one: Hold, recor
   const known = new Set((recorded ? holdEvents(recorded) : []).map((event) => gateEventKey(repository, event)));
   for (const event of holdEvents(one))
     if (!known.has(gateEventKey(repository, event))) await recordGateEvent(ports, repository, event);
+}
+
+const actorOf = (person: Person): GateEvent['by'] => ({
+  name: person.name,
+  ...definedFields({ through: channelOf(definedFields(person)), principal: person.principal }),
+});
+
+/** What a hold tells of its history, oldest first: that it was set, its current votes, and that it was lifted. */
+export function holdEvents(hold: Hold): GateEvent[] {
+  const { id, plan, environment, scope, cause, commit, authors, votes, lifted } = hold;
+  // A rejected removal or repair only refuses values. Its run is in the trail already.
+  if (hold.state === 'ended' && !lifted && votes.length === 0 && commit === undefined) return [];
+  const common = { environment, plan, hold: id, scope, cause: cause.is, summary: causeText(hold), commit };
+  const by = 'by' in cause ? cause.by : undefined;
+  const set: GateEvent = {
+    ...common,
+    kind: 'hold',
+    id: `${plan}#${id}`,
+    at: hold.at,
+    by: typeof by === 'string' ? { name: by } : by && actorOf(by),
+    reason: 'reason' in cause ? cause.reason : undefined,
+    run: 'run' in cause ? cause.run : undefined,
+    authors,
+  };
+  const voted = votes.map(
+    ({ person, at }): GateEvent => ({
+      ...common,
+      kind: 'vote',
+      id: `${set.id}#${person.name}#${at}`,
+      at,
+      by: actorOf(person),
+    }),
+  );
+  const ended: GateEvent[] = lifted
+    ? [{ ...common, kind: 'lift', id: set.id, at: lifted.at, run: lifted.run, approvers: lifted.by }]
+    : [];
+  // The stand-in for a damaged hold has no time.
+  return [...(Date.parse(hold.at) > 0 ? [set] : []), ...voted, ...ended];
 }

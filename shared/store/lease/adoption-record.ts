@@ -1,10 +1,8 @@
 /** Remembers that a scope has adopted a resource. It outlives that scope's claim, because an adopted resource is never deleted. */
 import { sha256 } from '../../json/sha256.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import { absent } from '../../ports/condition.ts';
-import type { Key, Table } from '../../ports/table.ts';
-import { inBatches } from '../../table/in-batches.ts';
-import { type Writer, write } from '../../table/write.ts';
+import { absent, type Key, type Table } from '../../ports/table.ts';
+import { inBatches, type Writer, write } from '../../table/write.ts';
 
 const prefix = 'STATE#adopted#';
 

@@ -1,11 +1,10 @@
 import { together } from '../../async/together.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import { ledgerLineOf, openJobOf } from '../../model/ledger/codec.ts';
-import { all, atMost, present } from '../../ports/condition.ts';
-import { type Item, ResponseLost } from '../../ports/table.ts';
+import { all, atMost, type Item, present, ResponseLost } from '../../ports/table.ts';
 import { unlessDamaged } from '../../table/damaged.ts';
-import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { headKey, ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
+import { bulkWrites, inBatches } from '../../table/write.ts';
 import { type StopJobsPorts, stopRecordedJobs } from '../tool-jobs/stop-recorded-jobs.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent } from '../../ports/table.ts';
 import { headKey, leaseKey, ledgerKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { createLedgerLine, LedgerConflict, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';

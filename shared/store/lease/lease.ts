@@ -1,8 +1,7 @@
 import { codec } from '../../json/codec.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import type { HeldLease } from '../../model/ledger/entry.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { absent, all, any, atMost, below, equal, has, present } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { absent, all, any, atMost, below, equal, has, type Item, present } from '../../ports/table.ts';
 import { assertReadableItem, isNumber, isText, unchangedSince, unlessDamaged } from '../../table/damaged.ts';
 import { leaseKey, scopeText } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

@@ -1,6 +1,5 @@
 import type { Clock } from '../../ports/clock.ts';
-import { all, any, atMost, equal, has } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { all, any, atMost, equal, has, type Item } from '../../ports/table.ts';
 import { longestJobMs } from '../../runtime/longest-job.ts';
 import { isNumber, unchangedSince } from '../../table/damaged.ts';
 import { parentLockKey } from '../../table/keys.ts';

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Item, Key, Table } from '../../ports/table.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { claimKey, ledgerKey, lineKey } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import type { Holder } from './claim.ts';
 
 /** How many of a claim's holders are looked up. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { headKey, leaseKey, ledgerKey, ledgerPrefix } from '../../table/keys.ts';
 import { readAheadMs } from '../../table/read-ahead.ts';
 import { readWithLease } from './read-with-lease.ts';

@@ -4,17 +4,17 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { PathEffect } from '../../model/approval/effect.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import type { Run } from '../../model/run/run.ts';
-import { environmentsOf } from '../../model/run/run-scope.ts';
+import { traitsOfKind } from '../../model/op/line-kind.ts';
+import { environmentsOf, type Run } from '../../model/run/run.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { scopeAddress } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
 import { readIntactLine } from '../runs/run-store.ts';
-import type { Claim, Holder } from './claim.ts';
+import { type Claim, type Holder, readClaim } from './claim.ts';
 import type { LeasePorts } from './lease.ts';
 import { readPreviewHolders } from './preview-holders.ts';
 
@@ -24,7 +24,7 @@ import { readPreviewHolders } from './preview-holders.ts';
  * - 1: it is in a protected environment, on another branch or a pull request.
  * - 0: it needs no approval, such as a preview.
  */
-export type Rank = 0 | 1 | 2;
+type Rank = 0 | 1 | 2;
 
 /** A holder whose ledger has the resource. */
 export interface Peer extends Holder {
@@ -126,3 +126,36 @@ export const holderLabels = (holders: readonly Holder[], run: Pick<Run, 'reposit
 /** Binds an approval to the users that it named: one that joins later makes the plan stale. */
 export const userPaths = (users: readonly Holder[]): PathEffect[] =>
   [...new Set(users.map(({ scope }) => `used by ${scope}`))].sort().map((path) => ({ path }));
+
+interface Holding {
+  /** Completes a sentence about the resource, such as `belongs to main (production), which is protected`. */
+  readonly protection: string | undefined;
+  /** Lockkeeper created the resource, instead of adopting it. */
+  readonly isCreated: boolean;
+}
+
+/** Whether a protected environment owns or uses a resource, in any plan or repository of the installation (P10). */
+export async function readHolding(table: Table, run: Run, identity: Identity): Promise<Holding> {
+  const claim = await readClaim({ table }, identity);
+  if (!claim) return { protection: undefined, isCreated: false };
+  const holders = await inBatches([claim, ...(claim.users ?? [])], async (holder: Holder) => {
+    const ledger = await readLedgerLine(table, holder.scope, holder.line);
+    return { holder, ledger, entry: entryOf(ledger, identity) };
+  });
+  const owned = ownedEntry(holders[0]?.entry, claim);
+  const [protection] = holders
+    // A user without an entry is gone, except that a derived use of a stack never has one.
+    .filter(({ holder, entry }) => holder === claim || entry || (owned && traitsOfKind(owned).isWhole))
+    .flatMap(({ holder, ledger }) => {
+      const how = protectionOf(run, holder, ledger);
+      return how ? `${holder === claim ? 'belongs to' : 'is used by'} ${holderLabel(holder, run)}, which ${how}` : [];
+    });
+  return { protection, isCreated: owned !== undefined && owned.createdBy !== 'adopted' };
+}
+
+function protectionOf(run: Run, { scope }: Holder, ledger: LedgerLine | undefined): string | undefined {
+  if (rankOf(scope, ledger, run) > 0) return 'is protected';
+  const { repository, environment } = scopeAddress(scope);
+  // Only that repository's policy could tell, and it may have changed since the line last ran.
+  return repository === run.repository.id || environment === 'preview' ? undefined : 'may be protected';
+}

@@ -3,7 +3,7 @@ import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { ledgerKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import {

@@ -1,8 +1,7 @@
 import { ledgerLineCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { absent, all, atMost, equal } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import type { HeldLease, LedgerLine } from '../../model/ledger/entry.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
+import { absent, all, atMost, equal, type Table } from '../../ports/table.ts';
 import { ledgerKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 
@@ -94,5 +93,15 @@ export async function removeLedgerLine(
     ledgerKey(scope, line.line),
     { delete: true },
     all(equal('version', line.version), atMost('fence', lease.fence)),
+  );
+}
+
+/** An unreadable ledger line counts as one resource, so the scope never looks empty. */
+export async function countManagedResources({ table }: { readonly table: Table }, run: Run): Promise<number> {
+  const items = await table.query(scopePartition(runScope(run)), ledgerPrefix);
+  return items.reduce(
+    (count, { entries }) =>
+      count + (Array.isArray(entries) ? entries.filter((entry) => entry?.use !== true).length : 1),
+    0,
   );
 }

@@ -1,8 +1,7 @@
 /** Finds commands that ran in a rollback before one of their dependencies went back. Uses the ledger, so it works across stages and runs. */
 
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { entriesOfKind } from '../../model/ledger/entry.ts';
+import { entriesOfKind, type LedgerLine } from '../../model/ledger/entry.ts';
 import { writerOf } from './written-by.ts';
 
 export const writersOf = (line: LedgerLine | undefined): string =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createHarness, repository } from '../../../test/support/harness/harness.ts';
-import { hintOf } from '../../advice/problem.ts';
-import { always } from '../../ports/condition.ts';
+import { hintOf } from '../../advice/sentences.ts';
+import { always } from '../../ports/table.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import { moveKey, stateMoved } from './move-mark.ts';
 

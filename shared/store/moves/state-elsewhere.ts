@@ -1,8 +1,7 @@
 /** Keeps an installation from starting a second ledger for a repository whose state is in PostgreSQL (P17). */
 import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { absent } from '../../ports/condition.ts';
-import type { Key } from '../../ports/table.ts';
+import { absent, type Key } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { moveKey } from './move-mark.ts';

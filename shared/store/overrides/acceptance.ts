@@ -1,5 +1,5 @@
 import type { Run } from '../../model/run/run.ts';
-import { all, lacks } from '../../ports/condition.ts';
+import { all, lacks } from '../../ports/table.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

@@ -2,8 +2,7 @@ import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { isoTime } from '../../time/timestamps.ts';
-import type { Actor, NewOverride } from './override.ts';
-import { parseUntil } from './until.ts';
+import { type Actor, type NewOverride, parseUntil } from './override.ts';
 
 /** An unused adoption override expires, so that it cannot later adopt a resource that the user never saw. */
 const adoptionTtlMs = 24 * 3_600_000;

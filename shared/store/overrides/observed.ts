@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { always } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { always, type Table } from '../../ports/table.ts';
 import { rejectNewerFormat } from '../../table/damaged.ts';
 import { shownStateKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

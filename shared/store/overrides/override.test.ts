@@ -11,10 +11,10 @@ import {
   isUnused,
   type NewOverride,
   type Override,
+  parseUntil,
   readOverride,
   writeOverride,
 } from './override.ts';
-import { parseUntil } from './until.ts';
 
 const scope = scopeOf(7);
 const at = '2026-01-01T00:00:00.000Z';

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { Renamed } from '../../../events/renamed.ts';
+import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
-import { absent, all, any, below, type Condition, equal, lacks } from '../../ports/condition.ts';
-import type { Item, Table } from '../../ports/table.ts';
+import { durationMs, durationPattern } from '../../policy/schema/fields.ts';
+import { absent, all, any, below, type Condition, equal, type Item, lacks, type Table } from '../../ports/table.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { overrideKey, scopePartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
@@ -10,7 +11,7 @@ import { isoTime } from '../../time/timestamps.ts';
 import { observedResourcesSchema } from './observed.ts';
 
 /** `accept` tolerates a line's drift until a deadline. `lift` lets it adopt and change existing resources. `confirm` marks its manual step as done. */
-export type OverrideKind = 'accept' | 'lift' | 'confirm';
+type OverrideKind = 'accept' | 'lift' | 'confirm';
 
 export const actorSchema = z.object({
   /** GitHub login, or the local OS user name. */
@@ -138,3 +139,36 @@ function parseOverride(item: Item | undefined): Override | undefined {
   const { data } = stored.safeParse(item);
   return data && overrideCodec.decode(data);
 }
+
+/** A change that should last longer belongs in the plan file. */
+const maxAcceptDays = 90;
+
+const day = z.iso.date();
+const timestamp = z.iso.datetime({ offset: true });
+
+/**
+ * Parses a date (midnight UTC), a timestamp with an offset, or a duration from `now` (epoch ms).
+ * @returns an ISO 8601 time in UTC.
+ * @throws LockkeeperError USAGE if it is malformed, in the past, or more than `maxDays` ahead.
+ */
+export function parseUntil(text: string, now: number, maxDays = maxAcceptDays): string {
+  const usage = (message: string) => untilError(message, maxDays);
+  const at = parseTime(text, (duration) => now + duration);
+  if (at === undefined) throw usage(`${JSON.stringify(text)} is not a valid date or duration.`);
+  if (at <= now) throw usage(`${JSON.stringify(text)} is in the past.`);
+  if (at > now + durationMs(`${maxDays}d`)) throw usage(`${JSON.stringify(text)} is more than ${maxDays} days away.`);
+  return isoTime(at);
+}
+
+/** @param timeOf turns a duration into a time; both are in ms. */
+export function parseTime(text: string, timeOf: (duration: number) => number): number | undefined {
+  if (durationPattern.test(text)) return timeOf(durationMs(text));
+  if (day.safeParse(text).success) return Date.parse(`${text}T00:00:00.000Z`);
+  return timestamp.safeParse(text).success ? Date.parse(text) : undefined;
+}
+
+const untilError = (message: string, maxDays: number): LockkeeperError =>
+  usageError(
+    message,
+    `Use a date (2027-01-31), a timestamp (2027-01-31T18:00:00Z) or a duration (7d, 12h, 30m), at most ${maxDays} days from now.`,
+  );

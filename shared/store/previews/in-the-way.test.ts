@@ -3,7 +3,7 @@ import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { createHarness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
 import { codedError } from '../../errors/error.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { scopePartition } from '../../table/keys.ts';
 import { closedPreviews } from './in-the-way.ts';
 

@@ -6,15 +6,12 @@
 import { together } from '../../async/together.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
-import { absent, equal } from '../../ports/condition.ts';
-import type { Key, Table } from '../../ports/table.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
+import { absent, equal, type Key, type Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { assertReadableItem } from '../../table/damaged.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { freezeKey, type ScopeAddress, scopeKey } from '../../table/keys.ts';
-import { type Writer, write } from '../../table/write.ts';
+import { inBatches, type Writer, write } from '../../table/write.ts';
 import { listHeads } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
 import { readIntactRun } from '../runs/run-store.ts';

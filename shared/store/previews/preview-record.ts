@@ -1,8 +1,7 @@
 import type { PreviewState } from '../../model/run/preview-state.ts';
 import type { RunTarget } from '../../model/run/run.ts';
 import { warningMs } from '../../policy/previews.ts';
-import { absent, equal } from '../../ports/condition.ts';
-import type { Item, Key, Table } from '../../ports/table.ts';
+import { absent, equal, type Item, type Key, type Table } from '../../ports/table.ts';
 import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
 import { repositoryPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

@@ -5,8 +5,7 @@ import { type Candidate, type Evidence, isHeld, nextStepAt } from '../../model/p
 import type { Mode } from '../../model/run/mode.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { absent, equal } from '../../ports/condition.ts';
-import type { Item, Table } from '../../ports/table.ts';
+import { absent, equal, type Item, type Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { assertReadableItem, isText } from '../../table/damaged.ts';
 import { runKey, scopeKey } from '../../table/keys.ts';

@@ -1,7 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
-import { isPlainMap } from '../../json/json-value.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
+import { isPlainMap, tryParseJson } from '../../json/json-value.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
 import { reportFields } from '../../model/run/report-codec.ts';

@@ -1,10 +1,9 @@
 import { withSpelledHints } from '../../advice/report.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { isReadOnly } from '../../model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportJson } from '../../model/run/report-codec.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
+import { type Run, runAddress } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { scopePath } from '../../table/keys.ts';
 import { isoTime } from '../../time/timestamps.ts';

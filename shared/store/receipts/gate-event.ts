@@ -8,9 +8,9 @@
  */
 
 import { z } from 'zod';
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
+import { tryParseObject } from '../../json/json-value.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { tryParseObject } from '../../json/try-parse.ts';
 import type { Objects, ObjectVersion, VersionPage } from '../../ports/objects.ts';
 
 const format = 1;

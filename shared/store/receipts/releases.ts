@@ -1,7 +1,7 @@
 /** A scope's releases, as its receipts record them. */
 
+import { appliesPlan } from '../../model/run/purpose/purpose.ts';
 import type { ReleaseRef } from '../../model/run/purpose/rollback.ts';
-import { appliesPlan } from '../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { problemOf } from '../../errors/error.ts';
+import { tryParseJson } from '../../json/json-value.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { tryParseJson } from '../../json/try-parse.ts';
 import type { Objects } from '../../ports/objects.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { inBatches } from '../../table/write.ts';
 import { latestKey, receiptKey } from './chain.ts';
 import { parseReceipt, receiptCodec, tryParseReceipt } from './codec.ts';
 import type { LatestReceipt } from './receipt.ts';

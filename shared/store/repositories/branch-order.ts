@@ -1,5 +1,5 @@
 import { modeTraits } from '../../model/run/mode.ts';
-import type { RunOptions } from '../../model/run/purpose/run-request.ts';
+import type { RunOptions } from '../../model/run/purpose/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

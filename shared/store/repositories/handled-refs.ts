@@ -1,6 +1,5 @@
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
-import { always } from '../../ports/condition.ts';
-import type { Key, Table } from '../../ports/table.ts';
+import { always, type Key, type Table } from '../../ports/table.ts';
 import { repositoryPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 

@@ -1,6 +1,6 @@
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { misspelledPolicyPath, policyFile, policyPath } from '../../policy/policy-file.ts';
+import { misspelledPolicyPath, policyFile, policyPath } from '../../policy/policy.ts';
 import { defaultMinLeaseMs } from '../../policy/read/number-rules.ts';
 import { policyFrom } from '../../policy/read/read.ts';
 import type { Repository } from '../../ports/code-host.ts';

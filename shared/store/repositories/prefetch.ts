@@ -6,7 +6,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { defaultPlanPath } from '../../model/config/plan.ts';
 import { planSpellings } from '../../plan/plan-path.ts';
 import { recipeFolder } from '../../plan/recipes/schema.ts';
-import { misspelledPolicyPath, policyPath } from '../../policy/policy-file.ts';
+import { misspelledPolicyPath, policyPath } from '../../policy/policy.ts';
 import type {
   CodeHost,
   FileContent,

@@ -1,7 +1,7 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Table } from '../../ports/table.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
 import { listHeads } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
 

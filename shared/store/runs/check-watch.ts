@@ -2,8 +2,7 @@
 
 import type { RequiredCheck } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
-import { always } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { always, type Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { checkWatchKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

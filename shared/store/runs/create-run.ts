@@ -1,13 +1,11 @@
 import { sha256 } from '../../json/sha256.ts';
-import type { Purpose } from '../../model/run/purpose/purpose.ts';
+import { isScan, type Purpose, type RunRequest } from '../../model/run/purpose/purpose.ts';
 import type { NoPurposeFlags } from '../../model/run/purpose/purpose-codec.ts';
 import { purposeTraits } from '../../model/run/purpose/purpose-traits.ts';
-import { isScan } from '../../model/run/purpose/run-kind.ts';
-import type { RunRequest } from '../../model/run/purpose/run-request.ts';
 import type { RunTarget } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import { encodeRun } from '../../model/run/run-codec.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

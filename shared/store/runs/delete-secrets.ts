@@ -1,11 +1,10 @@
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
 import { outputsIn } from '../../plan/references.ts';
-import { all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
+import { all, any, below, equal, has, lacks, present } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { lineKey, runSecretsKey } from '../../table/keys.ts';
-import { write } from '../../table/write.ts';
+import { inBatches, write } from '../../table/write.ts';
 import { readIntactLines } from './run-store.ts';
 
 /**

@@ -6,8 +6,7 @@
 import type { ExecRequest } from '../../../events/exec-request.ts';
 import { codedError } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
-import { absent } from '../../ports/condition.ts';
-import type { Item, Key, Table } from '../../ports/table.ts';
+import { absent, type Item, type Key, type Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { type EncryptedMessage, encryptTo, type OneTimeKey } from '../../secrets/one-time-key.ts';
 import { runPartition } from '../../table/keys.ts';

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { sha256 } from '../../json/sha256.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import { policyPath } from '../../policy/policy.ts';
 import type { CodeHost } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { saveRun } from './run-store.ts';

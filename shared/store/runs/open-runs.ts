@@ -1,11 +1,16 @@
 import { isSameCheckbox } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
-import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose/purpose.ts';
+import {
+  appliesPlan,
+  dashboardRequestOf,
+  hasPurpose,
+  isRemoval,
+  purposeIf,
+  selectionOf,
+} from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan, isRemoval } from '../../model/run/purpose/run-kind.ts';
 import { isSameSelection } from '../../model/run/purpose/selection.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { followsBranch, type Run, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../ledger/head.ts';
 import { readIntactRun } from './run-store.ts';

@@ -1,7 +1,7 @@
 /** The entries of `wait_for`, by `checkId`, that a commit has passed. A code host deletes old results (P18). */
 
 import type { Run } from '../../model/run/run.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { passedChecksKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';

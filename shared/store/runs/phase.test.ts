@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
 import { createHarness } from '../../../test/support/harness/harness.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { openKey } from '../../table/keys.ts';
 
 test('a line whose list of dependencies is damaged still runs after them', async () => {

@@ -7,12 +7,10 @@ import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
-import { present } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { type Item, present } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { lineOfKey, openKey, openPrefix, runPartition } from '../../table/keys.ts';
-import { write } from '../../table/write.ts';
+import { inBatches, write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { freedStep, saveRun } from './run-store.ts';
 

@@ -1,7 +1,6 @@
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isPartialRun } from '../../model/run/purpose/selection.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isDashboardRun, type Run, runScope } from '../../model/run/run.ts';
 import { type Head, liveCommitsOf } from '../ledger/head.ts';
 
 export const appliesIn = (scope: string, runs: readonly Run[]): Run[] =>

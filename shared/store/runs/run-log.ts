@@ -1,5 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { logKey, logPrefix, runPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

@@ -1,14 +1,13 @@
-import { hasCode } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { hasCode, RetryLater } from '../../errors/error.ts';
+import type { LineState } from '../../model/approval/plan-document.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { chartFormatOf, parseRunLine, runLineCodec, wideLineFormat } from '../../model/run/lines/run-line-codec.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type Changed, changedRun, encodeChange, type Removable, type RunChange } from '../../model/run/run-change.ts';
 import { parseRun, runAttribute } from '../../model/run/run-codec.ts';
 import type { StepClaim } from '../../model/run/run-progress.ts';
-import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { all, any, below, equal, lacks, present, type Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { unlessDamaged } from '../../table/damaged.ts';
 import { lineKey, linePrefix, runKey, runPartition } from '../../table/keys.ts';
@@ -203,4 +202,14 @@ export async function setRunKind(
     { kind, ...taken, ...(kindChanged ? { round: run.round + 1 } : {}) },
     kindChanged ? ['progress.cursor'] : [],
   );
+}
+
+/** Key of the ledger snapshot taken before a round starts planning. Written once; a repeated step reuses it. */
+export const planStateKey = (run: Pick<Run, 'id' | 'round'>): string => `runs/${run.id}/state-${run.round}.json`;
+
+export async function readPlanState(ports: Pick<Ports, 'objects'>, run: Run): Promise<LineState[]> {
+  const stored = await ports.objects.get(planStateKey(run));
+  if (!stored) throw new RetryLater('the ledger snapshot for this plan is missing', 5);
+  // mutation-point: plan.stored-state
+  return JSON.parse(stored.body) as LineState[];
 }

@@ -1,7 +1,6 @@
 /** Marks a run whose result has yet to reach GitHub or Slack (P12). The mark is an item of its own, because the run may be listed for a timer. */
 import type { Run } from '../../model/run/run.ts';
-import { always, equal } from '../../ports/condition.ts';
-import type { Key, Table } from '../../ports/table.ts';
+import { always, equal, type Key, type Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';

@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { LineEffects } from '../../model/approval/effects-document.ts';
+import type { LineEffects } from '../../model/approval/plan-document.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { AsOf, ScanCause } from '../../model/scan/scan-options.ts';
 import type { KnownResource, LineScanStatus, ScanFailure, StackScan } from '../../model/scan/scanned-line.ts';

@@ -3,8 +3,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { KnownEdit } from '../../model/iac/known-edit.ts';
-import { absent, equal } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { absent, equal, type Item } from '../../ports/table.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';

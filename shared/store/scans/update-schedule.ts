@@ -1,14 +1,16 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { scanOf } from '../../model/run/purpose/purpose.ts';
+import type { Run } from '../../model/run/run.ts';
 import { failureNoticeSettings } from '../../policy/notify.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { absent, equal } from '../../ports/condition.ts';
+import { absent, equal, present } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { scanKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { isoTime, startOfSecond } from '../../time/timestamps.ts';
-import { parseScanSchedule, type ScanSchedule, scanStatus } from './schedule.ts';
+import { endedAttribute, parseScanSchedule, type ScanSchedule, scanStatus } from './schedule.ts';
 
 export async function readScanSchedule(
   writer: Pick<Writer, 'table'>,
@@ -91,4 +93,15 @@ export async function deleteScanSchedule(
   { repository, environment, version }: ScanSchedule,
 ): Promise<void> {
   await write(writer, scanKey(repository.id, environment), { delete: true }, equal('version', version));
+}
+
+/** Records the completion time for the overdue-scan alarm, regardless of the result. Does not use `version`, so it never conflicts with a schedule update. */
+export async function recordScanEnd(writer: Writer, run: Run, at: string): Promise<void> {
+  if (scanOf(run)?.by === 'push') return;
+  await write(
+    writer,
+    scanKey(run.repository.id, run.environment),
+    { set: { [endedAttribute(run.plan.name)]: at } },
+    present,
+  );
 }

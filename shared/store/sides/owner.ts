@@ -1,4 +1,4 @@
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 
 /** What decides the side of an item or object. */
 export type Owner =

@@ -7,8 +7,7 @@ import { listItem } from '../../adapters/http-api/list-item/list-item.ts';
 import { createRegistry } from '../../adapters/registry.ts';
 import type { ProviderHttp } from '../../http/request.ts';
 import type { Op } from '../../model/op/op.ts';
-import { always } from '../../ports/condition.ts';
-import type { Item, Key } from '../../ports/table.ts';
+import { always, type Item, type Key } from '../../ports/table.ts';
 import { ledgerKey } from '../../table/keys.ts';
 
 const flag = (value: string): object[] => [{ id: 'app', things: { flag: value } }];

@@ -1,6 +1,6 @@
 /** Decides which side gets each item and object of a store without roles. What cannot be placed is production's. */
 
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import { planKey } from '../../model/approval/plan-document.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
 import type { Item } from '../../ports/table.ts';

@@ -3,10 +3,9 @@
  * request chooses the parameters, outputs and messages beside them. A record that cannot be decoded refers to nothing.
  */
 
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { orUndefined } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { effectsKey } from '../../model/approval/effects-document.ts';
-import { type PlanDocument, planFileKey, planFormat, planKey } from '../../model/approval/plan-document.ts';
+import { effectsKey, type PlanDocument, planFileKey, planFormat, planKey } from '../../model/approval/plan-document.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { asStackSpec, stackJobOf } from '../../model/kinds/stack.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';

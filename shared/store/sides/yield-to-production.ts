@@ -6,8 +6,19 @@
 import { together } from '../../async/together.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { absent, any, type Condition, equal, has } from '../../ports/condition.ts';
-import type { Change, Item, Key, OtherSide, Table, WriteResponse } from '../../ports/table.ts';
+import {
+  absent,
+  any,
+  type Change,
+  type Condition,
+  equal,
+  has,
+  type Item,
+  type Key,
+  type OtherSide,
+  type Table,
+  type WriteResponse,
+} from '../../ports/table.ts';
 import { claimKey, leaseKey, ledgerKey, lineKey, scopePartition } from '../../table/keys.ts';
 import type { Claim, Holder } from '../lease/claim.ts';
 import { holdersOf, isClaimKey, ofProduction, withHolders } from './split-claim.ts';

@@ -1,17 +1,16 @@
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater } from '../../errors/error.ts';
 import type { WriteGuard } from '../../http/request.ts';
 import type { ObjectStorePorts } from '../../iac/jobs/stored-object.ts';
 import type { ToolRecordStore } from '../../iac/jobs/tool-job.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import type { HeldLease, LedgerLine } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { all, equal, has, lacks } from '../../ports/condition.ts';
+import { all, equal, has, lacks } from '../../ports/table.ts';
 import { lineKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { saveLedgerLine } from '../ledger/ledger-line.ts';
-import { summarizeAbandonedJob } from './abandoned-job.ts';
+import { summarizeAbandonedJob } from './stop-recorded-jobs.ts';
 import { storeUnsavedState } from './unsaved-state.ts';
 
 interface RecordStorePorts extends Writer {

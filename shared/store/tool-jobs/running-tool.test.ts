@@ -3,7 +3,7 @@ import { commandLine, createCommandHarness } from '../../../test/support/harness
 import { pass } from '../../../test/support/harness/deliver-until.ts';
 import { maintainer, scopeOf } from '../../../test/support/harness/harness.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
-import { present } from '../../ports/condition.ts';
+import { present } from '../../ports/table.ts';
 import { ledgerKey } from '../../table/keys.ts';
 
 const minute = 60_000;

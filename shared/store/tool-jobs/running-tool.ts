@@ -2,8 +2,7 @@ import { stackResult } from '../../iac/jobs/outcome-codec.ts';
 import { pollJobResult, stopGraceFor, stopToolJob } from '../../iac/jobs/stop-job.ts';
 import { readInput } from '../../iac/jobs/worker-mailbox.ts';
 import { openJobOf } from '../../model/ledger/codec.ts';
-import { isCancelled, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { isCancelled, type Run, runScope } from '../../model/run/run.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { ledgerKey } from '../../table/keys.ts';
 

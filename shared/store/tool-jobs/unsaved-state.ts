@@ -4,8 +4,7 @@ import { type ObjectStorePorts, storeUserReadableObject } from '../../iac/jobs/s
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { absent } from '../../ports/condition.ts';
-import type { Table } from '../../ports/table.ts';
+import { absent, type Table } from '../../ports/table.ts';
 import { runPartition, unsavedStateKey, unsavedStatePrefix } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { logEvent, runTtl } from '../runs/run-log.ts';

@@ -7,11 +7,9 @@ import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { verifyLedgerComplete } from '../../lifecycle/start/verify-ledger.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
-import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import type { HeldLease } from '../../model/ledger/entry.ts';
+import { hasPurpose, isRemoval } from '../../model/run/purpose/purpose.ts';
+import { followsBranch, isDashboardRun, type Run, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Head, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -84,13 +82,7 @@ async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork
   const gate = await removalGate(ports, run, selectForRemoval(run, ledger));
   if (gate.is !== 'asked') {
     // Approvals cannot be validated without the policy, and a run that requested approval may not continue without one.
-    await closeEarly(
-      ports,
-      run,
-      'failed',
-      'The policy file cannot be read.',
-      gate.is === 'refused' ? gate.problem : undefined,
-    );
+    await closeEarly(ports, run, 'failed', gate.is === 'refused' ? gate.problem : 'The policy file cannot be read.');
     return undefined;
   }
   return {

@@ -6,11 +6,10 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { takeLease } from '../../lifecycle/start/take-lease.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { isRemoval } from '../../model/run/purpose/run-kind.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
+import type { HeldLease } from '../../model/ledger/entry.ts';
+import { isRemoval } from '../../model/run/purpose/purpose.ts';
+import { type RunWithRequest, runScope } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { announceApproval } from '../../reporting/publish/notifications/approval-events.ts';
 import { announceHotfixes } from '../../reporting/publish/notifications/promotion-events.ts';
 import { publishApproved, publishStart } from '../../reporting/publish/publish.ts';
@@ -38,7 +37,7 @@ import { beginRecheck, needsRecheck } from './recheck.ts';
  */
 export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<void> {
   if (run.progress.stopping?.cause === 'superseded')
-    return closeEarly(ports, run, 'superseded', 'A newer run superseded this run.', run.progress.stopping.problem);
+    return closeEarly(ports, run, 'superseded', run.progress.stopping.problem ?? 'A newer run superseded this run.');
   const held = await takeLease(ports, run);
   if (!held) return;
   // mutation-point: approval.stale-check
@@ -60,7 +59,7 @@ async function checkPlan(
 ): Promise<void> {
   const { approvedWork } = held;
   const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
-  if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
+  if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem);
   if (approvedWork.recipes !== undefined && plan.document.plan.recipes !== approvedWork.recipes) {
     await recordRecipeChanged(ports, run);
     return replan(ports, run);

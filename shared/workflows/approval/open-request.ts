@@ -6,8 +6,7 @@ import { registerOpenRun, supersededProblem, supersedeOlderRuns } from '../../li
 import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/start/check-commit.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import type { Run, RunWithRequest } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, type RunWithRequest, runAddress, runScope } from '../../model/run/run.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { announceRequest } from '../../reporting/publish/notifications/approval-events.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -37,7 +36,7 @@ export async function publishApprovalRequest(ports: Ports, run: RunWithRequest):
   const outdated = await checkOutdatedOrOutage(ports, run);
   if (outdated === 'outage') return retryAfterOutage(ports, run);
   if (outdated) {
-    await closeEarly(ports, run, outdated.is, outdated.why, outdated.problem);
+    await closeEarly(ports, run, outdated.is, outdated.problem ?? outdated.why);
     return false;
   }
   const report = await readCurrentReport(ports, run);

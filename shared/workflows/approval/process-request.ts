@@ -4,16 +4,15 @@ import { bindingHolds, holdsOfRun, isSameHold } from '../../approvals/gate/holds
 import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
+import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/close-early.ts';
 import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent } from '../../lifecycle/start/check-commit.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { isCancelled, isDashboardRun, type RunWithRequest } from '../../model/run/run.ts';
+import { isCancelled, isDashboardRun, type RunWithRequest, runScope } from '../../model/run/run.ts';
 import { changedRun, type Removable } from '../../model/run/run-change.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { refreshRunStatus } from '../../reporting/dashboard/record-run.ts';
 import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.ts';
 import { publish } from '../../reporting/publish/publish.ts';

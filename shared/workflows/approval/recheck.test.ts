@@ -4,7 +4,7 @@ import { commitOf, createHarness, type Harness, scopeOf } from '../../../test/su
 import { approvedRun, deployedTo, nextRun, plannedIn } from '../../../test/support/harness/rounds.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { type WriteCall, written } from '../../../test/support/ports/memory-table.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import { policyPath } from '../../policy/policy.ts';
 import { leaseKey, staleKey } from '../../table/keys.ts';
 
 const rechecked = (recheck: object = { recheck: true }): Harness => {

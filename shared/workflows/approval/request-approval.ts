@@ -6,20 +6,29 @@ import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import { withScannedDrift } from '../../approvals/scanned-drift.ts';
 import { emptyResult } from '../../engine/values/job-outcomes.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly, finalizeAs, hasApplied } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
+import { isWrite } from '../../model/approval/effect.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
 import { kindPartOf } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { runLineCodec } from '../../model/run/lines/run-line-codec.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
-import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
-import { isDashboardRun, isRechecking, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import { dashboardRequestOf, hasPurpose } from '../../model/run/purpose/purpose.ts';
+import {
+  isDashboardRun,
+  isRechecking,
+  needsNoApprover,
+  type Run,
+  type RunWithRequest,
+  runScope,
+} from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
-import { all, equal } from '../../ports/condition.ts';
+import { all, equal } from '../../ports/table.ts';
 import { showUnseenWarning } from '../../reporting/dashboard/migration-warning.ts';
 import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -29,6 +38,7 @@ import { maskLines } from '../../reporting/report/mask-lines.ts';
 import { planInputs } from '../../reporting/report/plan-inputs.ts';
 import { storeRequestReport } from '../../reporting/report/request-report.ts';
 import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
+import { keepsFields } from '../../reporting/report/rollback-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { recordedRuling } from '../../store/approvals/rule-records.ts';
 import {
@@ -37,18 +47,16 @@ import {
   completeStale,
   readStaleRecords,
 } from '../../store/approvals/stale-plans.ts';
-import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
-import { closedWindow } from '../../store/freezes/closed-window.ts';
-import { countManagedResources } from '../../store/ledger/managed.ts';
+import { closedWindow, findActiveFreeze } from '../../store/freezes/active-freeze.ts';
+import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
+import { countManagedResources } from '../../store/ledger/ledger-line.ts';
 import { recordPlanDiffs } from '../../store/runs/lines/plan-diffs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
-import { inBatches } from '../../table/in-batches.ts';
 import { lineKey } from '../../table/keys.ts';
-import { write } from '../../table/write.ts';
+import { inBatches, write } from '../../table/write.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
-import { whyNothingGoesBack } from './empty-rollback.ts';
 import { ignoreHostErrors } from './host-errors.ts';
 import { enterApprovalState, publishApprovalRequest } from './open-request.ts';
 import { evaluateRecheck } from './recheck.ts';
@@ -62,7 +70,7 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   await decryptSecretsAndOutputs(ports, run, planned); // Registers secrets with the redactor before anything is stored.
   const lines = await withScannedDrift(ports, run, blockConflictingLines(await maskLines(ports, planned)));
   const since = staleRequestProblem(run, lines);
-  if (since) return closeEarly(ports, run, 'stale', since.message, since);
+  if (since) return closeEarly(ports, run, 'stale', since);
   if (await switchFiles(ports, run, lines)) return;
   if (roundStatus(run, lines) === 'failed') {
     if (!goesOnWithout(run, lines)) return endFailedPlan(ports, run, lines);
@@ -74,14 +82,13 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   await recordFacts(ports, run, lines, plan);
   const dashboardRequest = dashboardRequestOf(run);
   const dashboardCheck = dashboardRequest && (await compareWithRequested(ports, dashboardRequest, plan.document));
-  if (dashboardCheck && 'stale' in dashboardCheck)
-    return closeEarly(ports, run, 'stale', dashboardCheck.stale.message, dashboardCheck.stale);
+  if (dashboardCheck && 'stale' in dashboardCheck) return closeEarly(ports, run, 'stale', dashboardCheck.stale);
   const unseen = await showUnseenWarning(ports, run, lines);
-  if (unseen) return closeEarly(ports, run, 'stale', unseen.message, unseen);
+  if (unseen) return closeEarly(ports, run, 'stale', unseen);
   if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
   const rechecked = await evaluateRecheck(ports, run, lines, plan);
   if (rechecked === undefined) return;
-  if ('problem' in rechecked) return closeEarly(ports, run, 'failed', rechecked.problem.message, rechecked.problem);
+  if ('problem' in rechecked) return closeEarly(ports, run, 'failed', rechecked.problem);
   await requestApproval(ports, rechecked.run, lines, plan);
 }
 
@@ -93,7 +100,7 @@ async function requestApproval(
   left?: Problem,
 ): Promise<void> {
   const corrupt = await recordReplanResult(ports, run, document, digest);
-  if (corrupt) return closeEarly(ports, run, 'failed', corrupt.message, corrupt);
+  if (corrupt) return closeEarly(ports, run, 'failed', corrupt);
   await announceStalePlans(ports, run);
   await recordPlanDiffs(ports, digest, lines);
   // mutation-point: request.number
@@ -242,4 +249,29 @@ async function saveBlockedLines(
     const set = runLineCodec.encode({ result });
     return write(ports, lineKey(run, spec.id), { set }, all(equal('round', round), equal('phase', phase)));
   });
+}
+
+/** A rollback whose differing lines all stay would end as a success and leave the fault live. One that only repeats or ends an earlier one is fine. */
+async function whyNothingGoesBack(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<Problem | undefined> {
+  if (!hasPurpose(run, 'rollback') || lines.some(({ result }) => result?.effects?.some(isWrite))) return undefined;
+  const reasons = lines.flatMap(({ result }) => result?.stays?.reason ?? []);
+  const hasFields = lines.some(({ result }) => keepsFields(result));
+  if (reasons.length === 0 && !hasFields && !run.settings.added?.length) return undefined;
+  if (liveCommitsOf(await readHead(ports.table, runScope(run)))?.commit === run.commit) return undefined;
+  if (await hasApplied(ports, run)) return undefined;
+  const remedies = [
+    ...(reasons.includes('accepted') ? ['To overwrite an accepted edit, add --reconcile.'] : []),
+    ...(reasons.some((reason) => reason !== 'accepted') ? ['To take a line back anyway, name it with --include.'] : []),
+    ...(reasons.includes('needs-outputs') ? ['If it needs an earlier value, name the line that gives the value.'] : []),
+    ...(run.settings.added?.length
+      ? ['To remove what was added, release a revert, lift the hold and then prune.']
+      : []),
+    ...(hasFields ? ['To take a field back, release its earlier value.'] : []),
+    'If the fault is older, choose an earlier release with --to.',
+  ];
+  return {
+    code: 'ROLLBACK_REFUSED',
+    message: `Nothing goes back: everything that differs from commit ${run.commit.slice(0, 7)} stays.`,
+    ...advised(...remedies, { verb: 'status', flags: { history: true }, to: 'list the releases' }),
+  };
 }

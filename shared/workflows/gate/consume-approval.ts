@@ -3,11 +3,10 @@ import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/e
 import type { Problem } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
-import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
+import { approvalExpiredProblem, closeEarly, endAwaitingRun } from '../../lifecycle/finish/close-early.ts';
 import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import type { HeldLease } from '../../model/ledger/entry.ts';
 import { dashboardRequestOf } from '../../model/run/purpose/purpose.ts';
 import { isDashboardRun, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, hasBegun, wasApproved } from '../../model/run/run-approval.ts';
@@ -173,7 +172,7 @@ async function returnToAwaiting(
 async function recheckDashboardRequest(ports: Ports, run: Run, policy: Policy): Promise<boolean> {
   const found = await whyRequestFails(ports, run, policy);
   if (!found) return true;
-  await closeEarly(ports, run, found.code === 'EXPIRED' ? 'expired' : 'failed', found.message, found);
+  await closeEarly(ports, run, found.code === 'EXPIRED' ? 'expired' : 'failed', found);
   return false;
 }
 

@@ -8,9 +8,7 @@ import { overtakenBy } from '../../approvals/gate/overtaken.ts';
 import { holdIfRejected } from '../../approvals/holds/unread-rejection.ts';
 import { judgePlan } from '../../approvals/judge-plan.ts';
 import { together } from '../../async/together.ts';
-import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
-import { endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
-import { hasWritten } from '../../lifecycle/finish/has-written.ts';
+import { closeEarly, endAwaitingRun, findBlockingFreeze, hasWritten } from '../../lifecycle/finish/close-early.ts';
 import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
 import type { LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import {
@@ -20,11 +18,10 @@ import {
   checkStillCurrent,
 } from '../../lifecycle/start/check-commit.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { followsBranch, hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import type { HeldLease } from '../../model/ledger/entry.ts';
+import { followsBranch, hasRequest, type Run, type RunWithRequest, runAddress } from '../../model/run/run.ts';
 import { type ConsumedApproval, hasBegun, wasApproved } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
-import { runAddress } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { ensureHead, type Head } from '../../store/ledger/head.ts';
@@ -92,7 +89,7 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
   const commit = await checkCommit(ports, initial, head, { removes, isCommitChecked });
   if (commit.is === 'destroy') return { is: 'destroy' };
   if (commit.is === 'superseded' || commit.is === 'stale') {
-    await closeEarly(ports, initial, commit.is, commit.why, commit.problem);
+    await closeEarly(ports, initial, commit.is, commit.problem ?? commit.why);
     return stopped;
   }
   const work = await loadWork();
@@ -116,7 +113,7 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
     return { is: 'held' };
   const freeze = endsIfFrozen ? await findBlockingFreeze({ ...ports, table }, run) : undefined;
   if (!freeze) return open;
-  await closeEarly(ports, run, 'failed', freeze.message, freeze);
+  await closeEarly(ports, run, 'failed', freeze);
   return stopped;
 }
 

@@ -15,7 +15,7 @@ import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { policyFrom } from '../../policy/read/read.ts';
-import { always } from '../../ports/condition.ts';
+import { always } from '../../ports/table.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
 import { runKey } from '../../table/keys.ts';
 

@@ -9,7 +9,8 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/plan/load-plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { type Concern, distinctConcerns } from '../../model/promotion/concern.ts';
-import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/promotion.ts';
+import { covers, type Evidence, isHeld, nextStepAt, type PlannedSoak } from '../../model/promotion/promotion.ts';
+import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -40,13 +41,7 @@ export async function passPromotionGate<R extends Run>(
   const verdict = await judge(ports, run, loaded);
   if (verdict.status === 'verifying') return void (await freeStep(ports, run));
   if (verdict.status !== 'passed')
-    return void (await closeEarly(
-      ports,
-      run,
-      verdict.status,
-      verdict.problem.message,
-      withHotfixStep(run, loaded, verdict.problem),
-    ));
+    return void (await closeEarly(ports, run, verdict.status, withHotfixStep(run, loaded, verdict.problem)));
   if (!run.settings.promotion && !isInChain(loaded.policy, run.environment) && !verdict.from) return run;
   if (run.scope !== mainScope && !verdict.from) return run;
   const concerns = await findConcerns(ports, run, loaded.policy, verdict.from);
@@ -209,4 +204,17 @@ async function skippedConcerns(
   const known = [...soaked, ...(candidate ? [candidate] : [])].filter(({ commit }) => commit === run.commit);
   const before = await skippedConcerns(ports, run, policy, environmentPolicy(policy, environment).after?.environment);
   return [...before, ...known.flatMap(({ concerns = [] }) => concerns)];
+}
+
+/** Tells a plan that an apply of its commit would be refused. A preview of a merge has no commit to promote yet. */
+export async function promotionWarnings(ports: Ports, run: Run, { policy, hash }: LoadedPlan): Promise<Problem[]> {
+  const { after } = environmentPolicy(policy, run.environment);
+  if (!after || traitsOf(run).isUnmerged || hasPurpose(run, 'exec')) return [];
+  const upstream = await readStage(ports.table, { ...run, environment: after.environment });
+  const { candidate } = upstream;
+  // An apply would end this soak itself.
+  if (candidate?.commit === run.commit && isHeld(candidate) && nextStepAt(candidate) <= ports.clock.now()) return [];
+  const finding = findEvidence(run, after, hash, upstream);
+  if (finding.is !== 'missing' || (await isReleasedHere(ports, run, hash))) return [];
+  return [withAdvice(finding.problem, 'An apply is refused until then.')];
 }

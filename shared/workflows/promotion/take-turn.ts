@@ -1,13 +1,11 @@
 /** Which release of the default branch an environment in a chain takes next (P14). */
 
 import type { Problem } from '../../errors/error.ts';
-import { wakeStage } from '../../lifecycle/promotion/advance.ts';
-import { hasTurn } from '../../lifecycle/promotion/turn.ts';
+import { hasTurn, wakeStage } from '../../lifecycle/promotion/advance.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isHeld } from '../../model/promotion/promotion.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { progressOf } from '../../store/promotion/position.ts';

@@ -2,8 +2,7 @@
 import { expect, test } from 'vitest';
 import { commitOf, createHarness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { fire, released, scans } from '../../../test/support/harness/scans.ts';
-import { present } from '../../ports/condition.ts';
-import type { Item } from '../../ports/table.ts';
+import { type Item, present } from '../../ports/table.ts';
 import { addOpenRun, listHeads } from '../../store/ledger/head.ts';
 import { damagedRuns, recentRuns } from '../../store/runs/latest-runs.ts';
 import { headKey, ledgerKey, runKey } from '../../table/keys.ts';

@@ -2,12 +2,10 @@ import { ownerText } from '../../engine/inspect/ownership/ownership-conflict.ts'
 import { jsonEquals } from '../../json/json-value.ts';
 import { identityIn, rehomeEntry } from '../../lifecycle/transfer/rehome-entry.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';
-import { type Entry, entryOf, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { type Entry, entryOf, type HeldLease, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { traitsOfKind } from '../../model/op/line-kind.ts';
 import type { Recovery } from '../../model/run/report.ts';
-import { absent, all, type Condition, equal, lacks, present } from '../../ports/condition.ts';
-import type { Item, Key } from '../../ports/table.ts';
+import { absent, all, type Condition, equal, type Item, type Key, lacks, present } from '../../ports/table.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import {

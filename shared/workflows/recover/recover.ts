@@ -1,30 +1,28 @@
-import { type Problem, problemOf } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
+import { LockkeeperError, type Problem, problemOf, RetryLater } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { leaseHeld } from '../../lifecycle/start/take-lease.ts';
-import { countManaged } from '../../model/ledger/entry.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { countManaged, type HeldLease } from '../../model/ledger/entry.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import type { Recovery } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { type Run, runAddress, runScope } from '../../model/run/run.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease, isLeaseDamaged, replaceDamagedLease } from '../../store/lease/lease.ts';
-import { finalizedBy, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
-import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { countManagedResources } from '../../store/ledger/managed.ts';
-import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
-import type { Receipt } from '../../store/receipts/receipt.ts';
+import { finalizedBy, type Head, readHead, readReceiptKey, saveHead } from '../../store/ledger/head.ts';
+import { countManagedResources, readLedger } from '../../store/ledger/ledger-line.ts';
+import { latestKey, receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import { parseReceipt, tryParseOwnReceipt } from '../../store/receipts/codec.ts';
+import type { LatestReceipt, Receipt } from '../../store/receipts/receipt.ts';
+import { findChainFault } from '../../store/receipts/verify-chain.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { inBatches } from '../../table/in-batches.ts';
-import { scopePath } from '../../table/keys.ts';
-import { isoNow } from '../../time/timestamps.ts';
-import { findReadableReceipt, type ReadableReceipt } from './readable-receipt.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { inBatches } from '../../table/write.ts';
+import { isoNow, isoTime } from '../../time/timestamps.ts';
 import {
   keptLineOutcome,
   previewLineRecovery,
@@ -49,7 +47,7 @@ export async function recover(ports: Ports, run: Run): Promise<void> {
     const problem = problemOf(error);
     if (!['NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problem.code)) throw error;
     const message = hasNewLease ? `The damaged lease was replaced. ${problem.message}` : problem.message;
-    await closeEarly(ports, run, 'failed', message, { ...problem, message });
+    await closeEarly(ports, run, 'failed', { ...problem, message });
   }
 }
 
@@ -83,8 +81,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt, hasNewLeas
   const scope = runScope(run);
   const { fence } = await surveyScope(ports.table, scope);
   const grant = await grantLease(ports, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
-  if (!grant.granted)
-    return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.current));
+  if (!grant.granted) return closeEarly(ports, run, 'failed', leaseHeld(grant.current));
   const surviving = await surveyScope(ports.table, scope, good.receipt.ledger);
   const guard = deadline(ports.clock, run.progress.step?.until ?? 0, grant.lease.deadline);
   const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), lease: grant.lease, guard };
@@ -178,4 +175,68 @@ function withChainWarning(run: Run, { broken }: ReadableReceipt): Run {
     kind: 'recover',
     progress: { ...run.progress, warnings: [...(run.progress.warnings ?? []), ...warning] },
   };
+}
+
+type Reads = Pick<Ports, 'objects' | 'table' | 'mode'>;
+
+/** The receipt that a scope can be rebuilt from. */
+interface ReadableReceipt {
+  readonly receipt: LatestReceipt;
+  /** Newer versions that are damaged, newest first. */
+  readonly skipped: Recovery['skipped'];
+  /** A fault in the chain at or before this receipt. */
+  readonly broken?: string;
+}
+
+/**
+ * Finds the newest readable version of a scope's `latest.json`. Never skips a version with a newer format, since its data is valid.
+ * If newer versions are damaged, prefers the write-once receipt that the head names.
+ * @throws LockkeeperError NOT_FOUND if the scope has no receipt; RECEIPT_CORRUPT if none is readable; RECEIPT_VERSION.
+ */
+export async function findReadableReceipt(ports: Reads, at: ScopeAddress): Promise<ReadableReceipt> {
+  const { objects } = ports;
+  const key = latestKey(scopePath(at));
+  const versions = await objects.versions(key);
+  if (versions.length === 0)
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: 'This scope has no receipt to recover from.' });
+  const skipped: { version: string; at: string; why: string }[] = [];
+  for (const [index, { version, at: storedAt }] of versions.entries()) {
+    const body = (await objects.get(key, version))?.body;
+    const read =
+      body === undefined ? { why: 'The version was deleted while it was being read.' } : parseOrExplain(body);
+    if ('receipt' in read) {
+      const older = await Promise.all(
+        versions.slice(index).map(async (older) => (await objects.get(key, older.version))?.body),
+      );
+      const broken = findChainFault(older);
+      const own = skipped.length > 0 ? await recordedReceipt(ports, at) : undefined;
+      const receipt = own && own.fence > read.receipt.fence ? own : read.receipt;
+      return { receipt, skipped, ...(broken === undefined ? {} : { broken }) };
+    }
+    skipped.push({ version, at: isoTime(storedAt), why: read.why });
+  }
+  const own = await recordedReceipt(ports, at);
+  if (own) return { receipt: own, skipped };
+  const backup = modeOf(ports).store;
+  throw new LockkeeperError({
+    code: 'RECEIPT_CORRUPT',
+    message: `No version of the receipt ${key} can be read, and the scope’s head names no readable copy.`,
+    hint: `Restore that object from a backup of ${backup}.`,
+  });
+}
+
+async function recordedReceipt({ objects, table }: Reads, at: ScopeAddress): Promise<LatestReceipt | undefined> {
+  const key = await readReceiptKey(table, scopeKey(at));
+  const stored = key?.startsWith(`receipts/${scopePath(at)}/`) ? await objects.get(key) : undefined;
+  return stored && tryParseOwnReceipt(stored.body);
+}
+
+function parseOrExplain(body: string): { readonly receipt: LatestReceipt } | { readonly why: string } {
+  try {
+    return { receipt: parseReceipt(body) };
+  } catch (error) {
+    const { code, message } = problemOf(error);
+    if (code !== 'RECEIPT_CORRUPT') throw error;
+    return { why: message };
+  }
 }

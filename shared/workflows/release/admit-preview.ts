@@ -10,8 +10,7 @@ import { modeOf } from '../../model/run/mode.ts';
 import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { isPartialRun } from '../../model/run/purpose/selection.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { followsBranch, type Run, runAddress, runScope } from '../../model/run/run.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import { assumedPullRequest, previewLimits } from '../../policy/previews.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
@@ -83,7 +82,7 @@ async function admitOnRunner(
   if (verdict.is === 'superseded') return void (await closeEarly(ports, run, verdict.is, verdict.why));
   if (verdict.is === 'destroy') return void (await prepareDestroy(ports, run));
   if (!found && needsLabels && !hasPurpose(run, 'preview-check'))
-    return void (await closeEarly(ports, run, 'failed', labelsUnknown.message, labelsUnknown));
+    return void (await closeEarly(ports, run, 'failed', labelsUnknown));
   return admitUnderLease(ports, run, policy, found ?? assumedPullRequest(number, run.commit, run.branch, rules), held);
 }
 
@@ -130,7 +129,7 @@ async function admitUnderLease(
   if (preview.state === 'active') return { run, holdsLease: true };
   await (removes
     ? destroyUnderLease(ports, run, held)
-    : closeEarly(ports, run, problem ? 'failed' : 'skipped', 'The pull request gets no preview.', problem));
+    : closeEarly(ports, run, problem ? 'failed' : 'skipped', problem ?? 'The pull request gets no preview.'));
   return undefined;
 }
 
@@ -141,7 +140,7 @@ async function admitPartial(ports: Ports, facts: PreviewFacts): Promise<Admitted
   if (typeof record === 'string' || !isWithheld(record.preview)) return { run, holdsLease: true };
   const message = `Pull request #${run.pullRequest} has no preview of this plan, so no part of it can be applied.`;
   const hint = 'Its check in this environment says how to get one. Then repeat the command.';
-  return void (await closeEarly(ports, run, 'failed', message, { code: 'USAGE', message, hint }));
+  return void (await closeEarly(ports, run, 'failed', { code: 'USAGE', message, hint }));
 }
 
 /** Why an apply would refuse the commit's plan. Without a preview, the check must still keep it from being merged. */

@@ -6,7 +6,7 @@ import { commitOf, type Harness, maintainer, planOf, planPath } from '../../../t
 import { createStackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
 import { controlStep } from '../../dispatch/control-step.ts';
 import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
-import { policyPath } from '../../policy/policy-file.ts';
+import { policyPath } from '../../policy/policy.ts';
 import { lockWaits } from '../../render/text/run/lock-waits.ts';
 import { waitsOf } from '../../reporting/status/waits.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';

@@ -20,9 +20,8 @@ import {
 import type { PullRequest } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { takePlace } from '../../store/previews/places.ts';
-import type { PreviewContents } from '../../store/previews/preview-contents.ts';
+import { type PreviewContents, unconcerned } from '../../store/previews/preview-contents.ts';
 import { expiryOf, isIdle, type PreviewRecord, previewTarget } from '../../store/previews/preview-record.ts';
-import { unconcerned } from '../../store/previews/unconcerned.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
 

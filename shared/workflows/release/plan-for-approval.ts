@@ -1,7 +1,6 @@
 import { barredApprovers, commitAuthorsOf } from '../../approvals/decisions/barred-approvers.ts';
-import { findUnreleased } from '../../approvals/find-unreleased.ts';
+import { findUnreleased, planInputsOf } from '../../approvals/find-unreleased.ts';
 import type { Guard } from '../../approvals/gate/holds-of-run.ts';
-import { planInputsOf } from '../../approvals/plan-inputs.ts';
 import { knownScansNow } from '../../approvals/scanned-drift.ts';
 import { waitsForHolder } from '../../lifecycle/control/run-lease.ts';
 import { currentWindows } from '../../lifecycle/plan/current-windows.ts';
@@ -14,8 +13,7 @@ import type { Unreleased } from '../../model/approval/unreleased.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { needsNoApprover, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { needsNoApprover, type Run, runScope } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { notifySettings } from '../../policy/notify.ts';
 import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, slackOf } from '../../policy/policy.ts';
@@ -27,8 +25,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
-import { planStateKey } from '../../store/runs/plan-state.ts';
-import { saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
+import { planStateKey, saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
 
 /**
  * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).

@@ -1,5 +1,6 @@
 import { markUsedHotfixes } from '../../approvals/decisions/used-hotfixes.ts';
 import { guardOf } from '../../approvals/gate/holds-of-run.ts';
+import { holdRolledBack } from '../../approvals/gate/rollback-holds.ts';
 import { mustPlanForWindow } from '../../approvals/window-gate.ts';
 import { together } from '../../async/together.ts';
 import { waitForRemovals } from '../../lifecycle/control/make-way.ts';
@@ -15,21 +16,22 @@ import { takeLease, withLeaseTtl } from '../../lifecycle/start/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/start/verify-ledger.ts';
 import { followMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
-import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { purposeIf } from '../../model/run/purpose/purpose.ts';
-import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
+import type { HeldLease } from '../../model/ledger/entry.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose/purpose.ts';
+import { purposeTraits, traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isPartialRun } from '../../model/run/purpose/selection.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { isDashboardRun, type Run, runAddress, runScope } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { announceHotfixes } from '../../reporting/publish/notifications/promotion-events.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { grantLease, readLease } from '../../store/lease/lease.ts';
-import { dropNotes, ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import { dropNotes, ensureHead, type Head, liveCommitsOf, readHead, saveHead } from '../../store/ledger/head.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { freeStep, readRun, setRunKind } from '../../store/runs/run-store.ts';
+import { freeStep, readRun, saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
 import { channelKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition } from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
 import { passChecksGate } from '../checks/gate.ts';
@@ -40,7 +42,6 @@ import { type AdmittedRun, admitPreview } from './admit-preview.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
 import { acceptsOptions } from './prepare-plan.ts';
-import { asLiveRepair, prepareRollback } from './prepare-rollback.ts';
 
 /** Decides how to apply a commit: directly, after approval, or limited to a dashboard request. A closed pull request is destroyed instead. */
 // mutation-point: apply.prepare
@@ -53,7 +54,7 @@ export async function prepareApply(base: Ports, requested: Run): Promise<void> {
   const { files: ports, state } = await prefetchForStep(base, { ...run, plan: run.plan.path });
   const early = await checkBranchState(state, run);
   if (early.is === 'superseded' || early.is === 'stale')
-    return closeEarly(ports, run, early.is, early.why, early.problem);
+    return closeEarly(ports, run, early.is, early.problem ?? early.why);
   if (early.is === 'destroy') return prepareDestroy(ports, run);
   if (traitsOf(run).appliesReleased) return prepareRollback(ports, run);
   if (isDashboardRun(run)) return prepareRequestedRun(ports, run);
@@ -105,7 +106,7 @@ async function chooseGate(
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
   const outdated = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
   await (outdated
-    ? closeEarly(ports, run, outdated.is, outdated.why, outdated.problem)
+    ? closeEarly(ports, run, outdated.is, outdated.problem ?? outdated.why)
     : prepareForApproval(ports, run, loaded, guard));
 }
 
@@ -206,8 +207,29 @@ async function prepareRequestedRun(ports: Ports, initial: Run): Promise<void> {
   const guard = await guardOf(ports.table, run, protectedEnvironments(ports, run, loaded));
   const { protects } = guard;
   const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, settings: { protects } }) : undefined;
-  if (freeze) return closeEarly(ports, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
+  if (freeze) return closeEarly(ports, run, 'failed', frozenProblem(freeze));
   const past = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
-  if (past) return closeEarly(ports, run, past.is, past.why, past.problem);
+  if (past) return closeEarly(ports, run, past.is, past.problem ?? past.why);
   await prepareForApproval(ports, run, loaded, guard, effectsByLine(effects));
+}
+
+/** Prepares a rollback, or a repair after one. Both plan first in every environment, because the plan decides which lines stay (P19). */
+async function prepareRollback(ports: Ports, initial: Run): Promise<void> {
+  const loaded = await loadPlanOrEndRun(ports, initial);
+  if (!loaded) return;
+  const guard = await guardOf(ports.table, initial, protectedEnvironments(ports, initial, loaded));
+  await holdRolledBack(ports, changedRun(initial, { settings: guard }));
+  await prepareForApproval(ports, initial, loaded, guard);
+}
+
+/** `reconcile <line>` and `accept <line>` apply the whole of the latest commit, which after a rollback has the fault. */
+async function asLiveRepair(ports: Ports, run: Run): Promise<Run> {
+  const { options } = run.request;
+  const lines = options.accept === undefined ? options.reconcile : [options.accept];
+  if (!Array.isArray(lines) || run.scope !== mainScope || run.kind || !hasPurpose(run, 'release', 'apply')) return run;
+  const live = liveCommitsOf(await readHead(ports.table, runScope(run)));
+  if (!live) return run;
+  const { intent, format } = purposeTraits['live-repair'];
+  const request = { purpose: { name: 'live-repair', lines }, options, intent } as const;
+  return saveRunOrRetry(ports, run, { request, commit: live.commit, format });
 }

@@ -7,8 +7,7 @@ import { checkBranchState } from '../../lifecycle/start/check-commit.ts';
 import { takeLease } from '../../lifecycle/start/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/start/verify-ledger.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { followsBranch, type Run, runScope } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { GrantedLease } from '../../store/lease/lease.ts';
 import { dropNotes, readHead, saveHead } from '../../store/ledger/head.ts';
@@ -69,7 +68,7 @@ export async function destroyUnderLease(ports: Ports, initial: Run, held: Grante
   const problem = gate.is === 'refused' ? gate.problem : undefined;
   // A closed pull request ends its open runs even if the destroy is refused (P6). A refused manual destroy does not.
   if (problem && followsBranch(initial)) await supersedeOpenRuns(ports, initial, head.openRuns);
-  if (problem) return closeEarly(ports, { ...initial, kind: 'destroy' }, 'failed', problem.message, problem);
+  if (problem) return closeEarly(ports, { ...initial, kind: 'destroy' }, 'failed', problem);
 
   const run = await setRunKind(ports, initial, 'destroy', held.tookOver);
   await supersedeOpenRuns(ports, run, head.openRuns);

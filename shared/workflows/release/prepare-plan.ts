@@ -15,24 +15,24 @@ import { type Hold, holdText, isActive } from '../../model/approval/hold.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import { plannedBranch } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { reviewsOnce } from '../../policy/review-once.ts';
 import { windowsOf } from '../../policy/windows.ts';
+import type { MergeResult } from '../../ports/code-host.ts';
 import { voteAdvice } from '../../render/text/approval/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
-import { planStateKey } from '../../store/runs/plan-state.ts';
+import { repeatStep } from '../../store/runs/repeat-step.ts';
+import { planStateKey } from '../../store/runs/run-store.ts';
 import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { quoted } from '../../text/quoted.ts';
-import { promotionWarnings } from '../promotion/plan-warning.ts';
+import { promotionWarnings } from '../promotion/gate.ts';
 import { verifyProblems } from '../promotion/verify-lines.ts';
-import { atMergeResult } from './merge-result.ts';
 import { approvalSettings } from './plan-for-approval.ts';
 
 /** A plan takes no lease. An outdated commit is planned with a warning. */
@@ -103,7 +103,7 @@ async function staleWarnings(ports: Ports, run: Run): Promise<Problem[]> {
 export async function acceptsOptions(ports: Ports, run: Run, loaded: LoadedPlan): Promise<boolean> {
   await syncScanSchedules(ports, run.repository, loaded.policy);
   const problem = await validateRecreate(ports, run, loaded);
-  if (problem) await closeEarly(ports, run, 'failed', problem.message, problem);
+  if (problem) await closeEarly(ports, run, 'failed', problem);
   return problem === undefined;
 }
 
@@ -147,3 +147,46 @@ async function reviewSettings(
   const previewed = definedFields({ tree: await ports.codeHost.treeId?.(run.repository, run.commit), onFailure });
   return { reviewsOnce: true, previewed, ...definedFields({ expiresMs, approvers, required, allowSelf, channels }) };
 }
+
+const longestWaitMs = 120_000;
+const pollSeconds = 10;
+
+/**
+ * Ports that read a merge preview's files from the merge result. The run keeps the head as its commit, so its check appears on the pull request.
+ * Undefined if the step was queued again or the run has ended: planning a head that is behind would appear to revert other people's releases.
+ */
+async function atMergeResult(ports: Ports, run: Run): Promise<Ports | undefined> {
+  const { codeHost } = ports;
+  const result = await codeHost.mergeResult?.(run.repository, run.commit);
+  if (result === undefined) return ports;
+  if (typeof result !== 'string') {
+    const source = (commit: string): string => (commit === run.commit ? result.commit : commit);
+    const file: typeof codeHost.file = (repository, path, commit) => codeHost.file(repository, path, source(commit));
+    return {
+      ...ports,
+      codeHost: {
+        ...codeHost,
+        file,
+        archive: (repository, commit, only) => codeHost.archive(repository, source(commit), only),
+        treeId: async (repository, commit) => codeHost.treeId?.(repository, source(commit)),
+      },
+    };
+  }
+  if (result === 'pending' && ports.clock.now() - Date.parse(run.request.startedAt) < longestWaitMs) {
+    await repeatStep(ports, run, pollSeconds);
+  } else {
+    // Someone is waiting for this plan, and their branch may have no pull request yet. They get a warning instead.
+    if (plannedBranch(run) !== undefined) return ports;
+    const message = whyNotPlanned(result, run.repository.defaultBranch);
+    const hint = 'Each push to an open pull request gets a new merge preview.';
+    await closeEarly(ports, run, 'stale', { code: 'STALE', message, hint });
+  }
+  return undefined;
+}
+
+const whyNotPlanned = (result: Extract<MergeResult, string>, branch: string): string =>
+  ({
+    conflict: `This branch is behind ${branch} and conflicts with it, so there is no merge result to plan. Resolve the conflicts and push.`,
+    pending: `This branch is behind ${branch}, and GitHub did not compute the merge result in time. Update the branch, or re-run this check.`,
+    closed: `This commit is behind ${branch} and is no longer the head of an open pull request.`,
+  })[result];

@@ -13,16 +13,14 @@ import { successorsIn } from '../../model/kinds/successor.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { hasPurpose, purposeIf, removedLine } from '../../model/run/purpose/purpose.ts';
 import type { LiveCommits } from '../../model/run/purpose/rollback.ts';
-import { keepsResources, type Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { keepsResources, type Run, runScope } from '../../model/run/run.ts';
 import { idPattern } from '../../plan/schema.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { orphanDrift } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, liveCommitsOf, readHead } from '../../store/ledger/head.ts';
-import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { countManagedResources } from '../../store/ledger/managed.ts';
+import { countManagedResources, readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
 import { listed, quoted } from '../../text/quoted.ts';
@@ -39,14 +37,14 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   if (!keepsResources(initial) && !(await readHead(ports.table, scope)))
     return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
   const lost = await lostToForget(ports, initial);
-  if (!Array.isArray(lost)) return closeEarly(ports, initial, 'failed', lost.message, lost);
+  if (!Array.isArray(lost)) return closeEarly(ports, initial, 'failed', lost);
   const invalid = keepsResources(initial) && lost.length === 0 ? await invalidTransfer(ports, initial) : undefined;
-  if (invalid) return closeEarly(ports, initial, 'failed', invalid.message, invalid);
+  if (invalid) return closeEarly(ports, initial, 'failed', invalid);
   if (hasPurpose(initial, 'list-orphans')) return showOrphans(ports, initial);
   const held = await takeLease(ports, initial);
   if (!held) return;
   const onHold = await whyPruneWaits(ports, initial);
-  if (onHold) return closeEarly(ports, initial, 'failed', onHold.message, onHold);
+  if (onHold) return closeEarly(ports, initial, 'failed', onHold);
   await verifyLedgerComplete(ports, initial);
   if (lost.length > 0) await adoptLost(ports, initial, held.lease, lost);
   const ledger = await readLedger(ports.table, scope);
@@ -70,7 +68,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
       ? nothingToRemove(initial, only, ledger, liveCommitsOf(passed.head))
       : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
-  if (problem) return closeEarly(ports, undoing, 'failed', problem.message, problem);
+  if (problem) return closeEarly(ports, undoing, 'failed', problem);
   const run = await setRunKind(ports, undoing, 'prune', held.tookOver);
   await dropNotes(ports, scope, passed.head.notes);
   await startRemoval(ports, run, ledger, held.lease);

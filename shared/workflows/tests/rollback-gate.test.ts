@@ -6,7 +6,7 @@ import { commitOf, planPath, repository, scopeOf } from '../../../test/support/h
 import { chainPolicy, createChain, decide } from '../../../test/support/harness/promotion.ts';
 import { createRollbacks, policyFor, requestRollback, setting } from '../../../test/support/harness/rollbacks.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
-import { hintOf } from '../../advice/problem.ts';
+import { hintOf } from '../../advice/sentences.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { policyOf } from '../../policy/policy.ts';
 import { renderComment } from '../../render/github/comment.ts';

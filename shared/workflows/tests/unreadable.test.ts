@@ -3,7 +3,7 @@ import { commitOf, createHarness, type Harness, repository, scopeOf } from '../.
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { RunKind } from '../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../model/run/purpose/purpose.ts';
 import { latestKey } from '../../store/receipts/chain.ts';
 import { scopePath } from '../../table/keys.ts';
 

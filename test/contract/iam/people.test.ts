@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findGateTrail } from '../../../functions/cli/audit/gate-trail.ts';
 import { findTrail } from '../../../functions/cli/audit/trail.ts';
 import { explainAwsError } from '../../../functions/cli/backends/remote/aws-problem.ts';
+import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/backend.ts';
 import { sendCommand, waitForCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
 import {
@@ -9,7 +10,6 @@ import {
   installationFromOutputs,
   remoteSession,
 } from '../../../functions/cli/backends/remote/installation.ts';
-import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
 import { log } from '../../../functions/cli/commands/inspection/log.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/inspection/receipt.ts';
 import { runs } from '../../../functions/cli/commands/inspection/runs.ts';
@@ -19,8 +19,8 @@ import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
 import { roleOf } from '../../../functions/demo/actions/plans.ts';
 import { until } from '../../../functions/demo/harness/until.ts';
 import { diffPlans, showPlan } from '../../../functions/queries/plans.ts';
+import type { View } from '../../../functions/queries/reader.ts';
 import { loadRunReport } from '../../../functions/queries/run-report.ts';
-import type { View } from '../../../functions/queries/view.ts';
 import { createRoutes } from '../../../functions/web-app/routes.ts';
 import { type AwsCall, apiId, callsOf } from '../../../infra/local/iam/call.ts';
 import { judge, missingStatement } from '../../../infra/local/iam/evaluate.ts';

@@ -4,7 +4,7 @@ import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { opBinder } from '../../../shared/adapters/bind.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { Params, ProviderBlock } from '../../../shared/model/config/plan.ts';
-import { declaredOutputs } from '../../../shared/model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../../shared/model/op/op.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';

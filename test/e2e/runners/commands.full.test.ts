@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { stateFolderWarnings } from '../../../functions/cli/state-init/warnings.ts';
 import type { CommandResult } from '../../../functions/queries/result.ts';
-import { hintOf } from '../../../shared/advice/problem.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { readIn } from '../../../shared/render/text/shown-report.ts';
 import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';

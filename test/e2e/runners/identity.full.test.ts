@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { declareState } from '../../../functions/cli/checkout/project/declare-state.ts';
-import { hintOf } from '../../../shared/advice/problem.ts';
+import { hintOf } from '../../../shared/advice/sentences.ts';
 import { startPullRequestHost } from './pull-request-host.ts';
 import { failureOf, sqlAs } from './roles.ts';
 import { type JobOptions, onStateServer, planFile, planOf, type Runners, startRunners } from './runners.ts';

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cloned } from '../../../functions/cli/checkout/clone.fixture.ts';
 import { freeLoopbackUrl } from '../../../functions/cli/setup/trial/ministack.ts';
-import { releasePullRequest } from '../../../functions/cli/setup/trial/pull-request.ts';
+import { releasePullRequest } from '../../../functions/cli/setup/trial/trial.ts';
 import { browse } from '../../../infra/simulator/browser.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { connectAgent } from '../../e2e/mcp-agent.ts';

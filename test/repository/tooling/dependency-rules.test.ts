@@ -133,7 +133,7 @@ describe('the dependency rules', () => {
       ['functions/cli/commands/servers/ui.ts', 'functions/web-app/routes.ts', dynamic],
       ['infra/local/resources/kind.ts', 'infra/local/template/model.ts', typeOnly],
       ['functions/web-app/browser/pages/run.ts', 'functions/web-app/browser/components/diff.tsx', jsx],
-      ['events/formats.ts', 'events/new/codec.ts', dynamic],
+      ['events/new/codec.ts', 'events/formats.ts', dynamic],
     ] as const;
     const tree = plant(Object.fromEntries(cycles.map(([upper, lower]) => [upper, lower])));
     for (const [upper, lower, source] of cycles) writeFileSync(join(tree, lower), source(pathFrom(lower, upper)));

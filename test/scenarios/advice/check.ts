@@ -4,7 +4,7 @@ import { parseComment } from '../../../events/comments/comment-commands.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
-import { isReadOnly } from '../../../shared/model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../../shared/model/run/purpose/purpose.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { hintFlagsOf, planPath, type ScenarioFixture } from '../fixture.ts';
 import { findControl } from './controls.ts';

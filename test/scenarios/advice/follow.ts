@@ -1,10 +1,8 @@
 /** Does what a suggestion says, from another branch, and checks that this makes progress without loss. */
 
 import { type Entry, isOneTimeEntry } from '../../../shared/model/ledger/entry.ts';
-import { isRemoval } from '../../../shared/model/run/purpose/run-kind.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
-import { kindOf } from '../../../shared/model/run/run.ts';
-import { runScope } from '../../../shared/model/run/run-scope.ts';
+import { isRemoval } from '../../../shared/model/run/purpose/purpose.ts';
+import { kindOf, type Run, runScope } from '../../../shared/model/run/run.ts';
 import { scopePartition } from '../../../shared/table/keys.ts';
 import { entriesOfItem } from '../../support/invariants/entries.ts';
 import type { ScenarioFixture } from '../fixture.ts';

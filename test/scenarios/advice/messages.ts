@@ -8,7 +8,7 @@ import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { readerOf } from '../../../functions/queries/reader.ts';
 import type { CommandResult } from '../../../functions/queries/result.ts';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
-import { spellProblem } from '../../../shared/advice/problem.ts';
+import { spellProblem } from '../../../shared/advice/sentences.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runNotice } from '../../../shared/render/notice.ts';

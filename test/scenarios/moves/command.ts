@@ -13,6 +13,7 @@ import {
   selectPlan,
   storePlanFile,
 } from '../../../functions/cli/backends/local/select-plan.ts';
+import { awaitRetirement, findLedgerName, sendRetirement } from '../../../functions/cli/backends/remote/backend.ts';
 import {
   anyCheckout,
   type CommandRequest,
@@ -29,8 +30,6 @@ import {
 } from '../../../functions/cli/backends/remote/decisions.ts';
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
-import { findLedgerName } from '../../../functions/cli/backends/remote/ledger-name.ts';
-import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
 import { readPlanBytes } from '../../../functions/cli/checkout/project/plan-file.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import { decisionResult, recordOrFindDecision } from '../../../functions/cli/commands/approval/decide.ts';
@@ -48,9 +47,9 @@ import { retireAction, retireResult } from '../../../functions/cli/commands/rele
 import { cancelResult } from '../../../functions/cli/commands/release/run-action.ts';
 import { initialize } from '../../../functions/cli/commands/setup/init.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
-import { chosenPlan } from '../../../functions/cli/model/chosen-plan.ts';
 import {
   buildLineCommand,
+  chosenPlan,
   type Invocation,
   ledgerOptions,
   moveTarget,
@@ -64,15 +63,14 @@ import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { planFacts, type RunOutcome } from '../../../functions/cli/runs/outcome.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { diffPlans, showPlan } from '../../../functions/queries/plans.ts';
-import { readerOf } from '../../../functions/queries/reader.ts';
+import { readerOf, type Store, type View } from '../../../functions/queries/reader.ts';
 import type { CommandResult } from '../../../functions/queries/result.ts';
 import { loadRunReport } from '../../../functions/queries/run-report.ts';
 import { toolOutput } from '../../../functions/queries/tool-output.ts';
-import type { Store, View } from '../../../functions/queries/view.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
-import { problemSentences } from '../../../shared/advice/problem.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
-import { withdrawDecisionByDigest } from '../../../shared/approvals/decisions/withdraw-decision.ts';
+import { problemSentences } from '../../../shared/advice/sentences.ts';
+import { withdrawDecisionByDigest } from '../../../shared/approvals/decisions/submit-decision.ts';
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf } from '../../../shared/errors/error.ts';

@@ -2,7 +2,7 @@
 
 import { isHeldBack } from '../../../shared/model/promotion/promotion.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { always } from '../../../shared/ports/condition.ts';
+import { always } from '../../../shared/ports/table.ts';
 import { write } from '../../../shared/table/write.ts';
 import type { Harness } from '../../support/harness/harness.ts';
 import { abandonedClaims, consistencyViolations } from '../../support/invariants/consistency.ts';

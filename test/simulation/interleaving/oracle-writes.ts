@@ -2,8 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Effect } from '../../../shared/model/approval/effect.ts';
-import { findEffects } from '../../../shared/model/approval/effects-document.ts';
-import type { PlanDocument } from '../../../shared/model/approval/plan-document.ts';
+import { findEffects, type PlanDocument } from '../../../shared/model/approval/plan-document.ts';
 import { dashboardRequestOf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { AsOf } from '../../../shared/model/scan/scan-options.ts';

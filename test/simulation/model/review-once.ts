@@ -3,7 +3,7 @@
  * preview.
  */
 
-import { withdrawDecisionByDigest } from '../../../shared/approvals/decisions/withdraw-decision.ts';
+import { withdrawDecisionByDigest } from '../../../shared/approvals/decisions/submit-decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { RunWithRequest } from '../../../shared/model/run/run.ts';
 import { openRequestOf } from '../../../shared/store/approvals/find-request.ts';

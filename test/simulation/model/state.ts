@@ -4,7 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { runIdOf } from '../../../shared/store/runs/create-run.ts';
 import { principalOf } from '../../support/harness/approvals.ts';
 import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../support/harness/harness.ts';

@@ -1,6 +1,5 @@
 import { isPlainMap } from '../../../shared/json/json-value.ts';
-import { always } from '../../../shared/ports/condition.ts';
-import type { Item } from '../../../shared/ports/table.ts';
+import { always, type Item } from '../../../shared/ports/table.ts';
 import type { MemoryTable } from '../ports/memory-table.ts';
 
 export interface Damage {

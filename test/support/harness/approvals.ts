@@ -3,7 +3,7 @@
 import type { Decision, Person } from '../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, type Harness, maintainer } from './harness.ts';

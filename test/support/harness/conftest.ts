@@ -8,7 +8,7 @@ import { packPlanJson } from '../../../functions/tool-job/process/plan-json.ts';
 import type { ToolExit } from '../../../functions/tool-job/process/run-tool.ts';
 import type { Json } from '../../../shared/json/json-value.ts';
 import type { JobWork, StackPlan, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { fakeConftest } from '../tools/conftest/fake.ts';
 import { commitOf, type Harness } from './harness.ts';
 

@@ -1,7 +1,7 @@
 /** A chain of environments on the harness. Each has one thing of its name, whose value is the commit. */
 import type { Run } from '../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../shared/model/run/run-codec.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import { type FakeCommands, fakeCommands } from '../ports/fake-commands.ts';
 import type { Queued } from '../ports/memory-queues.ts';
 import { wake, writeDecision } from './approvals.ts';

@@ -6,7 +6,7 @@ import { submitChannelDecision } from '../../../shared/intake/requests/submit-de
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import { hasRequest, type RunWithRequest } from '../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../shared/model/run/run-codec.ts';
-import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../shared/policy/policy.ts';
 import type { CodeHost, PullRequest, PullRequestRevision } from '../../../shared/ports/code-host.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
 import { principalOf, throughAws } from './approvals.ts';

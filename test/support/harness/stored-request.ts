@@ -1,6 +1,5 @@
+import type { RunIntent, RunOptions } from '../../../shared/model/run/purpose/purpose.ts';
 import { decodeOptions, type PurposeFlags } from '../../../shared/model/run/purpose/purpose-codec.ts';
-import type { RunIntent } from '../../../shared/model/run/purpose/run-kind.ts';
-import type { RunOptions } from '../../../shared/model/run/purpose/run-request.ts';
 import type { NewRun } from '../../../shared/store/runs/create-run.ts';
 
 export type StoredOptions = RunOptions & PurposeFlags;

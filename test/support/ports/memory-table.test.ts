@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
-import { absent, always, present } from '../../../shared/ports/condition.ts';
-import type { Item } from '../../../shared/ports/table.ts';
-import { ResponseLost } from '../../../shared/ports/table.ts';
+import { absent, always, type Item, present, ResponseLost } from '../../../shared/ports/table.ts';
 import { memoryTable, written } from './memory-table.ts';
 
 const key = { pk: 'P', sk: 'S' };

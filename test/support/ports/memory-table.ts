@@ -1,5 +1,4 @@
-import type { Condition } from '../../../shared/ports/condition.ts';
-import type { Change, IndexQuery, Item, Key, Table, WriteResponse } from '../../../shared/ports/table.ts';
+import type { Change, Condition, IndexQuery, Item, Key, Table, WriteResponse } from '../../../shared/ports/table.ts';
 import { applyChange } from '../../../shared/table/apply-change.ts';
 import { evaluateCondition } from '../../../shared/table/evaluate-condition.ts';
 import { indexes } from '../../../shared/table/indexes.ts';

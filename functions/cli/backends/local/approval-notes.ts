@@ -4,7 +4,7 @@ import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import type { PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import { committedFile } from '../../checkout/git/local-git.ts';
 import type { PlanFile } from '../../checkout/project/plan-file.ts';
 import type { Release } from '../../checkout/release.ts';

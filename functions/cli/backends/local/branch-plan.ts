@@ -3,7 +3,7 @@ import { mainScope } from '../../../../shared/plan/scope.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
 import { policyOf } from '../../../../shared/policy/policy.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import type { Release } from '../../checkout/release.ts';
 import type { StartRequest } from '../backend.ts';
 import { findKnownPlans, holderOf, type KnownPlans, selectPlan } from './select-plan.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
-import { hintOf } from '../../../../shared/advice/problem.ts';
+import { hintOf } from '../../../../shared/advice/sentences.ts';
 import { isInstalled } from '../../../../test/support/installed-tools.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';

@@ -1,4 +1,4 @@
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { openDatabase } from '../../../../shared/platform/sqlite/database.ts';
 import type { Sender } from '../../../../shared/platform/sqlite/queues.ts';

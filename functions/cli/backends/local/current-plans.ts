@@ -1,10 +1,10 @@
 /** A plan may have declared a resource again while its removal waited, so the run checks the files as they are now. */
 
-import { isRemoval } from '../../../../shared/model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../../../shared/model/run/purpose/purpose.ts';
 import { keepsResources, type Run } from '../../../../shared/model/run/run.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import type { Checkout } from '../../checkout/release.ts';
 import type { EnvironmentScope, RecoverableSession } from '../../model/session.ts';
 import { isSamePlace } from '../../runs/poll-run.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { startSim } from '../../../../infra/simulator/sim.ts';
-import { hintOf } from '../../../../shared/advice/problem.ts';
+import { hintOf } from '../../../../shared/advice/sentences.ts';
 import { decodeItem } from '../../../../shared/table/item-json.ts';
 import { openTeam } from '../../state-copy/team.fixture.ts';
 import { planOf } from './project.fixture.ts';

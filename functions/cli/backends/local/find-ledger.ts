@@ -14,9 +14,8 @@ import { planFolders, realPath, worktreesOf } from '../../checkout/git/worktrees
 import { isFile, isPlanName } from '../../checkout/project/plan-name.ts';
 import { defaultStateDir, repositoryRoot, resolveFiles } from '../../checkout/project/project-folder.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
-import { chosenPlan } from '../../model/chosen-plan.ts';
 import type { Context } from '../../model/context.ts';
-import type { Invocation, Target } from '../../model/input.ts';
+import { chosenPlan, type Invocation, type Target } from '../../model/input.ts';
 import type { Selectors } from '../../selectors/declarations.ts';
 import { resolveSelectors } from '../../selectors/resolve.ts';
 

@@ -4,7 +4,7 @@ import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readIntactLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
-import type { Note } from '../../model/note.ts';
+import type { Note } from '../../model/context.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { listActiveRuns, type PollOptions, pollRun } from '../../runs/poll-run.ts';
 import { cancelAbandoned, type Takeover, takeOverScope } from './postgres/take-over.ts';

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { problemSentences } from '../../../../shared/advice/problem.ts';
-import { say } from '../../../../shared/advice/sentences.ts';
+import { problemSentences, say } from '../../../../shared/advice/sentences.ts';
 import { codedError, type LockkeeperError } from '../../../../shared/errors/error.ts';
 import { inCi } from '../../checkout/git/ci-variables.ts';
 import { stateHome } from '../../checkout/project/state-home.ts';

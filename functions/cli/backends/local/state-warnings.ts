@@ -5,7 +5,7 @@ import { scopeOwner } from '../../../../shared/plan/scope.ts';
 import { hasHead, livePreviews, readHead, readIntactHead } from '../../../../shared/store/ledger/head.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { scopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import { inCi } from '../../checkout/git/ci-variables.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';

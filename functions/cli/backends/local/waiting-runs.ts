@@ -1,12 +1,11 @@
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { isVerification } from '../../../../shared/model/run/purpose/selection.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../shared/model/run/run-codec.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import { isReadingRun } from '../../model/read-only.ts';
 import type { WaitingRun } from '../../model/session.ts';
-import { isReadyToResume } from '../../runs/decided-runs.ts';
-import { isPausedOrDone, remainsAwaiting } from '../../runs/poll-run.ts';
+import { isPausedOrDone, isReadyToResume, remainsAwaiting } from '../../runs/poll-run.ts';
 
 /**
  * Lists the runs that would go on if a command resumed them.

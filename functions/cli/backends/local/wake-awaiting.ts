@@ -3,10 +3,9 @@ import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import type { EnvironmentScope, RecoverableSession } from '../../model/session.ts';
-import { hasDecision, isReadyToResume } from '../../runs/decided-runs.ts';
-import { isSamePlace, type PollOptions, pollRun, pollStep } from '../../runs/poll-run.ts';
+import { hasDecision, isReadyToResume, isSamePlace, type PollOptions, pollRun, pollStep } from '../../runs/poll-run.ts';
 
 /**
  * Wakes every run awaiting approval, because its state machine execution ended with the process that started it. Expired requests close,

@@ -17,7 +17,7 @@ import {
   withAdvice,
   withHint,
 } from '../../../../shared/errors/error.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../../shared/json/json-value.ts';
 import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 

@@ -1,5 +1,11 @@
+import type { RetireRequest } from '../../../../events/cli-request.ts';
+import { retireCommand } from '../../../../events/retire-command.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
+import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
+import { defaultPlanName } from '../../../../shared/model/config/plan.ts';
+import type { PlanSource } from '../../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
@@ -7,17 +13,19 @@ import { repeatKey } from '../../../../shared/store/previews/in-the-way.ts';
 import { runIdOf } from '../../../../shared/store/runs/create-run.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
-import type { State } from '../../../queries/view.ts';
+import { commandIdOf, headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
+import type { State, Store } from '../../../queries/reader.ts';
 import { assertPushed, pathInRepository } from '../../checkout/git/pushed.ts';
 import { findRemote, type Remote } from '../../checkout/git/remote.ts';
 import { noteIgnoredFiles } from '../../checkout/project/ignored-files.ts';
-import { committedPolicies, planReference } from '../../checkout/project/plan-name.ts';
+import { committedPolicies, isPlanName, planReference } from '../../checkout/project/plan-name.ts';
 import { namedCommit } from '../../checkout/pull-requests/named-commit.ts';
 import { expandSha, locateScope, type Release, resolveRelease, resolveScope } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
 import { leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
-import { type Backend, needsCommit, type StartRequest, type Writer } from '../backend.ts';
+import { type Backend, needsCommit, type Retirement, type StartRequest, type Writer } from '../backend.ts';
 import { noteIfMoved } from '../moved-state.ts';
 import { withAwsErrors } from './aws-problem.ts';
 import {
@@ -27,6 +35,7 @@ import {
   sendCommand,
   waitForCommand,
   waitForHoldAnswer,
+  waitForRecord,
   waitForRunId,
 } from './command.ts';
 import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions.ts';
@@ -38,8 +47,6 @@ import {
   remoteSession,
   waitForRemoteRun,
 } from './installation.ts';
-import { findLedgerName } from './ledger-name.ts';
-import { awaitRetirement, sendRetirement } from './retire.ts';
 
 /** Each poll is a billed AWS request. */
 const pollIntervalMs = 500;
@@ -225,4 +232,47 @@ function requestFields(
   path: string,
 ) {
   return { owner, name, path, environment, branch, commit: sha, reconcile: false };
+}
+
+/** Returns the command's id. */
+export async function sendRetirement(
+  { api, store }: Installation,
+  repository: string,
+  action: RetireRequest['action'],
+): Promise<string> {
+  const requestId = store.ids.fresh();
+  await api.retire({ requestId, repository, action });
+  return commandIdOf(requestId);
+}
+
+/** Waits for the command, then until each of its runs pauses or finishes. */
+export async function awaitRetirement(
+  installation: Installation,
+  id: string,
+  polling: PollOptions,
+): Promise<Retirement> {
+  const { retired } = await waitForRecord(installation.store, id, retireCommand, polling);
+  if (!retired) throw codedError('INTERNAL', `The installation processed command ${id} but named no repository.`);
+  const { runs: ids, ...repository } = retired;
+  const runs = [];
+  for (const run of ids) runs.push(await waitForRemoteRun(installation, run, polling));
+  return { repository, runs };
+}
+
+/**
+ * The name under which a plan's state is stored, for commands that only read. A renamed plan keeps its former name until it is applied.
+ * @throws LockkeeperError PLAN_MISSING for an unknown name.
+ */
+export async function findLedgerName(
+  store: Store,
+  place: Omit<ScopeAddress, 'plan'>,
+  listed: readonly PlanSource[],
+  nameOrPath: string,
+): Promise<string> {
+  const plan = listedPlan(listed, nameOrPath);
+  if (plan && (await store.table.get(headKey(scopeKey({ ...place, plan: plan.name }))))) return plan.name;
+  const found = formerPlan(listed, await storedPlans(store, place), plan?.path ?? nameOrPath) ?? plan;
+  if (found || nameOrPath === defaultPlanName || !isPlanName(nameOrPath)) return found?.name ?? defaultPlanName;
+  const message = `Plan ${quoted(nameOrPath)} is not in lockkeeper.yaml and has no state in this scope.`;
+  throw codedError('PLAN_MISSING', message, 'Pass the file or name of a plan to --plan.');
 }

@@ -8,7 +8,7 @@ import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import type { Remote } from '../../checkout/git/remote.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
 import type { HoldChange } from '../backend.ts';

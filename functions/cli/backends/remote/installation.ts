@@ -4,7 +4,7 @@ import { type Environment, sts, withCredentials } from '../../../../shared/platf
 import type { Repository } from '../../../../shared/ports/code-host.ts';
 import { knownRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import { createBasePorts, createObjects } from '../../../runtime/ports.ts';
 import type { Remote } from '../../checkout/git/remote.ts';
 import type { RecoverableSession } from '../../model/session.ts';

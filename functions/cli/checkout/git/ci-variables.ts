@@ -1,10 +1,8 @@
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { decodeText } from '../../../../shared/input/decode.ts';
-import { maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
 import { hostedAddress } from '../../../../shared/platform/git/remote-address.ts';
-import { type Facts, withoutEmpty } from './facts.ts';
-import { normalizeFacts, parsePullRequest } from './ref-forms.ts';
+import { type Facts, normalizeFacts, parsePullRequest, withoutEmpty } from './ref-forms.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

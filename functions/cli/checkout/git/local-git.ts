@@ -1,5 +1,5 @@
 import { outputOf, runGit } from '../../../../shared/platform/git/git-process.ts';
-import { type Facts, withoutEmpty } from './facts.ts';
+import { type Facts, withoutEmpty } from './ref-forms.ts';
 
 export interface LocalGit {
   readonly root: string;

@@ -1,7 +1,7 @@
 import { codedError, type LockkeeperError } from '../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { policyFrom } from '../../../../shared/policy/read/read.ts';
 import { fileAt, git, gitFetch, isShallow } from './git.ts';
 
@@ -9,7 +9,6 @@ import { fileAt, git, gitFetch, isShallow } from './git.ts';
 export interface Remote {
   /** Top folder of the checkout. */
   readonly root: string;
-  /** The remote's name in git. */
   readonly remote: string;
   readonly owner: string;
   readonly name: string;

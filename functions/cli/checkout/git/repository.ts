@@ -4,7 +4,6 @@ import { sha256 } from '../../../../shared/json/sha256.ts';
 import { hostedAddress, remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import type { Repository } from '../../../../shared/ports/code-host.ts';
 
-/** What identifies a checkout's repository. */
 export interface Names {
   /** The digest of the remote's address. */
   readonly address: string;

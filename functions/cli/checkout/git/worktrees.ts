@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { planSpellings } from '../../../../shared/plan/plan-path.ts';
 import { outputOf, runGitSync } from '../../../../shared/platform/git/git-process.ts';

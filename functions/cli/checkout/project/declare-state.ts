@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import { replaceFile, writing } from '../../../../shared/platform/write-file.ts';
-import { misspelledPolicyPath, policyPath } from '../../../../shared/policy/policy-file.ts';
+import { misspelledPolicyPath, policyPath } from '../../../../shared/policy/policy.ts';
 import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import type { Context } from '../../model/context.ts';
 import { localGit } from '../git/local-git.ts';

@@ -1,8 +1,7 @@
 /** Compares the guards of the working tree's policy with all of its plans. */
 
 import { registry } from '../../../../shared/adapters/registry.ts';
-import type { Problem } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined, type Problem } from '../../../../shared/errors/error.ts';
 import { declaredLine, knownLine } from '../../../../shared/lifecycle/plan/guard-warnings.ts';
 import type { Plan } from '../../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';

@@ -2,16 +2,14 @@
 
 import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { maxCheckoutBytes } from '../../../../shared/iac/checkout/checkout.ts';
 import type { TarFile } from '../../../../shared/iac/checkout/tar-file.ts';
-import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
-import { sourceTree } from '../../../../shared/iac/checkout/tree.ts';
+import { type SourceTree, sourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { Missing } from '../../../../shared/iac/definition/stack-tool.ts';
 import { allTools } from '../../../../shared/iac/stack-tools.ts';
 import { runGitSync } from '../../../../shared/platform/git/git-process.ts';
-import type { Budget } from '../../../../shared/platform/git/read-files.ts';
-import { readFiles } from '../../../../shared/platform/git/read-files.ts';
+import { type Budget, readFiles } from '../../../../shared/platform/git/read-files.ts';
 
 /** What tools, package managers and editors leave in a working tree. None of it is an input. */
 const product = [

@@ -2,11 +2,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { throwProblems } from '../../../../shared/errors/details.ts';
-import type { Problem } from '../../../../shared/errors/error.ts';
-import { codedError } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { codedError, orUndefined, type Problem } from '../../../../shared/errors/error.ts';
+import { maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
@@ -17,7 +14,6 @@ import { plansIn, policyInWorkingTree } from './listed-plans.ts';
 import { repositoryRoot } from './project-folder.ts';
 import { mergedRecipes } from './recipe-files.ts';
 
-/** A validated plan file. */
 export interface PlanFile {
   /** As given on the command line. */
   readonly path: string;

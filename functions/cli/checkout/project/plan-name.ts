@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import { planNamePattern } from '../../../../shared/policy/schema/file.ts';
 import { git } from '../git/git.ts';

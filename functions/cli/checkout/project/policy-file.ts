@@ -1,13 +1,11 @@
 import { resolve } from 'node:path';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
-import { maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
 import { positionsInPolicy } from '../../../../shared/policy/guards/guard-warning.ts';
-import { misspelledPolicyPath, policyPath } from '../../../../shared/policy/policy-file.ts';
+import { misspelledPolicyPath, policyPath } from '../../../../shared/policy/policy.ts';
 import { builtinOps } from '../../../../shared/policy/read/plan-rules.ts';
-import type { PolicyParseResult } from '../../../../shared/policy/read/read.ts';
-import { readPolicy } from '../../../../shared/policy/read/read.ts';
+import { type PolicyParseResult, readPolicy } from '../../../../shared/policy/read/read.ts';
 import type { PositionOf } from '../../../../shared/yaml/path.ts';
 import { repositoryRoot } from './project-folder.ts';
 import { readRecipeFolder } from './recipe-files.ts';

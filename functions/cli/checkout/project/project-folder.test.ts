@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { CommandName } from '../../command-table.ts';
-import { chosenPlan } from '../../model/chosen-plan.ts';
+import { chosenPlan } from '../../model/input.ts';
 import { resolveProjectFolder } from './project-folder.ts';
 
 let top: string;

@@ -1,12 +1,9 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { registry } from '../../../../shared/adapters/registry.ts';
-import type { Problem } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
-import type { RecipeRead } from '../../../../shared/plan/catalog/read-recipe.ts';
-import { readRecipe } from '../../../../shared/plan/catalog/read-recipe.ts';
+import { orUndefined, type Problem } from '../../../../shared/errors/error.ts';
+import { maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
+import { type RecipeRead, readRecipe } from '../../../../shared/plan/catalog/read-recipe.ts';
 import type { RecipeFiles } from '../../../../shared/plan/catalog/recipe-catalog.ts';
 import { namePattern, recipeFolder, recipePath } from '../../../../shared/plan/recipes/schema.ts';
 import { runGitSync } from '../../../../shared/platform/git/git-process.ts';

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { RequiredCheck } from '../../../../shared/model/config/policy.ts';
 import { isPartOf } from '../../../../shared/policy/checks/job-names.ts';
 import type { GuardWarning } from '../../../../shared/policy/guards/guard-warning.ts';

@@ -1,6 +1,6 @@
 import { decodeText } from '../../../../shared/input/decode.ts';
 import { isPlainMap } from '../../../../shared/json/json-value.ts';
-import { policyFile, policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyFile, policyPath } from '../../../../shared/policy/policy.ts';
 import { policySchema } from '../../../../shared/policy/schema/file.ts';
 import { readYaml } from '../../../../shared/yaml/read.ts';
 import type { Context } from '../../model/context.ts';

@@ -1,8 +1,7 @@
 import { existsSync, globSync, lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Problem } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { orUndefined, type Problem } from '../../../../shared/errors/error.ts';
+import { readFileUpTo } from '../../../../shared/input/limits.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { messageRuleAdvice, singleValueRules } from '../../../../shared/model/iac/rego-heads.ts';
 import { runGitSync } from '../../../../shared/platform/git/git-process.ts';

@@ -24,7 +24,6 @@ export interface PlanFileChange {
 
 export interface PushedBranch {
   readonly branch: string;
-  /** The remote's name in git. */
   readonly remote: string;
   /** The pull request's URL or, if none was opened, the page for creating one. */
   readonly url: string;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { Repository } from '../../../../shared/ports/code-host.ts';
 import type { Context } from '../../model/context.ts';
 import { runGh } from '../git/gh.ts';

@@ -2,11 +2,10 @@ import { codedError } from '../../../../shared/errors/error.ts';
 import type { Context } from '../../model/context.ts';
 import type { Selector } from '../../model/input.ts';
 import { ciFacts } from '../git/ci-variables.ts';
-import { withoutEmpty } from '../git/facts.ts';
 import { fileAt, git, gitFetch } from '../git/git.ts';
 import { localGit } from '../git/local-git.ts';
 import { pathInRepository } from '../git/pushed.ts';
-import { normalizeFacts } from '../git/ref-forms.ts';
+import { normalizeFacts, withoutEmpty } from '../git/ref-forms.ts';
 import { findRemote, type Remote, remoteTip } from '../git/remote.ts';
 import { otherPullRequest } from './other-pull-request.ts';
 

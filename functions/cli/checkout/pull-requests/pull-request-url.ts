@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { usageError } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined, usageError } from '../../../../shared/errors/error.ts';
 import { hostedAddress, remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import type { Context } from '../../model/context.ts';
 import type { Invocation } from '../../model/input.ts';

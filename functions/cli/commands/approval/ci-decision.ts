@@ -3,8 +3,8 @@ import { codedError, hasCode, usageError, withAdvice } from '../../../../shared/
 import type { Person } from '../../../../shared/model/approval/decision.ts';
 import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPendingApproval } from '../../../../shared/store/approvals/find-request.ts';
+import type { State, Store } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';
-import type { State, Store } from '../../../queries/view.ts';
 import type { ApprovalRef } from '../../backends/backend.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import { resolveCheckout } from '../../checkout/release.ts';

@@ -4,7 +4,7 @@ import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { RequestedApproval } from '../../../../shared/model/run/run-approval.ts';
 import { createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
-import type { Store } from '../../../queries/view.ts';
+import type { Store } from '../../../queries/reader.ts';
 import { recordOrFindDecision } from './decide.ts';
 
 const kim = { name: 'kim', through: 'machine' as const };

@@ -1,4 +1,4 @@
-import { spellProblem } from '../../../../shared/advice/problem.ts';
+import { spellProblem } from '../../../../shared/advice/sentences.ts';
 import {
   alreadyDecided,
   submitDecision,
@@ -9,7 +9,7 @@ import { codedError, LockkeeperError } from '../../../../shared/errors/error.ts'
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
-import { runScope } from '../../../../shared/model/run/run-scope.ts';
+import { runScope } from '../../../../shared/model/run/run.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { closedRequestAdvice } from '../../../../shared/store/approvals/closed-request.ts';
@@ -19,15 +19,13 @@ import {
   type PreviousDecision,
 } from '../../../../shared/store/approvals/find-request.ts';
 import { liveCommitsOf, readIntactHead } from '../../../../shared/store/ledger/head.ts';
-import { type HintFlags, readerOf } from '../../../queries/reader.ts';
+import { type HintFlags, readerOf, type Store } from '../../../queries/reader.ts';
 import { asSuccess, type CommandResult } from '../../../queries/result.ts';
-import type { Store } from '../../../queries/view.ts';
 import type { RecordDecision } from '../../backends/backend.ts';
 import { isSharedJob } from '../../ci/shared-job.ts';
 import type { Input, VerdictCommand } from '../../model/input.ts';
 import { runResult, withTimeout } from '../../output/run-result.ts';
-import { mismatchNote } from '../../selectors/filter.ts';
-import { resolveFilter } from '../../selectors/resolve.ts';
+import { mismatchNote, resolveFilter } from '../../selectors/resolve.ts';
 import type { CommandHandler } from '../command.ts';
 
 type Verdict = Decision['verdict'];

@@ -5,7 +5,7 @@ import { plain } from '../../../../shared/render/text/escape.ts';
 import { outcomeOf } from '../../../../shared/render/text/run/outcome.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { maxFreezeDays, readFreeze } from '../../../../shared/store/freezes/freeze.ts';
-import { parseUntil } from '../../../../shared/store/overrides/until.ts';
+import { parseUntil } from '../../../../shared/store/overrides/override.ts';
 import { type HintFlags, readerOf } from '../../../queries/reader.ts';
 import { type CommandResult, textResult } from '../../../queries/result.ts';
 import type { FreezeOutcome } from '../../backends/backend.ts';

@@ -5,8 +5,7 @@ import type { HintFlags } from '../../../queries/reader.ts';
 import { type CommandResult, textResult } from '../../../queries/result.ts';
 import type { HoldChange } from '../../backends/backend.ts';
 import { isSharedJob } from '../../ci/shared-job.ts';
-import { chosenPlan } from '../../model/chosen-plan.ts';
-import type { Input } from '../../model/input.ts';
+import { chosenPlan, type Input } from '../../model/input.ts';
 import type { CommandHandler } from '../command.ts';
 
 type HoldInput = Input<'env', 'reason'>;

@@ -1,5 +1,5 @@
-import { spellProblem } from '../../../../shared/advice/problem.ts';
 import type { Reader } from '../../../../shared/advice/reader.ts';
+import { spellProblem } from '../../../../shared/advice/sentences.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import type { PlanStale } from '../../../../shared/model/run/report.ts';
 import { problemText } from '../../../../shared/render/terminal/terminal-problem.ts';
@@ -8,9 +8,8 @@ import { plain } from '../../../../shared/render/text/escape.ts';
 import { readStaleRecords } from '../../../../shared/store/approvals/stale-plans.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
-import { readerOfRun } from '../../../queries/reader.ts';
+import { readerOfRun, type View } from '../../../queries/reader.ts';
 import { type CommandResult, textResult } from '../../../queries/result.ts';
-import type { View } from '../../../queries/view.ts';
 import type { Input } from '../../model/input.ts';
 import { readCommand } from '../command.ts';
 import { listedRun, runRows } from './runs.ts';

@@ -6,10 +6,9 @@ import { validateStoredReport } from '../../../../shared/render/text/validate-re
 import { readReceiptKey } from '../../../../shared/store/ledger/head.ts';
 import { type Chain, verifyChain } from '../../../../shared/store/receipts/verify-chain.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
-import { type HintFlags, readerOf } from '../../../queries/reader.ts';
+import { type HintFlags, readerOf, type Store, type View } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { loadRunReport } from '../../../queries/run-report.ts';
-import type { Store, View } from '../../../queries/view.ts';
 import type { LocatedScope } from '../../checkout/release.ts';
 import type { Input } from '../../model/input.ts';
 import { type CommandHandler, readCommand } from '../command.ts';

@@ -24,14 +24,12 @@ import { damagedRuns, latestRuns, latestScans, type RunTest } from '../../../../
 import { issueKey } from '../../../../shared/table/keys.ts';
 import { approvalSections, type ListedApproval, placeText, toListedApproval } from '../../../queries/approval-list.ts';
 import { freezeRows, listFreezes } from '../../../queries/freeze-list.ts';
-import { type HintFlags, readerOf } from '../../../queries/reader.ts';
+import { type HintFlags, readerOf, type Store, type View } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { loadRunReport } from '../../../queries/run-report.ts';
-import type { Store, View } from '../../../queries/view.ts';
 import type { Input } from '../../model/input.ts';
 import { hiddenEnvironments, hiddenNotes } from '../../queries/hidden-environments.ts';
-import { type Filter, filterText, isFiltering, mismatches } from '../../selectors/filter.ts';
-import { resolveFilter } from '../../selectors/resolve.ts';
+import { type Filter, filterText, isFiltering, mismatches, resolveFilter } from '../../selectors/resolve.ts';
 import { type CommandHandler, readCommand } from '../command.ts';
 
 export const runsCommand: CommandHandler<Input> = (input, context) =>
@@ -52,7 +50,6 @@ export interface ListedRun {
   readonly phase: string;
   readonly status: string | null;
   readonly startedAt: string;
-  /** The id of the run that this run undoes. */
   readonly undoes?: string;
   /** The release that this rollback takes back. `commit` is the one that it returns to. */
   readonly rollsBack?: ReleaseRef;

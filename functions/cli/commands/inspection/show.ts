@@ -20,9 +20,8 @@ import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { approvalSections } from '../../../queries/approval-list.ts';
 import { freezeRows } from '../../../queries/freeze-list.ts';
 import { showPlan } from '../../../queries/plans.ts';
-import { type HintFlags, readerOf } from '../../../queries/reader.ts';
+import { type HintFlags, readerOf, type Store } from '../../../queries/reader.ts';
 import type { CommandResult, Screen } from '../../../queries/result.ts';
-import type { Store } from '../../../queries/view.ts';
 import { declaredEnvironments } from '../../checkout/project/plan-file.ts';
 import type { LocatedScope } from '../../checkout/release.ts';
 import type { Input } from '../../model/input.ts';
@@ -163,7 +162,6 @@ function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {
   return { line, resource: `${adapter}.${op}`, key, id, label, origin, orphan: entry.orphan === true, cleanAt };
 }
 
-/** Groups the resources by line. */
 function managedTexts(managed: readonly ManagedResource[], { paint }: Screen): string[] {
   const width = Math.min(40, Math.max(0, ...managed.map(({ line }) => plain(line).length)));
   const lines = Map.groupBy(managed, ({ line }) => line);

@@ -7,7 +7,7 @@ import {
   issueNow,
   pushed,
 } from '../../../../shared/reporting/dashboard/dashboard.fixture.ts';
-import { markDirtyIfExists } from '../../../../shared/store/dashboard/mark-dirty.ts';
+import { markDirtyIfExists } from '../../../../shared/store/dashboard/issue-item.ts';
 import { freeze } from '../../../../shared/store/freezes/freeze.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';

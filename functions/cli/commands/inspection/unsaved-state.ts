@@ -4,9 +4,9 @@ import { codedError, usageError } from '../../../../shared/errors/error.ts';
 import { createFile, writeError } from '../../../../shared/platform/write-file.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { findUnsavedState } from '../../../../shared/store/tool-jobs/unsaved-state.ts';
+import type { View } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { readEncrypted } from '../../../queries/tool-text.ts';
-import type { View } from '../../../queries/view.ts';
 import type { Input } from '../../model/input.ts';
 import { type CommandHandler, readCommand } from '../command.ts';
 

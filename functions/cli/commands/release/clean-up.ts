@@ -1,5 +1,5 @@
-import { hintOf, spellProblem } from '../../../../shared/advice/problem.ts';
 import type { Reader } from '../../../../shared/advice/reader.ts';
+import { hintOf, spellProblem } from '../../../../shared/advice/sentences.ts';
 import { advised } from '../../../../shared/errors/advice.ts';
 import { codedError, type Problem, usageError } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
@@ -12,8 +12,8 @@ import { pullRequestOfScope } from '../../../../shared/store/previews/in-the-way
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { didYouMean } from '../../../../shared/text/nearest.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
+import type { Store } from '../../../queries/reader.ts';
 import type { CommandResult } from '../../../queries/result.ts';
-import type { Store } from '../../../queries/view.ts';
 import { locateState } from '../../backends/local/locate-state.ts';
 import { connectState } from '../../backends/local/postgres/open.ts';
 import { checkRole } from '../../backends/local/postgres/role.ts';
@@ -27,9 +27,8 @@ import { type Checkout, resolveRelease, withRepositoryId } from '../../checkout/
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import { type CleanUp, cleanScopes, type ScopeOutcome } from '../../clean-up/clean-scopes.ts';
 import { searchProviders } from '../../clean-up/search-providers.ts';
-import type { Context } from '../../model/context.ts';
+import { type Context, noteFor } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
-import { noteFor } from '../../model/note.ts';
 import type { RecoverableSession, SoakEnds } from '../../model/session.ts';
 import { findingsText } from '../../output/problem-text.ts';
 import { defaultWaitSeconds } from '../../runs/poll-run.ts';

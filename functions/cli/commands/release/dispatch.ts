@@ -1,6 +1,6 @@
 /** `dispatch`: runs a command that a user typed into GitHub's Run workflow form, or into a manual job on GitLab. */
 
-import { spellProblem } from '../../../../shared/advice/problem.ts';
+import { spellProblem } from '../../../../shared/advice/sentences.ts';
 import { authorizeHold } from '../../../../shared/approvals/holds/hold-voters.ts';
 import { LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';

@@ -1,6 +1,6 @@
 /** `apply --if-unplanned`, for a scheduled job. */
 
-import { spellProblem } from '../../../../shared/advice/problem.ts';
+import { spellProblem } from '../../../../shared/advice/sentences.ts';
 import { type Problem, usageError } from '../../../../shared/errors/error.ts';
 import { mainScope } from '../../../../shared/plan/scope.ts';
 import { assertNotMoved } from '../../../../shared/store/moves/move-mark.ts';

@@ -1,12 +1,11 @@
 import { parseRollbackFlags, type RollbackFlags } from '../../../../events/rollback-command.ts';
-import { spellProblem } from '../../../../shared/advice/problem.ts';
+import { spellProblem } from '../../../../shared/advice/sentences.ts';
 import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { readerOf } from '../../../queries/reader.ts';
 import type { RollbackStart } from '../../backends/backend.ts';
 import { isSharedJob } from '../../ci/shared-job.ts';
-import { chosenPlan } from '../../model/chosen-plan.ts';
-import type { Input } from '../../model/input.ts';
+import { chosenPlan, type Input } from '../../model/input.ts';
 import { runResult, withTimeout } from '../../output/run-result.ts';
 import type { CommandHandler } from '../command.ts';
 

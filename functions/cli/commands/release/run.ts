@@ -1,6 +1,5 @@
 import type { LineCommandRequest } from '../../../../events/line-command.ts';
-import { spellProblem } from '../../../../shared/advice/problem.ts';
-import { say } from '../../../../shared/advice/sentences.ts';
+import { say, spellProblem } from '../../../../shared/advice/sentences.ts';
 import type { StepScope } from '../../../../shared/errors/advice.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
@@ -8,13 +7,12 @@ import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { mainScope } from '../../../../shared/plan/scope.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
-import { readerOf } from '../../../queries/reader.ts';
-import type { State } from '../../../queries/view.ts';
+import { readerOf, type State } from '../../../queries/reader.ts';
 import type { PlanChoice } from '../../backends/backend.ts';
 import { namesScope } from '../../backends/find-pull-request.ts';
-import { chosenPlan } from '../../model/chosen-plan.ts';
 import {
   buildLineCommand,
+  chosenPlan,
   type Input,
   type LineVerb,
   ledgerOptions,
@@ -92,8 +90,8 @@ async function leftByDestroy(
   input: Selector & Target,
   { environment, scope, branch, pullRequest, plan }: RunReport,
 ): Promise<string[]> {
-  const plansIn = async (one: string): Promise<string[]> =>
-    (await storedPlans(store, { repository: id, environment, scope: one }))
+  const plansIn = async (inScope: string): Promise<string[]> =>
+    (await storedPlans(store, { repository: id, environment, scope: inScope }))
       .filter(({ lines }) => lines.length > 0)
       .map(({ name }) => name);
   const destroy = (note: string, to: string, place: StepScope): string =>

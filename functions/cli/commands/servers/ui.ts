@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { problemSentences } from '../../../../shared/advice/problem.ts';
+import { problemSentences } from '../../../../shared/advice/sentences.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { Interrupted, interruptedProblem } from '../../../queries/interrupted.ts';
 import type { CommandResult } from '../../../queries/result.ts';
@@ -18,7 +18,7 @@ import { sharingOf } from '../../ci/shared-job.ts';
 import type { Input } from '../../model/input.ts';
 import { loadPlugins } from '../../plugins/load.ts';
 import { hiddenEnvironments, hiddenNotes } from '../../queries/hidden-environments.ts';
-import { withoutSelectors } from '../../selectors/filter.ts';
+import { withoutSelectors } from '../../selectors/resolve.ts';
 import { openDriftInput } from '../../ui/drift-input.ts';
 import { startUiServer } from '../../ui/server.ts';
 import { decideCommand } from '../approval/decide.ts';

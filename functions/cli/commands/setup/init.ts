@@ -2,8 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { commandOf } from '../../../../shared/advice/command.ts';
-import { problemSentences, spellProblem } from '../../../../shared/advice/problem.ts';
-import { say } from '../../../../shared/advice/sentences.ts';
+import { problemSentences, say, spellProblem } from '../../../../shared/advice/sentences.ts';
 import { type Problem, usageError } from '../../../../shared/errors/error.ts';
 import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
@@ -16,7 +15,7 @@ import { uncommittableWarnings } from '../../checkout/project/ignored-files.ts';
 import { type PlanFile, readPlanFile } from '../../checkout/project/plan-file.ts';
 import { readPolicyFile } from '../../checkout/project/policy-file.ts';
 import { repositoryRoot } from '../../checkout/project/project-folder.ts';
-import { offerMigrations } from '../../init/add-migrations.ts';
+import { extendPlan, offerMigrations, replacePlan } from '../../init/add-migrations.ts';
 import {
   type Adoption,
   buildAdoptionLines,
@@ -24,10 +23,8 @@ import {
   selectResources,
   type UnmanagedResource,
 } from '../../init/adoptable.ts';
-import type { AnswerName } from '../../init/answers.ts';
-import { createPlanFile } from '../../init/create-files.ts';
-import { extendPlan, replacePlan } from '../../init/extend-plan.ts';
-import { addIgnore, missingIgnore } from '../../init/git-ignore.ts';
+import { addIgnore, createPlanFile, missingIgnore } from '../../init/create-files.ts';
+import type { AnswerName } from '../../init/detect.ts';
 import { type Asking, askForStarter, checkAnswers } from '../../init/questions.ts';
 import { stacksWithoutLines } from '../../init/stack-lines.ts';
 import type { Context, FrontEndContext } from '../../model/context.ts';

@@ -3,7 +3,6 @@ import { usageError } from '../../../../shared/errors/error.ts';
 import { readerOf } from '../../../queries/reader.ts';
 import { type CommandResult, textResult } from '../../../queries/result.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
-import type { KeyStore } from '../../keys/key-store.ts';
 import {
   describeLoss,
   isLost,
@@ -13,7 +12,7 @@ import {
   rotateKeys,
   surveyIntactKeys,
 } from '../../keys/manage-keys.ts';
-import { surveyKeys } from '../../keys/survey.ts';
+import { type KeyStore, surveyKeys } from '../../keys/survey.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 

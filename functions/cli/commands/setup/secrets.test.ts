@@ -8,10 +8,9 @@ import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
 import { parseCommandLine } from '../../command-line.ts';
 import { createSecretStore } from '../../secrets/secret-store.ts';
-import { storePlanSecrets } from '../../setup/plan-secrets.ts';
+import { storePlanSecrets } from '../../setup/run-setup.ts';
 import { memoryStore, testSession } from '../../setup/session/session.fixture.ts';
-import type { SetupInput } from '../../setup/session/session.ts';
-import { readSuppliedSecrets } from '../../setup/session/supplied-secrets.ts';
+import { readSuppliedSecrets, type SetupInput } from '../../setup/session/session.ts';
 import { listSecrets, setSecret } from './secrets.ts';
 
 const withoutValue = { code: 'USAGE', message: expect.not.stringContaining('canary') };

@@ -10,8 +10,7 @@ import { readNeededSecrets } from '../../secrets/needed-secrets.ts';
 import { removeInstallation } from '../../setup/remove/remove.ts';
 import { runSetup, withAccount } from '../../setup/run-setup.ts';
 import { selectInstallation } from '../../setup/select-installation.ts';
-import type { SetupInput } from '../../setup/session/session.ts';
-import { readSuppliedSecrets } from '../../setup/session/supplied-secrets.ts';
+import { readSuppliedSecrets, type SetupInput } from '../../setup/session/session.ts';
 
 /** Installs, updates or removes Lockkeeper in the caller's AWS account. With `--sim`, rehearses this on MiniStack. */
 export async function setupCommand(input: SetupInput, context: Context): Promise<CommandResult> {

@@ -23,7 +23,7 @@ import type { CurrentSecrets } from '../../doctor/ci/secret-parts.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { createPrompt } from '../../output/prompt.ts';
-import { readSuppliedSecrets } from '../../setup/session/supplied-secrets.ts';
+import { readSuppliedSecrets } from '../../setup/session/session.ts';
 import { assignEnvironments, protectionIn, readProject } from '../../state-init/environments.ts';
 import { chooseGithub, type GithubFlags, githubOutcome } from '../../state-init/github-step.ts';
 import { type Administrator, createRoles, type NewUrls, replacePassword } from '../../state-init/init-roles.ts';

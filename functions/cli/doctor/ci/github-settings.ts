@@ -1,6 +1,6 @@
 import type { Step } from '../../../../shared/errors/advice.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { storeSettings } from '../../../../shared/secrets/store-settings.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
+import { storeSettings } from '../../../../shared/secrets/reference.ts';
 import { idInDatabase } from '../../checkout/release.ts';
 import { stateVariable } from '../../checkout/state-variables.ts';
 import { connectSettings } from '../../github-settings/api.ts';
@@ -14,7 +14,7 @@ import {
 } from '../../github-settings/settings.ts';
 import { readWorkflowNeeds } from '../../github-settings/workflow-needs.ts';
 import type { Context } from '../../model/context.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import { workflowFindings } from './github-workflow.ts';
 import { type CurrentSecrets, outdatedPart } from './secret-parts.ts';
 

@@ -3,8 +3,8 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { Step } from '../../../../shared/errors/advice.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { type Finding, failure, warning } from '../finding.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
+import { type Finding, failure, warning } from '../report.ts';
 
 const names = z.union([z.string().transform((name) => [name]), z.array(z.string())]);
 const filters = z.object({ types: names.optional(), branches: names.optional() }).catch({});

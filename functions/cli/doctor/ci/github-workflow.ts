@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Step } from '../../../../shared/errors/advice.ts';
 import { adviceOf, LockkeeperError } from '../../../../shared/errors/error.ts';
-import { storeSettings } from '../../../../shared/secrets/store-settings.ts';
+import { storeSettings } from '../../../../shared/secrets/reference.ts';
 import { isStateVariable } from '../../checkout/state-variables.ts';
 import { githubPath } from '../../ci/workflow-names.ts';
 import type { SettingsApi } from '../../github-settings/api.ts';
@@ -13,7 +13,7 @@ import { eventTypes, github } from '../../init/ci/github.ts';
 import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../../init/ci/pipeline.ts';
 import { readProject } from '../../init/ci/project.ts';
 import { placeholderSource } from '../../init/ci/source.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import { triggerFindings } from './github-triggers.ts';
 
 export async function workflowFindings(

@@ -10,7 +10,7 @@ import { count } from '../../../../shared/render/text/labels.ts';
 import { isAccountedFor, type Keys, keyUses } from '../../../../shared/secrets/key-ring.ts';
 import { keysOfScope, listScopes } from '../../../../shared/store/keys/key-use.ts';
 import { assertNotMoved } from '../../../../shared/store/moves/move-mark.ts';
-import { inBatches } from '../../../../shared/table/in-batches.ts';
+import { inBatches } from '../../../../shared/table/write.ts';
 import { findInDatabase } from '../../backends/local/postgres/find-repository.ts';
 import { leftoverFolderError } from '../../backends/local/postgres/leftover-folder.ts';
 import {
@@ -27,7 +27,7 @@ import { resolveCheckout, withRepositoryId } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import { type CurrentSecrets, readCurrentSecret } from './secret-parts.ts';
 
 /** Checks the state in PostgreSQL as a runner would find it. Changes nothing. */

@@ -1,9 +1,9 @@
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { stateHome } from '../../checkout/project/state-home.ts';
 import { githubPath, gitlabPath } from '../../ci/workflow-names.ts';
 import { workflowText } from '../../github-settings/workflow-needs.ts';
 import type { Context } from '../../model/context.ts';
-import { type Finding, warning } from '../finding.ts';
+import { type Finding, warning } from '../report.ts';
 
 const hosts = [
   { path: githubPath, ci: 'github' },

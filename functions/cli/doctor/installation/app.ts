@@ -15,7 +15,7 @@ import {
 } from '../../../../shared/platform/github/client/app-permissions.ts';
 import type { Delivery } from '../../../../shared/ports/code-host.ts';
 import { formatUtc } from '../../../../shared/time/timestamps.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import { entriesOf } from './cloudformation.ts';
 import { deploymentFindings } from './github-deployments.ts';
 

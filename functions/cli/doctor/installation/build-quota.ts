@@ -5,7 +5,7 @@ import {
 } from '@aws-sdk/client-service-quotas';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { buildQuotas, type MachineSize } from '../../../../shared/platform/aws/build-quotas.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 
 const check = 'build quota';
 const requestMore = (size: MachineSize): string =>

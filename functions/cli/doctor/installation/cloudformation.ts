@@ -1,9 +1,8 @@
 import type { Step } from '../../../../shared/errors/advice.ts';
 import type { CfnStack } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, type Remedies, remediesFor } from '../../backends/remote/remedies.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 
-/** The CloudFormation outputs that the CLI reads. */
 export const neededOutputs = [
   'Version',
   'WebhookUrl',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { anyReader } from '../../../../shared/advice/reader.ts';
 import { remediesFor } from '../../backends/remote/remedies.ts';
-import { spellFinding } from '../finding.ts';
+import { spellFinding } from '../report.ts';
 import { concurrencyFinding } from './concurrency.ts';
 
 const remedies = remediesFor('Lockkeeper', { outputs: {} });

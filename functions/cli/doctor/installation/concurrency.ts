@@ -1,5 +1,5 @@
 import type { Remedies } from '../../backends/remote/remedies.ts';
-import { type Finding, passed, warning } from '../finding.ts';
+import { type Finding, passed, warning } from '../report.ts';
 
 /** Executions left for the HTTP functions, the schedule and dead letters. */
 const HEADROOM = 4;

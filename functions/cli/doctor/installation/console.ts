@@ -1,9 +1,9 @@
 import { consoleSecret } from '../../../../infra/constructs/settings.ts';
 import type { Step } from '../../../../shared/errors/advice.ts';
-import { tryParseObject } from '../../../../shared/json/try-parse.ts';
+import { tryParseObject } from '../../../../shared/json/json-value.ts';
 import type { AppClient } from '../../../../shared/platform/github/client/app-client.ts';
 import { prefixOf } from '../../backends/remote/outputs.ts';
-import { type Finding, failure, passed } from '../finding.ts';
+import { type Finding, failure, passed } from '../report.ts';
 import type { Probes } from './probes.ts';
 
 type ConsoleProbes = Pick<Probes, 'secret' | 'acceptsClient' | 'pageStatus'>;

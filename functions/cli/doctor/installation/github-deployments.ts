@@ -1,7 +1,7 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import type { AppDescription, Installation } from '../../../../shared/platform/github/client/app.ts';
 import { covers, deploymentsAccess } from '../../../../shared/platform/github/client/app-permissions.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 
 const check = 'GitHub deployments';
 

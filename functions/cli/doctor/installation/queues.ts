@@ -1,5 +1,5 @@
 import type { Remedies } from '../../backends/remote/remedies.ts';
-import { type Finding, failure, passed } from '../finding.ts';
+import { type Finding, failure, passed } from '../report.ts';
 import type { Probes } from './probes.ts';
 
 const sections = { control: 'dead-control-steps', lines: 'dead-lines' } as const;

@@ -5,8 +5,7 @@ import type { GithubApp } from '../../../../shared/platform/github/client/app.ts
 import { appEvents, appPermissions } from '../../../../shared/platform/github/client/app-permissions.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
 import { installationReader } from '../../backends/remote/remedies.ts';
-import { type SpelledFinding, spellFinding } from '../finding.ts';
-import { doctorResult } from '../report.ts';
+import { doctorResult, type SpelledFinding, spellFinding } from '../report.ts';
 import { neededOutputs } from './cloudformation.ts';
 import type { Probes } from './probes.ts';
 import { runChecks } from './run-checks.ts';

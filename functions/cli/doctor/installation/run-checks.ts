@@ -3,7 +3,7 @@ import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { prefixOf } from '../../backends/remote/outputs.ts';
 import { type Remedies, remediesFor } from '../../backends/remote/remedies.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import { appFindings } from './app.ts';
 import { type CliVersion, cfnStackFindings } from './cloudformation.ts';
 import { concurrencyFinding } from './concurrency.ts';

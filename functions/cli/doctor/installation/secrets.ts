@@ -1,7 +1,7 @@
 import { createPrivateKey } from 'node:crypto';
 import type { Step } from '../../../../shared/errors/advice.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { tryParseObject } from '../../../../shared/json/try-parse.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
+import { tryParseObject } from '../../../../shared/json/json-value.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import type { AppKey } from '../../../../shared/platform/github/client/as-app.ts';
 import { fingerprintKey } from '../../../../shared/secrets/keys.ts';
@@ -9,7 +9,7 @@ import { parseReference } from '../../../../shared/secrets/reference.ts';
 import type { Resolution } from '../../../../shared/secrets/source.ts';
 import { prefixOf } from '../../backends/remote/outputs.ts';
 import { secretsOfNotify } from '../../secrets/needed-secrets.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import type { Probes } from './probes.ts';
 
 /** `app` is the only secret value returned. It is set if valid, for the GitHub checks. */

@@ -1,8 +1,7 @@
 import type { Step } from '../../../../shared/errors/advice.ts';
-import { problemOf } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined, problemOf } from '../../../../shared/errors/error.ts';
 import { slackSecretOf } from '../../../../shared/platform/slack/secret.ts';
-import { type Finding, failure, passed } from '../finding.ts';
+import { type Finding, failure, passed } from '../report.ts';
 import type { Probes } from './probes.ts';
 
 const fill: Step = { verb: 'setup', flags: { 'replace-slack': true }, note: 'See docs/guides/deploy.md.' };

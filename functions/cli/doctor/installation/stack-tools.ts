@@ -1,6 +1,6 @@
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import type { Remedies } from '../../backends/remote/remedies.ts';
-import { type Finding, failure, passed, warning } from '../finding.ts';
+import { type Finding, failure, passed, warning } from '../report.ts';
 import { buildQuotaFinding, largerQuotaFindings } from './build-quota.ts';
 import type { Probes } from './probes.ts';
 

@@ -1,6 +1,6 @@
 import type { GetAccountAuthorizationDetailsResponse, PolicyDetail } from '@aws-sdk/client-iam';
 import { z } from 'zod';
-import { type Finding, passed, warning } from '../finding.ts';
+import { type Finding, passed, warning } from '../report.ts';
 import type { Probes } from './probes.ts';
 
 const check = 'old IAM policies';

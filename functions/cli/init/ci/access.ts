@@ -3,8 +3,7 @@ import { defaultToolOf } from '../../../../shared/iac/stack-tools.ts';
 import type { ActiveLine, ProviderBlock } from '../../../../shared/model/config/plan.ts';
 import type { EnvironmentPolicy } from '../../../../shared/model/config/policy.ts';
 import { credentialsOf } from '../../../../shared/runtime/line-call.ts';
-import { parseReference } from '../../../../shared/secrets/reference.ts';
-import { storeSettings } from '../../../../shared/secrets/store-settings.ts';
+import { parseReference, storeSettings } from '../../../../shared/secrets/reference.ts';
 
 /** What a job needs to reach the providers and secrets of some lines. */
 interface Access {

@@ -1,7 +1,7 @@
 /** The workflow for GitHub Actions. */
 
 import { usageError } from '../../../../shared/errors/error.ts';
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { githubPath } from '../../ci/workflow-names.ts';
 import { byHand } from '../../github-settings/settings.ts';
 import { commandInputs, commandJobs } from './github-commands.ts';

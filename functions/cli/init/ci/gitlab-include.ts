@@ -1,7 +1,7 @@
 /** Makes `.gitlab-ci.yml` include the generated jobs, and changes none of its other rows. */
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isNode, isScalar, isSeq, type Node, parseAllDocuments } from 'yaml';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../../shared/json/json-value.ts';
 import { gitlabPath } from '../../ci/workflow-names.ts';
 

@@ -1,7 +1,7 @@
 /** The jobs for GitLab CI/CD, in a file that `.gitlab-ci.yml` includes. */
 
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import type { Runtime } from '../../ci/runtimes.ts';
 import { commandVariable, gitlabJobId, gitlabPath } from '../../ci/workflow-names.ts';

@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import { anyReader } from '../../../../shared/advice/reader.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { statePair } from '../../checkout/state-variables.ts';
 import type { Host, SecretGroup } from './host.ts';

@@ -1,12 +1,11 @@
 /** The tools that a job installs, from the same releases as a tool job in AWS. */
 import { join, posix } from 'node:path';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
 import { type Program, releaseSites } from '../../../../shared/iac/definition/program.ts';
 import type { StackTool } from '../../../../shared/iac/definition/stack-tool.ts';
 import { defaultToolOf, findTool, stackTool } from '../../../../shared/iac/stack-tools.ts';
-import { maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
 import type { EnvironmentPolicy } from '../../../../shared/model/config/policy.ts';
 import { conftestProgram } from '../../../tool-job/conftest/job.ts';

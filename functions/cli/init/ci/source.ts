@@ -1,10 +1,8 @@
 /** Where a job gets Lockkeeper. It is always pinned, and never looked up by name in a registry. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { usageError } from '../../../../shared/errors/error.ts';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { orUndefined, usageError } from '../../../../shared/errors/error.ts';
+import { maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
 import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import { localGit } from '../../checkout/git/local-git.ts';
 

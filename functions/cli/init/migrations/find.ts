@@ -1,5 +1,5 @@
 import type { MigrationTool, Starter } from '../../../../shared/adapters/definition/starter.ts';
-import { type Commands, commandsOf } from '../repository/commands.ts';
+import { type Commands, commandsOf } from '../repository/package-manager.ts';
 import { type Project, scriptsOf } from '../repository/project-folders.ts';
 import { evidenceOf, type FoundTool, leftOutNotes } from './left-out.ts';
 import { callsOtherPackage, stepsOf } from './source/script-steps.ts';

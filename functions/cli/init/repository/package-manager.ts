@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
+import type { ProgramCall } from '../../../../shared/adapters/definition/starter.ts';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
+import { nodeSwitch, wantedNode } from '../../../../shared/iac/usage/node-version.ts';
 import { wantedVersion } from '../../../../shared/iac/usage/runtime-version.ts';
 import { installChangesDatabase } from './install-scripts.ts';
-import { type Project, type ProjectFolder, scriptsOf } from './project-folders.ts';
-import { requirementFiles } from './requirements.ts';
-import { workspaceOf } from './workspace.ts';
+import { type Project, type ProjectFolder, requirementFiles, scriptsOf, workspaceOf } from './project-folders.ts';
 
 /** How a command line installs a folder's dependencies and runs them. The job puts the manager on its `PATH`. */
-export interface PackageManager {
+interface PackageManager {
   /** A shell command that starts in the folder. */
   setup(scripts: 'with-scripts' | 'without-scripts'): string;
   /** The arguments that precede a script's name, and those that precede a dependency's executable. */
@@ -74,7 +74,7 @@ const enter = (folder: ProjectFolder, root: ProjectFolder): string =>
   root.path === folder.path ? '' : `cd ${posix.relative(folder.path, root.path)} && `;
 
 /** The `setup` and `run` of a line in Python, Ruby or Go. Both start in the line's folder. */
-export interface Launcher {
+interface Launcher {
   readonly setup: string;
   /** The arguments that run an installed program, such as `['alembic', 'upgrade', 'head']`. */
   command(words: readonly string[]): string[];
@@ -167,13 +167,62 @@ function pipLauncher(folders: readonly ProjectFolder[], wanted: readonly string[
 }
 
 /** Installs into the checkout, because a job may not write to the machine's gems. */
-export const rubyLauncher: Launcher = {
+const rubyLauncher: Launcher = {
   setup: 'bundle config set --local path vendor/bundle && bundle install',
   command: (words) => ['bundle', 'exec', ...words],
 };
 
 /** @param program a main package and its version. The project's go.sum rarely covers a program's own dependencies. */
-export const goLauncher = (program: string): Launcher => ({
+const goLauncher = (program: string): Launcher => ({
   setup: `GOBIN="$PWD/.bin" go install ${program}`,
   command: ([name, ...args]) => [`.bin/${name}`, ...args],
 });
+
+/** The parameters of a command line that install and run a program. */
+export interface Commands {
+  readonly path?: string;
+  readonly setup?: string;
+  readonly setup_env?: Readonly<Record<string, string>>;
+  readonly run: string | readonly string[];
+}
+
+interface Start {
+  readonly setup?: string;
+  command(words: readonly string[]): string[];
+}
+
+const starts: Readonly<
+  Record<ProgramCall['by'], (project: Project, folder: ProjectFolder, call: ProgramCall) => Start>
+> = {
+  script(project, folder) {
+    const { setup, script } = packageManagerOf(project, folder);
+    return { setup: setup('with-scripts'), command: (words) => [...script, ...words] };
+  },
+  node(project, folder, { program, from = program, version, skipsInstallScripts }) {
+    const { setup, executable } = packageManagerOf(project, folder);
+    const isListedAbove = workspaceOf(project, folder)?.packages.includes(from);
+    const fetched = ['npx', '--yes', version && !isListedAbove ? `${program}@${version}` : program];
+    return {
+      ...(folder.hasFile('package.json') && { setup: setup(skipsInstallScripts ? 'without-scripts' : 'with-scripts') }),
+      command: ([, ...args]) => [
+        ...(folder.packages.includes(from) ? [...executable(program), program] : fetched),
+        ...args,
+      ],
+    };
+  },
+  python: (project, folder, { extraPackages }) => pythonLauncher(project, folder, extraPackages),
+  ruby: () => rubyLauncher,
+  go: (_project, _folder, { program, from = program }) => goLauncher(from),
+};
+
+export function commandsOf(project: Project, folder: ProjectFolder, call: ProgramCall): Commands {
+  const { setup, command } = starts[call.by](project, folder, call);
+  const usesNode = setup !== undefined && (call.by === 'node' || call.by === 'script');
+  const namesNode = usesNode && wantedNode(foldersUp(folder.path).map((path) => project.open(path).read));
+  return {
+    ...(folder.path !== '.' && { path: folder.path }),
+    ...(setup !== undefined && { setup }),
+    ...(namesNode && { setup_env: { [nodeSwitch.name]: nodeSwitch.value } }),
+    run: 'shell' in call ? call.shell(command([call.program]).join(' ')) : command([call.program, ...call.args]),
+  };
+}

@@ -2,8 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProjectFile, Repository } from '../../../../shared/iac/definition/detection.ts';
 import { decodeText, encodingOf } from '../../../../shared/input/decode.ts';
-import { formatSize, maxBytes } from '../../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../../shared/input/read-limited.ts';
+import { formatSize, maxBytes, readFileUpTo } from '../../../../shared/input/limits.ts';
 
 export function readProjectFile(path: string, limit: number = maxBytes.projectFile): ProjectFile {
   let bytes: Buffer;

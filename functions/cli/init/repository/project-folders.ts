@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
+import { parse } from 'yaml';
 import type { ProjectFiles } from '../../../../shared/adapters/definition/starter.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
-import { isPlainMap } from '../../../../shared/json/json-value.ts';
-import { tryParseObject } from '../../../../shared/json/try-parse.ts';
+import { isPlainMap, tryParseObject } from '../../../../shared/json/json-value.ts';
 import { dotenvNames, isDotenvFile } from './dotenv-names.ts';
 import type { RepositoryFiles } from './repository-files.ts';
 
@@ -123,4 +124,52 @@ export function folderNames(folders: readonly Pick<ProjectFolder, 'path'>[]): st
     choices.find((names) => new Set(names).size === names.length) ??
     paths.map((path, index) => `${slug(path)}-${index + 1}`)
   );
+}
+
+const candidates = [
+  'requirements.txt',
+  ...['production', 'prod', 'base', 'common', 'main', 'local', 'dev'].flatMap((name) =>
+    ['/', '-', '_'].map((separator) => `requirements${separator}${name}.txt`),
+  ),
+];
+const maxFiles = 50;
+
+/** The text of these files and of those that they include with `-r`, in lower case and without comments. */
+export function requirementsText(folder: ProjectFolder, paths: readonly string[]): string {
+  const reached = new Set(paths);
+  for (const path of reached)
+    for (const [, name = ''] of (folder.read(path) ?? '').matchAll(/^(?:-r|--requirement)[ =]*(\S+)/gm))
+      if (reached.size < maxFiles) reached.add(posix.join(path, '..', name));
+  return [...reached]
+    .flatMap((path) => folder.read(path) ?? [])
+    .join('\n')
+    .replace(/#.*/g, '')
+    .toLowerCase();
+}
+
+/** The files for pip in `at`: the usual one, and the first with a PostgreSQL driver if that has none. */
+export function requirementFiles(folder: ProjectFolder, at = '.'): string[] {
+  const files = candidates.map((file) => posix.join(at, file)).filter(folder.hasFile);
+  const withDriver = files.find((file) => /psycopg|asyncpg|pg8000/.test(requirementsText(folder, [file])));
+  return files.filter((file, index) => index === 0 || file === withDriver);
+}
+
+/** The root of the nearest Node.js workspace that lists the folder as a member. */
+export const workspaceOf = (project: Project, folder: ProjectFolder): ProjectFolder | undefined =>
+  foldersUp(folder.path)
+    .map(project.open)
+    .find((root) => isMember(memberPatterns(root), posix.relative(root.path, folder.path)));
+
+function memberPatterns({ read, manifest }: ProjectFolder): string[] {
+  const ofPnpm: unknown = orUndefined(() => parse(read('pnpm-workspace.yaml') ?? '', { logLevel: 'error' }));
+  return [ofPnpm, manifest['workspaces']]
+    .flatMap((listed) => (isPlainMap(listed) ? listed['packages'] : listed))
+    .filter((pattern) => typeof pattern === 'string');
+}
+
+function isMember(patterns: readonly string[], path: string): boolean {
+  const matching = patterns.filter((pattern) =>
+    posix.matchesGlob(posix.join(path, 'package.json'), posix.join(pattern.replace(/^!/, ''), 'package.json')),
+  );
+  return matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
 }

@@ -1,7 +1,7 @@
 import { type Dirent, existsSync, readdirSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { Repository } from '../../../../shared/iac/definition/detection.ts';
 import { allTools } from '../../../../shared/iac/stack-tools.ts';
 import { repositoryRoot } from '../../checkout/project/project-folder.ts';

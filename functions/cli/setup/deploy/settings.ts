@@ -15,8 +15,7 @@ import { findRemote } from '../../checkout/git/remote.ts';
 import { buildQuotaFinding } from '../../doctor/installation/build-quota.ts';
 import { concurrencyFinding, fitConcurrency } from '../../doctor/installation/concurrency.ts';
 import type { Probes } from '../../doctor/installation/probes.ts';
-import { ask, type SetupSession } from '../session/session.ts';
-import { clientSecretInput } from '../session/supplied-secrets.ts';
+import { ask, clientSecretInput, type SetupSession } from '../session/session.ts';
 
 export interface Settings {
   readonly secretsPrefix: string;

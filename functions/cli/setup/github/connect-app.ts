@@ -13,8 +13,7 @@ import { entriesOf } from '../../doctor/installation/cloudformation.ts';
 import { callbackUrlOf } from '../../doctor/installation/console.ts';
 import { parseAppKey } from '../../doctor/installation/secrets.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
-import { ask, browserSeconds, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
-import { githubKeyInput } from '../session/supplied-secrets.ts';
+import { ask, browserSeconds, githubKeyInput, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 import { storeClient } from './connect-console.ts';
 import { runManifestFlow } from './manifest-server.ts';
 

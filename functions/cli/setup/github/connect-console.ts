@@ -5,8 +5,7 @@ import type { AppKey } from '../../../../shared/platform/github/client/as-app.ts
 import type { GithubSend } from '../../../../shared/platform/github/client/send.ts';
 import { callbackUrlOf, parseConsoleSecret } from '../../doctor/installation/console.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
-import { type SetupSession, setupFailed } from '../session/session.ts';
-import { clientSecretInput } from '../session/supplied-secrets.ts';
+import { clientSecretInput, type SetupSession, setupFailed } from '../session/session.ts';
 
 export interface ConsoleTarget {
   readonly store: SecretStore;

@@ -1,8 +1,6 @@
-import { declaredFiles } from '../../../../shared/engine/migrations/listing/declared.ts';
-import { listMigrations } from '../../../../shared/engine/migrations/listing/list.ts';
+import { declaredFiles, listMigrations } from '../../../../shared/engine/migrations/listing/list.ts';
 import type { HistoryTable } from '../../../../shared/engine/migrations/model/history-table.ts';
-import { fileOf, type Migration } from '../../../../shared/engine/migrations/model/migration.ts';
-import { newestPaths } from '../../../../shared/engine/migrations/model/path-list.ts';
+import { fileOf, type Migration, newestPaths } from '../../../../shared/engine/migrations/model/migration.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/model/record.ts';
 import { fullTables, headTables } from '../../../../shared/engine/migrations/tables/keys.ts';
 import { firstAnswer } from '../../../../shared/engine/migrations/tools/registry.ts';

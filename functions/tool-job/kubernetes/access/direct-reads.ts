@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { Agent } from 'node:https';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { idleMs, nodeRequest } from '../../../../shared/http/node-request.ts';
 import { type KubeObject, listAt, textAt } from '../../../../shared/iac/kubernetes/object.ts';
 import { readBytes } from '../../../../shared/input/read-bytes.ts';

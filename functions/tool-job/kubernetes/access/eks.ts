@@ -1,7 +1,7 @@
 /** Signs in to EKS as the policy's role. A line names only a cluster, so it cannot choose who gets the token. */
 import { z } from 'zod';
 import { repeatUntil } from '../../../../shared/async/retry.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../../shared/json/json-value.ts';
 import type { ToolWork } from '../../../../shared/model/iac/tool-work.ts';
 import { presignedUrl, signedHeaders } from '../../../../shared/platform/aws/signature.ts';
 import type { Signing } from '../../../../shared/ports/aws-wire.ts';

@@ -4,7 +4,7 @@
  * https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/
  */
 import { parse } from 'yaml';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../../shared/json/json-value.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 

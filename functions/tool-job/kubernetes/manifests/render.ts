@@ -11,8 +11,7 @@ import { compareTexts } from '../../../../shared/text/compare.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { rejectGaps } from '../../stack/check-source.ts';
-import { checkSize, fileText } from '../access/file-text.ts';
-import { checkKustomization, kustomizationNames } from '../access/kustomization.ts';
+import { checkKustomization, checkSize, fileText, kustomizationNames } from '../access/kustomization.ts';
 import type { Rollout } from '../rollout/rollout.ts';
 
 const unusable = (message: string): ToolFailed => new ToolFailed({ cause: 'source-unusable', message });

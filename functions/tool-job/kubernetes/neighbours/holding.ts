@@ -1,6 +1,6 @@
 /** Asks an owner's own records in the cluster which objects it still has. */
 
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { isNamespaceName } from '../../../../shared/iac/kubernetes/limits.ts';
 import { inventoryRef, parseInventory } from '../../../../shared/iac/kubernetes/manifests/inventory.ts';
 import { completedManifests, revisionRefs } from '../../../../shared/iac/kubernetes/manifests/revisions.ts';

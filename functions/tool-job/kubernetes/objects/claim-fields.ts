@@ -9,10 +9,9 @@ import { addressOf, byAddress, type KubeObject, serializeObjects } from '../../.
 import { connectionProblem, obstacleIn, splitErrors } from '../../../../shared/iac/kubernetes/server-errors.ts';
 import { parseJson } from '../../../../shared/json/parse-json.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import { inBatches } from './batches.ts';
 import type { Kubectl } from './client.ts';
 import { jsonPatch } from './conflicting-edits.ts';
-import { readObjects } from './read-objects.ts';
+import { inBatches, readObjects } from './read-objects.ts';
 
 export interface PlannedClaim extends FieldClaim {
   readonly request: ClaimRequest;

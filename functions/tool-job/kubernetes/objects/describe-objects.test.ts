@@ -5,7 +5,7 @@ import { lastApplied } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import type { JsonMap } from '../../../../shared/json/json-value.ts';
 import { createToolLog } from '../../diagnostics/tool-log.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import { describeObjects } from './describe-objects.ts';
+import { describeObjects } from './plan-objects.ts';
 import { rejectAmbiguousObjects } from './validate-objects.ts';
 
 type Versions = Pick<ObjectFacts, 'desired' | 'previous' | 'live'>;

@@ -1,8 +1,8 @@
 import { addressOf, type KubeObject, serializeObjects } from '../../../../shared/iac/kubernetes/object.ts';
 import { connectionProblem, splitErrors } from '../../../../shared/iac/kubernetes/server-errors.ts';
 import type { ProcessOutput } from '../../process/run-tool.ts';
-import { inBatches, printedName } from './batches.ts';
 import { type Kubectl, objectsOf } from './client.ts';
+import { inBatches, printedName } from './read-objects.ts';
 
 export interface DryRun {
   /** What the server would store, by address. */

@@ -1,5 +1,13 @@
 import { together } from '../../../../shared/async/together.ts';
-import { type Comparison, compareObject } from '../../../../shared/iac/kubernetes/compare-object.ts';
+import { createMasking } from '../../../../shared/drift/format/masking.ts';
+import { buildReading } from '../../../../shared/drift/readers/parsing/reading.ts';
+import { replacedSecrets } from '../../../../shared/iac/diff/replaced-secrets.ts';
+import {
+  type Comparison,
+  changeOf,
+  compareObject,
+  valuesOf,
+} from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { withoutDelegatedFields } from '../../../../shared/iac/kubernetes/delegated-fields.ts';
 import { contestedPart } from '../../../../shared/iac/kubernetes/fields/field-claim.ts';
 import {
@@ -10,26 +18,30 @@ import {
   type ObjectRef,
   withoutKeys,
 } from '../../../../shared/iac/kubernetes/object.ts';
+import { findingOf, runtimeFindings } from '../../../../shared/iac/kubernetes/object-drift.ts';
 import { endOfExpired } from '../../../../shared/iac/kubernetes/rollout/expired-job.ts';
 import { expires } from '../../../../shared/iac/kubernetes/rollout/readiness.ts';
+import { secretValues, throughBase64 } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import { isTerminating, namespacesAround, terminatingObjects } from '../../../../shared/iac/kubernetes/terminating.ts';
+import { withWorkloadValues } from '../../../../shared/iac/kubernetes/workload-values.ts';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
 import { type JsonMap, jsonEquals } from '../../../../shared/json/json-value.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { compareTexts } from '../../../../shared/text/compare.ts';
-import type { StackContext } from '../../stack/driver.ts';
+import { createToolLog } from '../../diagnostics/tool-log.ts';
+import { describeValues } from '../../stack/describe-values.ts';
+import { readerContext, type StackContext } from '../../stack/driver.ts';
+import { maskDrift } from '../../stack/mask-drift.ts';
 import { type PlannedClaim, planClaims } from './claim-fields.ts';
 import type { Kubectl } from './client.ts';
-import { describeObjects } from './describe-objects.ts';
-import { listObjects } from './list-objects.ts';
-import { type LiveObjects, readObjects } from './read-objects.ts';
+import { type LiveObjects, listObjects, readObjects } from './read-objects.ts';
 import { claimRequests, describeTaken, warnOfStayingFields, withoutControllerFields } from './shared-fields.ts';
 import { readSurroundings } from './surroundings.ts';
 import { type TakenContent, takenContent } from './taken-content.ts';
 import { rejectAmbiguousObjects, validateObjects } from './validate-objects.ts';
 
 /** All objects are located, and carry the labels and annotations that the apply adds. */
-export interface ObjectsToPlan {
+interface ObjectsToPlan {
   /** Empty for a destroy. */
   readonly desired: readonly KubeObject[];
   /** What the last successful apply declared. Drift is measured against it, and what is not desired is deleted. */
@@ -181,3 +193,45 @@ async function finishedJobs(
 const workOf = (job: KubeObject | undefined): JsonMap => withoutKeys(mapAt(job, 'spec'), 'ttlSecondsAfterFinished');
 
 const hasFailed = (end: ReturnType<typeof endOfExpired>): boolean => typeof end === 'object' && end.isFinal === true;
+
+/** The masked changes, drift records and diff of compared objects. @param dependents see `Surroundings`. */
+export function describeObjects(
+  job: StackContext,
+  objects: readonly Comparison[],
+  dependents: readonly KubeObject[] = [],
+): Pick<StackPlan, 'changes' | 'drift' | 'diff' | 'attributes'> {
+  const { work, log } = job;
+  const mask = throughBase64(log.maskValue);
+  const context = readerContext(job);
+  const changing = objects.filter(({ actions }) => actions.length > 0);
+  const values = new Map(changing.map((object) => [object.address, valuesOf(object)]));
+  const data = objects.flatMap(({ live, previous, desired }) =>
+    [live, previous, desired].flatMap((object) => (object ? secretValues(object) : [])),
+  );
+  // mutation-point: objects.mask-secret-data
+  log.addSecret(data);
+  log.addSecret(replacedSecrets(values.values(), throughBase64(log.mask)));
+  // A Secret often holds plain words, such as a user name, which must not garble the names that contain them.
+  const names = createMasking();
+  names.mark(data);
+  const { mask: maskInputs } = createToolLog(work);
+  const maskPath = (path: string): string => names.maskName(maskInputs(path));
+  const listed = { ...context, mask, maskPath };
+  const changes = changing.map((object) =>
+    changeOf(object, {
+      ...listed,
+      ...(work.cluster?.showsWorkloads && withWorkloadValues(listed, valuesOf(object), work.mask)),
+    }),
+  );
+  const ours = objects.flatMap(({ live, isOwn }) => (live && isOwn ? [live] : []));
+  const known = new Set(objects.map(({ address }) => address));
+  const findings = [
+    ...objects.flatMap((object) => findingOf(object, { ...context, maskPath }) ?? []),
+    ...runtimeFindings(ours, dependents).filter(({ address }) => !known.has(address)),
+  ];
+  const masking = createMasking();
+  masking.mark([work.mask, work.secretVariables.map((name) => work.variables[name])]);
+  const source = { engine: 'kubernetes', read: 'live-read', evidence: { tool: work.tool }, masking } as const;
+  const drift = maskDrift(buildReading(findings, source, context).records, mask);
+  return { changes, drift, ...(work.diff && describeValues(job, changes, values, mask)) };
+}

@@ -1,17 +1,20 @@
+import { together } from '../../../../shared/async/together.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { Kinds } from '../../../../shared/iac/kubernetes/kinds.ts';
 import {
   addressOf,
   byAddress,
   groupKindOf,
   type KubeObject,
+  listAt,
   type ObjectRef,
   refOf,
   serializeObjects,
 } from '../../../../shared/iac/kubernetes/object.ts';
 import { splitErrors, unservedIn } from '../../../../shared/iac/kubernetes/server-errors.ts';
+import { parseJson } from '../../../../shared/json/parse-json.ts';
 import type { ToolCall } from '../../process/run-tool.ts';
 import type { Collection } from '../access/direct-reads.ts';
-import { inBatches } from './batches.ts';
 import { type Kubectl, objectsOf } from './client.ts';
 
 export interface LiveObjects {
@@ -79,4 +82,50 @@ function deniedIn(error: string): string | undefined {
   const [, resource, name] = /^Error from server \(Forbidden\): (\S+) "(.*?)" is forbidden: /.exec(error) ?? [];
   const namespace = resource === 'namespaces' ? '' : / in the namespace "([^"]*)"/.exec(error)?.[1];
   return resource && [resource, name, namespace ?? ''].join('/');
+}
+
+/** kubectl sends its requests one at a time and throttles itself after 300. One batch's errors also fit into stderr. */
+const batchSize = 200;
+const processes = 4;
+
+/** How `--output=name` prints an object. */
+export const printedName = (object: ObjectRef): string =>
+  `${groupKindOf(object).toLowerCase()}/${object.metadata.name}`;
+
+/** Runs `each` on batches of the objects, a few at a time. */
+export async function inBatches<T, R>(objects: readonly T[], each: (batch: T[]) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  let next = 0;
+  async function work(): Promise<void> {
+    for (let index = next++; index * batchSize < objects.length; index = next++)
+      results[index] = await each(objects.slice(index * batchSize, (index + 1) * batchSize));
+  }
+  await together(Array.from({ length: processes }, work));
+  return results;
+}
+
+interface Listing {
+  /** Unmasked. */
+  readonly objects: readonly KubeObject[];
+  /** kubectl's errors, if some kinds could not be listed. */
+  readonly errors?: string;
+}
+
+/**
+ * Lists several kinds in one process.
+ * @param resources such as `replicasets.apps`.
+ * @param namespace undefined for the whole cluster.
+ */
+export async function listObjects(
+  kubectl: Kubectl,
+  resources: readonly string[],
+  namespace: string | undefined,
+  options: Pick<ToolCall, 'readsBack'> = {},
+): Promise<Listing> {
+  const where = namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`;
+  const args = ['get', resources.join(), where, '--output=json'];
+  const { exit, stdout, stderr } = await kubectl.call(args, options);
+  const list = orUndefined(() => parseJson(stdout));
+  const objects = listAt(list, 'items') as readonly KubeObject[];
+  return exit === 0 && list !== undefined ? { objects } : { objects, errors: stderr };
 }

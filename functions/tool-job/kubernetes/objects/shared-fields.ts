@@ -2,9 +2,8 @@
 
 import type { Comparison } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { hasPath, leftPaths, withLeftFields } from '../../../../shared/iac/kubernetes/fields/controller-fields.ts';
-import type { ClaimRequest } from '../../../../shared/iac/kubernetes/fields/field-claim.ts';
+import { type ClaimRequest, stayingFields } from '../../../../shared/iac/kubernetes/fields/field-claim.ts';
 import { isApplyOf } from '../../../../shared/iac/kubernetes/fields/managers.ts';
-import { stayingFields } from '../../../../shared/iac/kubernetes/fields/staying-fields.ts';
 import { managersOf } from '../../../../shared/iac/kubernetes/managed-fields.ts';
 import { addressOf, type KubeObject, refOf } from '../../../../shared/iac/kubernetes/object.ts';
 import { isNamespace } from '../../../../shared/iac/kubernetes/rollout/retention.ts';

@@ -1,6 +1,5 @@
 import { addressOf, groupKindOf, type KubeObject, textAt } from '../../../../shared/iac/kubernetes/object.ts';
-import type { Json } from '../../../../shared/json/json-value.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { type Json, tryParseJson } from '../../../../shared/json/json-value.ts';
 import type { Kubectl } from './client.ts';
 
 /** The objects of others that explain ours. */

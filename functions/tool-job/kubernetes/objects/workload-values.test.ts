@@ -10,7 +10,7 @@ import { openCard } from '../../../../shared/render/slack/card.ts';
 import { changeOf, lineOf, reportOf } from '../../../../test/support/reports/report.ts';
 import { createToolLog } from '../../diagnostics/tool-log.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import { describeObjects } from './describe-objects.ts';
+import { describeObjects } from './plan-objects.ts';
 
 type Versions = readonly [kind: string, before: JsonMap | undefined, after: JsonMap | undefined];
 

@@ -10,7 +10,7 @@ import {
   reasonToKeep,
 } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
 import { isSameOwner } from '../../../../shared/model/iac/scope-releases.ts';
-import { listObjects } from '../objects/list-objects.ts';
+import { listObjects } from '../objects/read-objects.ts';
 import { namespacesOf, type Rollout } from './rollout.ts';
 
 export interface DependentClaim {

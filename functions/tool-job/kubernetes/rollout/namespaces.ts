@@ -15,14 +15,12 @@ import {
   isOurNamespace,
 } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
 import { reasonToKeep } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
-import type { Json } from '../../../../shared/json/json-value.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { type Json, tryParseJson } from '../../../../shared/json/json-value.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
-import { listObjects } from '../objects/list-objects.ts';
-import { readObjects } from '../objects/read-objects.ts';
-import { waitUntilGone } from './gone.ts';
+import { listObjects, readObjects } from '../objects/read-objects.ts';
 import type { Rollout } from './rollout.ts';
+import { waitUntilGone } from './wait.ts';
 
 /** Whether an object is the tool's record of this line, which does not keep the namespace. */
 export type IsRecord = (object: KubeObject) => boolean;

@@ -12,15 +12,14 @@ import {
 import { isOurNamespace } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
 import { isNamespace, isVolume, reasonToKeep } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
 import type { KeptObject } from '../../../../shared/model/iac/cluster-work.ts';
-import { foreignText } from '../../../../shared/text/foreign-text.ts';
-import { listed } from '../../../../shared/text/quoted.ts';
-import { listObjects } from '../objects/list-objects.ts';
+import { foreignText, listed } from '../../../../shared/text/quoted.ts';
+import { listObjects } from '../objects/read-objects.ts';
 import { type DependentClaim, dependentClaims, detachClaims } from './claims.ts';
-import { stillThere, waitUntilGone } from './gone.ts';
 import { type Mover, passedOn } from './hand-over.ts';
 import { holdsText, type IsRecord, readNamespace, reasonToKeepNamespace } from './namespaces.ts';
 import { reasonToLeave } from './rollback.ts';
 import { type Rollout, showWaiting } from './rollout.ts';
+import { stillThere, waitUntilGone } from './wait.ts';
 
 export interface Removal {
   /** Live objects. */

@@ -1,5 +1,6 @@
 import { addressOf, groupKindOf, type KubeObject, textAt } from '../../../../shared/iac/kubernetes/object.ts';
 import { endOfExpired } from '../../../../shared/iac/kubernetes/rollout/expired-job.ts';
+import { explain, explanationText } from '../../../../shared/iac/kubernetes/rollout/explanation.ts';
 import {
   awaitsConsumer,
   expires,
@@ -8,10 +9,9 @@ import {
   type Unready,
   whyUnready,
 } from '../../../../shared/iac/kubernetes/rollout/readiness.ts';
+import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { Kubectl } from '../objects/client.ts';
-import { listObjects } from '../objects/list-objects.ts';
-import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
-import type { Laggard } from './not-ready.ts';
+import { type LiveObjects, listObjects, readObjects } from '../objects/read-objects.ts';
 import { namespacesOf, type Rollout } from './rollout.ts';
 
 export type Waiting = Laggard & Unready;
@@ -82,4 +82,38 @@ async function unreported(kubectl: Kubectl, silent: readonly KubeObject[]): Prom
   return silent
     .filter((object) => promisesReady(live.get(addressOf(crdOf(object)))))
     .map((object) => ({ object, reason: 'its controller has not reported on it yet' }));
+}
+
+interface Laggard {
+  /** Live, if it exists. */
+  readonly object: KubeObject;
+  readonly reason: string;
+}
+
+const relatedKinds = ['pods', 'replicasets.apps', 'persistentvolumeclaims', 'events'];
+
+/**
+ * The error that names each object with what the cluster reports about it. The tool output gets the reports in full.
+ */
+export async function notReady(
+  { job: { log }, kubectl }: Rollout,
+  headline: string,
+  laggards: readonly Laggard[],
+  cause: 'not-ready' | 'timed-out' = 'not-ready',
+): Promise<ToolFailed> {
+  const related: KubeObject[] = [];
+  for (const namespace of namespacesOf(laggards.map(({ object }) => object))) {
+    const listing = await listObjects(kubectl, relatedKinds, namespace, { readsBack: true }).catch(() => undefined);
+    related.push(...(listing?.objects ?? []));
+  }
+  // mutation-point: rollout.masks-reports
+  const explanations = laggards.map(({ object, reason }) => explain(object, reason, related, log.mask));
+  for (const { summary, reports } of explanations) log.append([summary, ...reports].join('\n  '));
+  return new ToolFailed({ cause, message: `${headline} ${explanationText(explanations)}` });
+}
+
+/** Without a length for a single look, which follows a tool's own wait. */
+export function timeoutText({ cluster: { timeoutMs } }: Rollout): string {
+  const length = timeoutMs % 60_000 === 0 ? `${timeoutMs / 60_000}m` : `${timeoutMs / 1000}s`;
+  return `the line’s \`timeout\`${timeoutMs === 0 ? '' : ` of ${length}`}`;
 }

@@ -16,13 +16,11 @@ import {
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { isSuccess } from '../../process/run-tool.ts';
 import type { ApplyResult, PlanToApply, StackContext } from '../../stack/driver.ts';
-import type { Calls } from '../calls/calls.ts';
-import { applyVariableFiles } from '../calls/variable-files.ts';
+import { applyVariableFiles, type Calls } from '../calls/calls.ts';
 import { callFailed, type StreamResult } from '../output/call-result.ts';
 import { warnOfFailedChecks } from '../output/checks.ts';
 import { plannedState } from '../output/planned-state.ts';
-import { showPlan } from '../plan/plan.ts';
-import { needsNoMarks, readOutline, type StateOutline } from '../plan/state-outline.ts';
+import { needsNoMarks, readOutline, type StateOutline, showPlan } from '../plan/plan.ts';
 
 /**
  * Applies the saved plan if the state has not changed since planning, then reads the state to see what was applied.

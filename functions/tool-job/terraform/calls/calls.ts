@@ -1,14 +1,19 @@
-import { resolve } from 'node:path';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { z } from 'zod';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import {
   initArgs,
   showArgs,
   statePullArgs,
   terraformEnvironment,
 } from '../../../../shared/iac/terraform/commands/arguments.ts';
-import { withEarlyVariables } from '../../../../shared/iac/terraform/commands/variables.ts';
+import { variableValues, withEarlyVariables } from '../../../../shared/iac/terraform/commands/variables.ts';
+import { readDeclarations } from '../../../../shared/iac/terraform/configuration/module-files.ts';
 import { parseStateVersion } from '../../../../shared/iac/terraform/state/state-file.ts';
+import { type Json, toPlainJson } from '../../../../shared/json/json-value.ts';
 import type { StateVersion, ToolFailureCause } from '../../../../shared/model/iac/tool-work.ts';
+import { pathInSource } from '../../checkout/source.ts';
 import { isSuccess, type ToolCall, type ToolExit } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { callFailed, collectEvents, type StreamResult } from '../output/call-result.ts';
@@ -16,7 +21,6 @@ import { type PlanDocument, readState, type StateDocument } from '../output/docu
 import type { ToolDiagnostic } from '../output/events.ts';
 import { canGoWithoutProviders, lockedProviders, withoutProviders } from './locked-providers.ts';
 import { memoryLimitWarning, withRuntimeSettings } from './runtime-settings.ts';
-import { variableFiles } from './variable-files.ts';
 
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment' | 'lines' | 'mergesErrors'>;
 
@@ -142,4 +146,43 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
       return isSuccess(end) ? orUndefined(() => readState(end.stdout, job, fellBackFrom)) : undefined;
     },
   };
+}
+
+/** A file that the line names, absolute. It is relative to the line's `path`, which under Terragrunt is not where the tool runs. */
+export const lineFile = ({ source, work }: StackContext, file: string): string =>
+  pathInSource(source, pathInSource(source, source, work.root.path, 'folder'), file, 'file');
+
+/** Values go into files because any process can read another's arguments. */
+export function privateJson({ folder }: StackContext, name: string, values: object): string {
+  const file = join(folder, name);
+  writeFileSync(file, JSON.stringify(values), { mode: 0o600 });
+  return file;
+}
+
+/** The line's `var_files`, then its `variables`, which win. */
+export function variableFiles(job: StackContext): string[] {
+  const { work, root } = job;
+  const values = variableValues(work, readDeclarations(root, work.tool));
+  return [...work.root.varFiles.map((file) => lineFile(job, file)), privateJson(job, 'line.tfvars.json', values)];
+}
+
+const plannedVariables = z.object({
+  variables: z.record(z.string(), z.object({ value: z.custom<Json>().optional() })),
+});
+
+/**
+ * Terraform needs variables next to a saved plan only if some are ephemeral. OpenTofu also needs them to decrypt the plan, and fails if
+ * `terraform.tfvars` or `TF_VAR_*` alone give another value than was planned. The last file repeats planned values, in case a secret was rotated.
+ */
+export function applyVariableFiles(job: StackContext, plan: Json): string[] {
+  const { work, root } = job;
+  const { variables } = readDeclarations(root, work.tool);
+  if (work.tool !== 'tofu' && ![...variables.values()].some(({ ephemeral }) => ephemeral)) return [];
+  const planned = Object.entries(plannedVariables.safeParse(plan).data?.variables ?? {})
+    .filter(
+      ([name, { value }]) =>
+        (Object.hasOwn(work.variables, name) || typeof value === 'string') && !variables.get(name)?.ephemeral,
+    )
+    .map(([name, { value = null }]) => [name, toPlainJson(value)]);
+  return [...variableFiles(job), privateJson(job, 'planned.tfvars.json', Object.fromEntries(planned))];
 }

@@ -1,7 +1,6 @@
 import type { StackAction, ToolFailureCause } from '../../../../shared/model/iac/tool-work.ts';
-import type { LiveLog } from '../../diagnostics/live-log.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
-import type { ToolLog } from '../../diagnostics/tool-log.ts';
+import type { LiveLog, ToolLog } from '../../diagnostics/tool-log.ts';
 import type { ToolExit } from '../../process/run-tool.ts';
 import { endedEarly } from '../../stack/ended-early.ts';
 import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';

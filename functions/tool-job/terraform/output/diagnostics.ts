@@ -77,7 +77,6 @@ function diagnosticOf({ summary, detail: _detail, ...rest }: ToolDiagnostic): Di
   return { ...rest, kind, ...(titles.has(summary) ? { title: summary } : {}) };
 }
 
-/** Formats a diagnostic for the tool output. */
 export const diagnosticText = ({ severity, summary, detail, address, file, line }: ToolDiagnostic): string =>
   [
     `${severity}: ${summary}`,

@@ -9,27 +9,22 @@ import {
   among,
   type ComparedPlan,
   type EditedAttribute,
-} from '../../../../shared/iac/terraform/edits/edits-of-plan.ts';
-import {
   recordedAddress,
   rowsIn,
   withExpectedValues,
-} from '../../../../shared/iac/terraform/edits/restore-expected.ts';
-import { UnsupportedPlanError } from '../../../../shared/iac/terraform/plan/actions.ts';
-import { changesOfPlan, valuesOfPlan } from '../../../../shared/iac/terraform/plan/changes.ts';
+} from '../../../../shared/iac/terraform/edits/edits-of-plan.ts';
+import { changesOfPlan, UnsupportedPlanError, valuesOfPlan } from '../../../../shared/iac/terraform/plan/changes.ts';
 import { formatAttributePath } from '../../../../shared/json/attribute-path.ts';
-import { inputBytes } from '../../../../shared/json/input-bytes.ts';
+import { inputBytes, UnreadableError } from '../../../../shared/json/input-bytes.ts';
 import { optionalChild, rootNode } from '../../../../shared/json/json-node.ts';
 import type { Json } from '../../../../shared/json/json-value.ts';
 import { parseJson } from '../../../../shared/json/parse-json.ts';
-import { UnreadableError } from '../../../../shared/json/unreadable.ts';
 import type { StackChange, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { packPlanJson } from '../../process/plan-json.ts';
 import { type DescribedValues, describeValues } from '../../stack/describe-values.ts';
-import type { StackContext } from '../../stack/driver.ts';
+import { readerContext, type StackContext } from '../../stack/driver.ts';
 import { maskDrift } from '../../stack/mask-drift.ts';
-import { readerContext } from '../../stack/reader-context.ts';
 
 /** Parsed `show -json` output for a plan. */
 export interface PlanDocument extends ComparedPlan {

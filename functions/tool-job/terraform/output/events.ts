@@ -1,7 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
-import { isMap, type Json } from '../../../../shared/json/json-value.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { isMap, type Json, tryParseJson } from '../../../../shared/json/json-value.ts';
 import type { StackAction } from '../../../../shared/model/iac/tool-work.ts';
 
 /** A raw diagnostic from the tool. Its text may contain secrets. */

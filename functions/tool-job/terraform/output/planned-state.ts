@@ -1,7 +1,7 @@
 /** Reads the copy of the state in a plan file, which saves tool processes. Where there is no readable copy, callers ask the tool. */
 
 import { readFileSync } from 'node:fs';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import {
   isSameRecord,
   lastingPart,
@@ -12,8 +12,7 @@ import { stateOnlyChanges } from '../../../../shared/iac/terraform/state/state-o
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
 import { fingerprint } from '../../../../shared/secrets/fingerprint.ts';
 import { fileInZip } from '../../install/zip.ts';
-import type { StackContext } from '../../stack/driver.ts';
-import { readerContext } from '../../stack/reader-context.ts';
+import { readerContext, type StackContext } from '../../stack/driver.ts';
 
 const maxStateBytes = 128 * 1024 * 1024;
 

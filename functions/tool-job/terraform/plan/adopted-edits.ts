@@ -7,16 +7,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isSameSet } from '../../../../shared/drift/readers/refresh/equivalence.ts';
 import { planArgs, showArgs } from '../../../../shared/iac/terraform/commands/arguments.ts';
-import type { EditedAttribute } from '../../../../shared/iac/terraform/edits/edits-of-plan.ts';
-import { rowsIn } from '../../../../shared/iac/terraform/edits/restore-expected.ts';
+import { type EditedAttribute, rowsIn } from '../../../../shared/iac/terraform/edits/edits-of-plan.ts';
 import { segmentsOf } from '../../../../shared/iac/values/expected-value.ts';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
-import type { Json } from '../../../../shared/json/json-value.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { type Json, tryParseJson } from '../../../../shared/json/json-value.ts';
 import { isSuccess } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import type { Calls } from '../calls/calls.ts';
-import { variableFiles } from '../calls/variable-files.ts';
+import { type Calls, variableFiles } from '../calls/calls.ts';
 import type { PlanDocument } from '../output/documents.ts';
 
 /** The ambiguous edits that the code has adopted. None if the second plan fails, so they stay drift. */

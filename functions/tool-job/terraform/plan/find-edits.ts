@@ -3,8 +3,7 @@
 import { providerSchemaArgs } from '../../../../shared/iac/terraform/commands/arguments.ts';
 import { editsOfPlan, type IsReadOnly } from '../../../../shared/iac/terraform/edits/edits-of-plan.ts';
 import { type AttributePath, valueAt } from '../../../../shared/json/attribute-path.ts';
-import type { Json } from '../../../../shared/json/json-value.ts';
-import { tryParseJson } from '../../../../shared/json/try-parse.ts';
+import { type Json, tryParseJson } from '../../../../shared/json/json-value.ts';
 import { changeFinder, isOverwritten, nameOfEdit } from '../../../../shared/model/iac/known-edit.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { isSuccess } from '../../process/run-tool.ts';

@@ -8,9 +8,8 @@ import { valuesOfPlan } from '../../../../shared/iac/terraform/plan/changes.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { rootNode } from '../../../../shared/json/json-node.ts';
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
-import type { StackContext } from '../../stack/driver.ts';
+import { readerContext, type StackContext } from '../../stack/driver.ts';
 import { maskDrift } from '../../stack/mask-drift.ts';
-import { readerContext } from '../../stack/reader-context.ts';
 import type { PlanDocument } from '../output/documents.ts';
 
 /** Adds the drift that an apply outside Lockkeeper left. @param pulled the state that the plan was made from. */

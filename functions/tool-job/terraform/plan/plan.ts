@@ -1,12 +1,19 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
+import { markState, objectsOfState } from '../../../../shared/drift/readers/terraform.ts';
 import { planArgs, showArgs } from '../../../../shared/iac/terraform/commands/arguments.ts';
-import { readAttributeUses } from '../../../../shared/iac/terraform/configuration/module-folders.ts';
+import { readAttributeUses } from '../../../../shared/iac/terraform/configuration/module-files.ts';
 import { addressesOfPlan } from '../../../../shared/iac/terraform/plan/changes.ts';
-import { outputNamesOfPlan, outputsOfPlan } from '../../../../shared/iac/terraform/plan/outputs.ts';
-import { parseStateVersion, sameState } from '../../../../shared/iac/terraform/state/state-file.ts';
+import { outputNamesOfPlan, outputsOfPlan, outputsOfState } from '../../../../shared/iac/terraform/plan/outputs.ts';
+import {
+  outlineOf,
+  parseStateVersion,
+  type StateFile,
+  sameState,
+} from '../../../../shared/iac/terraform/state/state-file.ts';
+import { hasUndeclaredParts } from '../../../../shared/iac/terraform/state/state-parts.ts';
 import { hasWrites } from '../../../../shared/iac/values/compare-changes.ts';
 import { maxInputMiB } from '../../../../shared/json/input-bytes.ts';
-import { hasValue, membersIn, optionalChild, rootNode } from '../../../../shared/json/json-node.ts';
+import { childNode, hasValue, membersIn, optionalChild, rootNode } from '../../../../shared/json/json-node.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
@@ -14,22 +21,20 @@ import { isSuccess } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { listStateOnly } from '../../stack/list-state-only.ts';
 import { rejectMissingOutputs, rejectMissingTargets } from '../../stack/validate.ts';
-import type { Calls } from '../calls/calls.ts';
-import { variableFiles } from '../calls/variable-files.ts';
+import { type Calls, variableFiles } from '../calls/calls.ts';
 import { callFailed, type StreamResult } from '../output/call-result.ts';
 import { warnOfFailedChecks } from '../output/checks.ts';
-import { diffOf, jsonOf, type PlanDocument, readPlan } from '../output/documents.ts';
-import { contentOf, plannedState, stateOnlyIn } from '../output/planned-state.ts';
+import { diffOf, jsonOf, type PlanDocument, readPlan, type StateDocument } from '../output/documents.ts';
+import { contentOf, plannedState, stateLeftAsIs, stateOnlyIn } from '../output/planned-state.ts';
 import { adoptedEdits } from './adopted-edits.ts';
 import { findEdits } from './find-edits.ts';
 import { withOutsideDrift } from './outside-drift.ts';
 import type { SavePlan } from './saved-plan.ts';
-import { unchangedPlan } from './state-outline.ts';
 
 /** A saved plan contains the configuration and the state. Larger stacks must be split. */
 const maxPlanBytes = 16 * 1024 * 1024;
 
-export function runPlan(job: StackContext, { stream }: Calls, file: string): Promise<StreamResult> {
+function runPlan(job: StackContext, { stream }: Calls, file: string): Promise<StreamResult> {
   const { lock, destroys = false } = job.work;
   return stream(planArgs({ out: file, lock, varFiles: variableFiles(job), destroys, targeting: job.work.targeting }));
 }
@@ -170,4 +175,52 @@ export async function planAhead(job: StackContext, calls: Calls, file: string): 
   if (copy === undefined) return undefined;
   if (contentOf(job, copy) === job.work.lastSeen) calls.assumePulled(copy);
   return sameState(parseStateVersion(copy), parseStateVersion((await calls.pulledText()) ?? '')) ? result : undefined;
+}
+
+export type StateOutline = Pick<StateDocument, 'json' | 'resources'>;
+
+/**
+ * The outputs and addresses of the pulled state. Undefined if `show` has to read them, which starts every provider and can take
+ * longer than the plan.
+ */
+export function readOutline({ log }: StackContext, state: StateFile | undefined): StateOutline | undefined {
+  const json = state && outlineOf(state);
+  if (json === undefined) return undefined;
+  const values = childNode(rootNode(json), 'values');
+  try {
+    markState(values, { mark: log.addSecret });
+    return { json, resources: objectsOfState(values).map(({ address }) => address) };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether the tool output so far is safe to store without the secrets that `show` marks. */
+export const needsNoMarks = ({ runsScripts, work }: StackContext, { isQuiet }: StreamResult): boolean =>
+  isQuiet && !runsScripts && !work.setup;
+
+/**
+ * Describes a plan that found nothing to change or to save, without `show`.
+ * @returns undefined for any other plan, and for a scan, which lists every resource.
+ */
+async function unchangedPlan(
+  job: StackContext,
+  calls: Calls,
+  file: string,
+  result: StreamResult,
+): Promise<Pick<StackPlan, 'changes' | 'drift' | 'outputs'> | undefined> {
+  const { work } = job;
+  // An undeclared variable causes a warning, so such a plan is not quiet.
+  if (work.drift || work.destroys || result.hasChanges || !needsNoMarks(job, result)) return undefined;
+  // The state may hold these edits, so only the plan's document tells whether they are still live.
+  if (work.knownEdits?.length) return undefined;
+  const state = stateLeftAsIs(file, await calls.pulledText());
+  if (state && hasUndeclaredParts(state.resources, readAttributeUses(job.root, calls.data, work.tool)))
+    return undefined;
+  const outline = readOutline(job, state);
+  if (outline === undefined) return undefined;
+  const outputs = outputsOfState(outline.json);
+  // The state does not tell a null output from an undeclared one.
+  const wanted = [...(work.outputs?.named ?? []), ...(work.outputs?.used ?? [])];
+  return wanted.every((name) => Object.hasOwn(outputs, name)) ? { changes: [], drift: [], outputs } : undefined;
 }

@@ -1,5 +1,5 @@
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import {
   initArgs,
   terraformEnvironment,
@@ -8,13 +8,13 @@ import {
 } from '../../../../shared/iac/terraform/commands/arguments.ts';
 import { type Backend, isHcp, missingLockSetting } from '../../../../shared/iac/terraform/configuration/backend.ts';
 import { isConfigurationFile } from '../../../../shared/iac/terraform/configuration/declarations.ts';
-import { optionalText } from '../../../../shared/iac/terraform/configuration/module-files.ts';
+import { moduleFolders, optionalText } from '../../../../shared/iac/terraform/configuration/module-files.ts';
+import { isAtLeast } from '../../../../shared/iac/values/version.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { isSuccess, type ToolExit } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { validateVersion } from '../../stack/validate.ts';
-import type { CallOptions, Calls } from '../calls/calls.ts';
-import { lineFile, privateJson } from '../calls/variable-files.ts';
+import { type CallOptions, type Calls, lineFile, privateJson } from '../calls/calls.ts';
 import { callFailed } from '../output/call-result.ts';
 import { requireDurableState } from './durable-state.ts';
 import { noWorkspace, openWorkspace, type WorkspaceStatus, workspaceOf } from './workspace.ts';
@@ -120,4 +120,42 @@ function initFailed({ work: { tool }, log }: StackContext, end: ToolExit): ToolF
   const stderr = end.end === 'exited' ? end.stderr.replace(/\s+/g, ' ') : '';
   const found = remedies.filter(([pattern]) => pattern.test(stderr)).map(([, remedy]) => remedy);
   return new ToolFailed({ ...failure, message: [failure.message, ...found].join(' ') });
+}
+
+const tofuSuffix = /\.tofu(\.json)?$/;
+
+/**
+ * Terraform, and OpenTofu before 1.8, skip `.tofu` files without a word, so the resources in them look removed.
+ * Checks the root and, after `init`, every module that it calls.
+ * @param data the tool's data folder.
+ * @throws ToolFailed `source-unusable`
+ */
+export function rejectIgnoredFiles(
+  { work, root }: Pick<StackContext, 'work' | 'root'>,
+  version: string,
+  data: string,
+): void {
+  if (work.tool === 'tofu' && isAtLeast(version, '1.8.0')) return;
+  const fetched = join(data, 'modules');
+  const folders = new Set(moduleFolders(root, data).values());
+  const [first, ...others] = [...folders]
+    .filter(existsSync)
+    .flatMap((folder) => tofuFilesIn(folder, folder.startsWith(`${fetched}/`)));
+  if (first === undefined) return;
+  const named = `${join(work.root.path, relative(root, first)).slice(0, 500)}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+  const remedy =
+    work.tool === 'tofu'
+      ? 'Use OpenTofu 1.8 or later'
+      : 'Use OpenTofu (`tool: tofu`, or `TG_TF_PATH: tofu` under Terragrunt)';
+  throw new ToolFailed({
+    cause: 'source-unusable',
+    message: `${work.tool} ${version} would ignore ${named}. ${remedy} or rename the file to .tf, and ${work.destroys ? 'apply that before you destroy' : 'run again'}.`,
+  });
+}
+
+/** A published module can support both tools with pairs such as `versions.tf` and `versions.tofu`, and its user cannot edit it. */
+function tofuFilesIn(folder: string, allowsPairs: boolean): string[] {
+  const names = readdirSync(folder).filter(isConfigurationFile);
+  const isPaired = (name: string): boolean => allowsPairs && names.includes(name.replace(tofuSuffix, '.tf$1'));
+  return names.filter((name) => tofuSuffix.test(name) && !isPaired(name)).map((name) => join(folder, name));
 }

@@ -13,7 +13,7 @@ import { listed } from '../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { isSuccess } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import { privateJson } from '../calls/variable-files.ts';
+import { privateJson } from '../calls/calls.ts';
 import { diagnosticText } from '../output/diagnostics.ts';
 import { diagnosticsInText, parseEvent } from '../output/events.ts';
 

@@ -2,16 +2,17 @@
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { foldersUp, type SourceTree } from '../../../../shared/iac/checkout/tree.ts';
+import { type FoundUnit, findUnits, unitsIn } from '../../../../shared/iac/terraform/commands/exclusion.ts';
 import { stackFile, terragruntEnvironment } from '../../../../shared/iac/terraform/commands/terragrunt.ts';
 import { optionalText } from '../../../../shared/iac/terraform/configuration/module-files.ts';
 import type { ToolWork } from '../../../../shared/model/iac/tool-work.ts';
 import { pathInSource } from '../../checkout/source.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
+import type { ToolLog } from '../../diagnostics/tool-log.ts';
 import type { JobContext } from '../../driver/driver.ts';
-import { isSuccess } from '../../process/run-tool.ts';
+import { isSuccess, type RunTool } from '../../process/run-tool.ts';
 import { provideRepository } from '../../stack/git-folder.ts';
 import { callFailed } from '../output/call-result.ts';
-import { isUnit, listUnits } from './units.ts';
 
 type Job = JobContext<ToolWork>;
 
@@ -76,4 +77,16 @@ async function generateStacksAbove(job: Job, unit: string, generated: string[]):
     generated.push(folder);
     if (isUnit(join(source, unit))) return;
   }
+}
+
+export const isUnit = (folder: string): boolean =>
+  ['terragrunt.hcl', 'terragrunt.hcl.json'].some((name) => existsSync(join(folder, name)));
+
+/** @throws ToolFailed `init-failed` */
+export async function listUnits(run: RunTool, log: ToolLog, folder: string): Promise<FoundUnit[]> {
+  const end = await run({ program: 'terragrunt', ...findUnits, args: [...findUnits.args, '--working-dir', folder] });
+  const found = isSuccess(end) ? unitsIn(end.stdout.toString('utf8')) : undefined;
+  if (found) return found;
+  if (end.end === 'exited') log.append(end.stderr);
+  throw callFailed(end, 'init-failed', 'terragrunt find');
 }

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { HeldEnvironment } from '../../model/hosted.ts';
-import { useAct } from '../lib/act.ts';
 import { useQuery } from '../lib/api.ts';
+import { useAct } from '../lib/session.ts';
 import { Confirmation } from './confirmation.tsx';
 import { Loaded } from './feedback.tsx';
 import { Panel } from './layout.tsx';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { useAct } from '../lib/act.ts';
+import { useAct } from '../lib/session.ts';
 import { Confirmation } from './confirmation.tsx';
 
 /** @param skips what the run no longer waits for, such as `the release window`. */

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RunView } from '../../model/views.ts';
-import { useAct } from '../lib/act.ts';
+import { useAct } from '../lib/session.ts';
 import { Confirmation } from './confirmation.tsx';
 
 /** Asks for confirmation, starts the rollback and opens its run. */

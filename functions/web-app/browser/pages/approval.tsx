@@ -8,9 +8,8 @@ import { HotfixButton } from '../components/hotfix-button.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Age, Commit, capitalize, count, PlanLink, Prose, placeText, RunLink, short } from '../components/text.tsx';
-import { useAct } from '../lib/act.ts';
 import { useQuery } from '../lib/api.ts';
-import { Session } from '../lib/session.ts';
+import { Session, useAct } from '../lib/session.ts';
 
 type Verdict = 'approve' | 'reject';
 

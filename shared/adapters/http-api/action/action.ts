@@ -14,16 +14,14 @@ import { createdField, literalValue } from '../../params/created-fields.ts';
 import { actionAliases } from '../aliases.ts';
 import { apiOf, httpOp } from '../api-block.ts';
 import { sigv4Of } from '../auth.ts';
-import { confirmGone } from '../confirm-gone.ts';
 import type { SendOptions } from '../graphql.ts';
 import { rootField } from '../graphql-document.ts';
 import { displayPath, expandJson, expandPath, placeholdersIn, variablesOf } from '../placeholders.ts';
 import { outputsFor } from '../resource/line/params.ts';
-import { orGone, statusOf } from '../status-errors.ts';
+import { confirmGone, orGone, statusOf } from '../status-errors.ts';
 import { bodyAt, graphqlAt, orPlainText, sendWrite } from '../write.ts';
-import { params, validateActionParams } from './params.ts';
+import { actionProvider, params, pathOfUrl, validateActionParams, withImplicitApi } from './params.ts';
 import { readResponse } from './response.ts';
-import { actionProvider, pathOfUrl, withImplicitApi } from './url.ts';
 
 /**
  * `http.action`: sends a request whenever its trigger changes, without reading live state. Delivery is at least once, or effectively once if

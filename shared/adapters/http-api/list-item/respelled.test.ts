@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { withoutItem } from './collection.ts';
-import { findRepeated } from './respelled.ts';
+import { findRepeated } from './parent.ts';
 import type { ItemRecall } from './spec.ts';
 
 const recall = { name: '10.0.0.1/32' } as ItemRecall;

@@ -1,4 +1,5 @@
 import { type AttributePath, formatAttributePath, parseAttributePath } from '../../../json/attribute-path.ts';
+import { matchesGlob } from '../../../text/name-glob.ts';
 
 /** Attributes whose values may be shown: a resource type and a path, including everything below the path. `*` matches any characters. */
 export interface ShowPattern {
@@ -26,7 +27,7 @@ export const formatShowPattern = ({ type, segments }: ShowPattern): string =>
 
 /** Whether an entry applies to resources of this type. */
 export const coversType = (entry: ShowPattern, type: string | undefined): boolean =>
-  type !== undefined && matches(entry.type, type);
+  type !== undefined && matchesGlob(entry.type, type);
 
 /** Whether `list` allows showing the value at this path, directly or through an ancestor. */
 export const mayShow = (list: readonly ShowPattern[], type: string | undefined, segments: AttributePath): boolean =>
@@ -37,18 +38,5 @@ const coversPath = ({ segments: listed, wildcards = [] }: ShowPattern, segments:
   listed
     .map(String)
     .every((step, index) =>
-      wildcards.includes(step) ? matches(step, String(segments[index])) : step === String(segments[index]),
+      wildcards.includes(step) ? matchesGlob(step, String(segments[index])) : step === String(segments[index]),
     );
-
-function matches(pattern: string, text: string): boolean {
-  const [first = '', ...middle] = pattern.split('*');
-  const last = middle.pop();
-  if (last === undefined) return pattern === text;
-  let end = first.length;
-  for (const part of middle) {
-    const found = text.indexOf(part, end);
-    if (found < 0) return false;
-    end = found + part.length;
-  }
-  return text.startsWith(first) && text.slice(end).endsWith(last);
-}

@@ -1,7 +1,8 @@
 /** Recognizes one value in the different forms that a provider returns it in. */
+
+import { UnreadableError } from '../../../json/input-bytes.ts';
 import { isList, isMap, type Json, toPlainJson } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 
 type Value = Json | undefined;
 

@@ -1,5 +1,4 @@
-import { inferLikeness, namesResource } from './same-target.ts';
-import { targetVariables } from './target-variables.ts';
+import { inferLikeness, namesResource, targetVariables } from './same-target.ts';
 
 /**
  * For a line without `target`: infers what its `destroy` removes from the command, its scripts and its values. Released

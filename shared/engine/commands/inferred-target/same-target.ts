@@ -2,16 +2,23 @@
 
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import type { Scalar } from '../../../model/config/plan.ts';
-import type { CommandAttempt, CommandEntry } from '../../../model/ledger/command-entry.ts';
+import { outputVariable } from '../../../model/iac/command-work.ts';
+import type { CommandAttempt, CommandEntry, Teardown } from '../../../model/ledger/command-entry.ts';
 import type { Entry } from '../../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../../model/ledger/teardown.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { plainVariables } from '../../stacks/state/inputs.ts';
 import { textOf } from '../records/destroy-scripts.ts';
-import type { Comparison, Likeness, OpenedTeardown } from '../records/opened-teardown.ts';
-import { declaredTarget, isSameTeardown, openTeardown } from '../records/opened-teardown.ts';
-import { hasValue } from '../records/values.ts';
-import { partsOf, type Target, targetOf, withoutCommit } from './read-target.ts';
+import {
+  type Comparison,
+  declaredTarget,
+  isSameTeardown,
+  type Likeness,
+  type OpenedTeardown,
+  openTeardown,
+} from '../records/opened-teardown.ts';
+import { type CommandValues, hasValue, type SealedValues } from '../records/values.ts';
+import { isSetting, partsOf, type Target, targetOf, withoutCommit } from './read-target.ts';
 
 export async function inferLikeness(
   ports: WorkerPorts,
@@ -115,4 +122,25 @@ function withoutStage(label: string, { teardown, scripts }: OpenedTeardown): str
   const isSpelledOut = (): boolean =>
     isWithin(partsOf([rest]).slice(-1), [textOf(teardown.destroy), ...scripts.values()]);
   return rest === label || isSpelledOut() ? label : rest;
+}
+
+const script = /(^|\s)\.\.?\/\S|\.(sh|bash|[cm]?[jt]s|py|rb)\b/;
+
+/**
+ * The variables that may name what `destroy` removes: those that it mentions. If it mentions none or runs a script, all but
+ * versions and other settings count. Unlike `targetOf`, this runs after every attempt, and so downloads no script.
+ */
+export function targetVariables({ destroy, commit }: Teardown, { variables, outputs }: SealedValues): CommandValues {
+  const text = textOf(destroy);
+  const mentioned = new Set([...text.matchAll(/\$\{?(\w+)/g)].map(([, name]) => name));
+  const given = Object.entries(variables).filter(([path]) => path.startsWith('env.'));
+  const named = given.filter(([path]) => mentioned.has(path.slice('env.'.length)));
+  const namesOutput = Object.keys(outputs).some((name) => mentioned.has(`${outputVariable}_${name.toUpperCase()}`));
+  // A credential says how to reach the target, not which one it is.
+  if (!script.test(text) && (namesOutput || named.some(([, { sensitive }]) => !sensitive)))
+    return Object.fromEntries(named);
+  const names = given.filter(
+    ([path, { value }]) => !value.includes(commit.slice(0, 7)) && !isSetting(path, value, commit),
+  );
+  return Object.fromEntries([...named, ...names]);
 }

@@ -1,11 +1,8 @@
-/** What two teardowns are compared by. */
-
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import type { Teardown } from '../../../model/ledger/command-entry.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import type { ScriptReader, Scripts } from './destroy-scripts.ts';
-import type { SealedValues } from './values.ts';
-import { isSameValues, openValues } from './values.ts';
+import { isSameValues, openValues, type SealedValues } from './values.ts';
 
 /** A teardown with what it takes to compare it. */
 export interface OpenedTeardown {

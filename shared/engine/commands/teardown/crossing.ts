@@ -19,7 +19,7 @@ import { resourcesUsedBy, teardownsOf } from '../../../model/ledger/teardown.ts'
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { isLive, readIntactLease } from '../../../store/lease/lease.ts';
 import { holderLabel } from '../../../store/lease/uses.ts';
-import { inBatches } from '../../../table/in-batches.ts';
+import { inBatches } from '../../../table/write.ts';
 import type { HoldContext } from '../../remove/release.ts';
 import { requireToolPorts } from '../../stacks/job/job.ts';
 import type { CommandContext } from '../records/context.ts';

@@ -20,7 +20,6 @@ export interface ProviderSearch {
   readonly read: ScriptReader;
 }
 
-/** A command that is being removed. */
 export interface RemovedCommand extends FoundCommand {
   readonly scope: string;
   /** For inherited teardowns: the entry that they wait for, if it is still in the ledger. */

@@ -6,17 +6,15 @@
 import { isUnreadable, type Problem, problemOf } from '../../../errors/error.ts';
 import { describeEntry } from '../../../model/kinds/entry-kinds.ts';
 import { ledgerLineOf } from '../../../model/ledger/codec.ts';
-import type { CommandEntry } from '../../../model/ledger/command-entry.ts';
-import { hasDestroyCommand } from '../../../model/ledger/command-entry.ts';
+import { type CommandEntry, hasDestroyCommand } from '../../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../../model/ledger/entry.ts';
-import type { Run } from '../../../model/run/run.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../../model/run/run.ts';
 import type { Item, Table } from '../../../ports/table.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import type { Holder } from '../../../store/lease/claim.ts';
 import { listHeads } from '../../../store/ledger/head.ts';
-import { inBatches } from '../../../table/in-batches.ts';
 import { ledgerPrefix, type ScopeAddress, scopeKey, scopePartition } from '../../../table/keys.ts';
+import { inBatches } from '../../../table/write.ts';
 
 export interface LiveEntry extends Holder {
   readonly holder: LedgerLine;

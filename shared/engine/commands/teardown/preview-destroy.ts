@@ -1,15 +1,13 @@
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import type { Effect } from '../../../model/approval/effect.ts';
-import type { CommandAttempt, CommandEntry } from '../../../model/ledger/command-entry.ts';
-import { withAbandonedAttempt } from '../../../model/ledger/command-entry.ts';
+import { type CommandAttempt, type CommandEntry, withAbandonedAttempt } from '../../../model/ledger/command-entry.ts';
 import type { Entry } from '../../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../../model/ledger/teardown.ts';
 import { hashOfValue } from '../../../model/op/value.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { fingerprint } from '../../../secrets/fingerprint.ts';
 import { shownCommand } from '../../../text/shell-quote.ts';
-import type { EntryRemoval, LedgerReadContext } from '../../remove/removal.ts';
-import { addedField, changeOfEntry } from '../../remove/removal.ts';
+import { addedField, changeOfEntry, type EntryRemoval, type LedgerReadContext } from '../../remove/removal.ts';
 import { entryEffect } from '../../remove/removal-effects.ts';
 
 /** Covers the `destroy` command, the commit that it runs from, and the attempt whose values it gets. */

@@ -7,8 +7,8 @@ import { possibleTeardowns, resourcesUsedBy } from '../../../model/ledger/teardo
 import { type Holder, readClaim } from '../../../store/lease/claim.ts';
 import { holderLabel, rankOf, readUsers } from '../../../store/lease/uses.ts';
 import { readLedgerLine } from '../../../store/ledger/ledger-line.ts';
-import { inBatches } from '../../../table/in-batches.ts';
 import { scopeAddress } from '../../../table/keys.ts';
+import { inBatches } from '../../../table/write.ts';
 import type { HoldContext } from '../../remove/release.ts';
 
 /** A line that still needs what a `destroy` command may remove. */

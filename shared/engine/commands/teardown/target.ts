@@ -6,8 +6,7 @@ import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { inferred } from '../inferred-target/infer.ts';
 import type { Comparison, Likeness, OpenedTeardown } from '../records/opened-teardown.ts';
 import { declaredTarget, targetPath } from '../records/opened-teardown.ts';
-import type { CommandValues, SealedValues } from '../records/values.ts';
-import { hasValue, openValues } from '../records/values.ts';
+import { type CommandValues, hasValue, openValues, type SealedValues } from '../records/values.ts';
 
 /** Exact if both lines declare `target`. */
 export async function compareWithCommand(

@@ -16,7 +16,7 @@ import {
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { resourcesUsedBy, teardownOf, teardownsOf } from '../../../model/ledger/teardown.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import { shownCommand } from '../../../text/shell-quote.ts';
 import { requireToolPorts } from '../../stacks/job/job.ts';
 import { targetPath } from '../records/opened-teardown.ts';

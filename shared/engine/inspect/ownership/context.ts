@@ -1,7 +1,6 @@
 import type { Step } from '../../../errors/advice.ts';
 import type { Problem } from '../../../errors/error.ts';
-import type { LedgerLine } from '../../../model/ledger/entry.ts';
-import type { HeldLease } from '../../../model/ledger/held-lease.ts';
+import type { HeldLease, LedgerLine } from '../../../model/ledger/entry.ts';
 import type { Identity } from '../../../model/ledger/identity.ts';
 import type { ResourceEntry } from '../../../model/ledger/resource-entry.ts';
 import type { OpCall } from '../../../model/op/call.ts';

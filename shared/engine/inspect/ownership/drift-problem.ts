@@ -1,4 +1,4 @@
-import { driftWays } from '../../../advice/problem.ts';
+import { driftWays } from '../../../advice/sentences.ts';
 import { advised, type StepScope } from '../../../errors/advice.ts';
 import type { CodedProblem, Problem } from '../../../errors/error.ts';
 import { driftAdvice } from '../../../model/run/advice/run-steps.ts';

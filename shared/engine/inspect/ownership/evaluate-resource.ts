@@ -40,7 +40,6 @@ export interface Evidence {
   readonly mayAdopt: boolean;
   /** Whether the live value could be restored after being overwritten. */
   readonly restorable: boolean;
-  /** For the steps of a refusal. */
   readonly stepScope: StepScope;
 }
 

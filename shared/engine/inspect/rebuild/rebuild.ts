@@ -1,16 +1,17 @@
 /** The last check before a database is deleted because its migrations were rewritten. */
 
 import type { Entry } from '../../../model/ledger/entry.ts';
+import { historyRows, type PreviewQuery } from '../../../model/ledger/migration-record.ts';
 import { resourceMarks } from '../../../model/ledger/resource-marks.ts';
-import { declaredOutputs } from '../../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../../model/op/resource.ts';
 import type { LineResult } from '../../../model/run/lines/line-result.ts';
+import type { TableRows } from '../../../ports/migration-history.ts';
 import { holderLabels, readUsers } from '../../../store/lease/uses.ts';
 import { readRun } from '../../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from '../ownership/context.ts';
 import { hasOwnMark, isReclaimed } from '../ownership/owner-mark.ts';
-import { askParent } from './parent-table.ts';
-import { askPreview, previewReader } from './preview-table.ts';
+import { afterFailedRead, askParent, type ReadPreview } from './parent-table.ts';
 
 export const keptNote = 'not rebuilt';
 export const needlessNote = 'data kept';
@@ -96,4 +97,36 @@ export function rebuildNote(resources: readonly EvaluatedResource[]): Record<str
     rebuild: `${rebuild.why}, so the database starts afresh and loses its data`,
     ...(rebuild.parentUnread && { 'parent not read': `${rebuild.parentUnread}, so only its git branch was checked` }),
   };
+}
+
+/** Reads the preview's own migration table before a rebuild, because the ledger does not see a rollback by hand. */
+export function previewReader({ ports, op }: InspectContext, outputs: Outputs): ReadPreview {
+  const url = outputs[op.databases?.urlOutput ?? ''];
+  let read: ReturnType<ReadPreview> | undefined;
+  return async () => {
+    if (!ports.readHistory || typeof url !== 'string') return [];
+    read ??= ports.readHistory(url, ports.timing.httpTimeout / 2);
+    return read;
+  };
+}
+
+/** Undefined if the table gives no reason to keep the database. */
+export async function askPreview(job: InspectContext, read: ReadPreview): Promise<EvaluatedResource['rebuild']> {
+  const queries = (job.line.spec.rebuilds ?? []).map(({ preview }) => preview);
+  try {
+    const tables = await read();
+    return queries.every((query) => query && lacksChangedFiles(tables, query)) ? { is: 'needless' } : undefined;
+  } catch (error) {
+    const answer = afterFailedRead(job, 'its', error);
+    return answer.is === 'kept' ? answer : undefined;
+  }
+}
+
+function lacksChangedFiles(tables: readonly TableRows[], { changed, neighbours, tools }: PreviewQuery): boolean {
+  const rows = historyRows(tables);
+  const isListed = (key: string): boolean => rows.has(key);
+  const own = tables.filter(({ tool }) => tools?.includes(tool) ?? true);
+  // goose keeps a row for version 0 when everything is rolled back.
+  const isEmptied = own.some(({ keys }) => [...keys.keys()].every((key) => key === '0'));
+  return (isEmptied || neighbours.some(isListed)) && !changed.some(isListed);
 }

@@ -1,5 +1,5 @@
 import { type Entry, entryOf, isIntent } from '../../../model/ledger/entry.ts';
-import { isScan } from '../../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../../model/run/purpose/purpose.ts';
 /** Captures values for a later restore. They are saved with the intent and the final entry, so they cost no extra write. */
 
 import type { Params, PlanValue } from '../../../model/config/plan.ts';

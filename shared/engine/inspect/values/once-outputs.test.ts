@@ -11,12 +11,12 @@ import {
 } from '../../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun, plannedIn } from '../../../../test/support/harness/rounds.ts';
 import { decryptableRunItems } from '../../../../test/support/invariants/run-secrets.ts';
-import { hintOf } from '../../../advice/problem.ts';
+import { hintOf } from '../../../advice/sentences.ts';
 import { LockkeeperError, type Problem } from '../../../errors/error.ts';
 import { retryRun } from '../../../lifecycle/control/retry.ts';
 import type { Entry } from '../../../model/ledger/entry.ts';
 import type { Run } from '../../../model/run/run.ts';
-import { always } from '../../../ports/condition.ts';
+import { always } from '../../../ports/table.ts';
 import { readLedgerLine } from '../../../store/ledger/ledger-line.ts';
 import { offering } from '../../tests/steps.fixture.ts';
 

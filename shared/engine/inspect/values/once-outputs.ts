@@ -2,7 +2,7 @@ import { advised } from '../../../errors/advice.ts';
 import type { Problem } from '../../../errors/error.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { Entry } from '../../../model/ledger/entry.ts';
-import { declaredOutputs } from '../../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../../model/op/op.ts';
 import type { Outputs, Reading, ResourceChange } from '../../../model/op/resource.ts';
 import { hashOfValue, type OncePart, type ResolvedParams, type Value } from '../../../model/op/value.ts';
 import { splitReference } from '../../../plan/references.ts';

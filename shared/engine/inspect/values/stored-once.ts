@@ -4,11 +4,10 @@
  */
 
 import { onceOutputsContext } from '../../../model/kinds/resource.ts';
-import type { Entry } from '../../../model/ledger/entry.ts';
-import { entryOfKind } from '../../../model/ledger/entry.ts';
+import { type Entry, entryOfKind } from '../../../model/ledger/entry.ts';
 import type { Identity } from '../../../model/ledger/identity.ts';
 import type { ResourceEntry } from '../../../model/ledger/resource-entry.ts';
-import { declaredOutputs } from '../../../model/op/declared-outputs.ts';
+import { declaredOutputs } from '../../../model/op/op.ts';
 import type { Outputs } from '../../../model/op/resource.ts';
 import { hashOfValue } from '../../../model/op/value.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';

@@ -5,7 +5,7 @@
 import type { Entry } from '../../../model/ledger/entry.ts';
 import type { FieldChange, ResourceChange } from '../../../model/op/resource.ts';
 import { hashOfValue } from '../../../model/op/value.ts';
-import { isScan } from '../../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../../model/run/purpose/purpose.ts';
 import { leaves } from '../../../plan/resolve.ts';
 import { type Fingerprint, fingerprint } from '../../../secrets/fingerprint.ts';
 import { compareKnown } from '../../values/compare-known.ts';

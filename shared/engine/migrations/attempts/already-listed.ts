@@ -8,7 +8,7 @@ import type { Run } from '../../../model/run/run.ts';
 import { mainScope } from '../../../plan/scope.ts';
 import { pairMigrations } from '../history/pairs.ts';
 import { versionsIn } from '../model/history-table.ts';
-import { newestPaths } from '../model/path-list.ts';
+import { newestPaths } from '../model/migration.ts';
 import { isDefinite, slotOf, slotsOf, unpackMigrations } from '../model/record.ts';
 import { withMarked } from './marks.ts';
 

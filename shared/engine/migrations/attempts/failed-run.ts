@@ -2,7 +2,7 @@ import type { FailedMigrations } from '../../../model/iac/tool-work.ts';
 import type { CommandRecord } from '../../../model/ledger/command-entry.ts';
 import type { MigrationRecord } from '../../../model/ledger/migration-record.ts';
 import { pairMigrations } from '../history/pairs.ts';
-import { newestPaths, pathOf } from '../model/path-list.ts';
+import { newestPaths, pathOf } from '../model/migration.ts';
 import {
   hasRun,
   isDefinite,

@@ -3,7 +3,7 @@
 import type { CommandRecord } from '../../../model/ledger/command-entry.ts';
 import type { MigrationRecord } from '../../../model/ledger/migration-record.ts';
 import { pairMigrations } from '../history/pairs.ts';
-import { newestPaths } from '../model/path-list.ts';
+import { newestPaths } from '../model/migration.ts';
 import {
   isDefinite,
   packMigrations,

@@ -2,10 +2,8 @@
 
 import { posix } from 'node:path';
 import { readByMigrations } from '../guesses/index.ts';
-import { listMigrations, oftenIgnored, runsInSubfolders, setAside } from '../listing/list.ts';
-import { upMarker } from '../listing/sections.ts';
-import { fileOf, isSql, type Migration, textOf } from '../model/migration.ts';
-import { newestPaths, pathOf } from '../model/path-list.ts';
+import { listMigrations, oftenIgnored, runsInSubfolders, setAside, upMarker } from '../listing/list.ts';
+import { fileOf, isSql, type Migration, newestPaths, pathOf, textOf } from '../model/migration.ts';
 import { isDefinite } from '../model/record.ts';
 import { hasStatement, schemaDump } from '../model/source-text.ts';
 import type { Check } from '../model/tool.ts';

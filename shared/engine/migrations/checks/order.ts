@@ -2,13 +2,11 @@
 
 import type { Problem } from '../../../errors/error.ts';
 import { migrationsChanged } from '../../../model/ledger/migration-record.ts';
-import { folderSettings } from '../history/alternatives.ts';
 import { describeConflicts, findOlder } from '../history/conflicts.ts';
-import { pairMigrations } from '../history/pairs.ts';
+import { folderSettings, pairMigrations } from '../history/pairs.ts';
 import type { Histories } from '../history/parent-changes.ts';
 import { allowsAnyOrder, hasStrictOrder, sortText } from '../listing/order.ts';
-import { isTimed, type Migration } from '../model/migration.ts';
-import { pathOf } from '../model/path-list.ts';
+import { isTimed, type Migration, pathOf } from '../model/migration.ts';
 import { hasRun, isDefinite } from '../model/record.ts';
 import { anyTool } from '../tools/registry.ts';
 import type { LineCheck, LineFacts } from './line.ts';

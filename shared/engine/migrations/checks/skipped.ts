@@ -3,10 +3,9 @@
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import { readTooLate } from '../guesses/index.ts';
 import { leavesTransaction } from '../history/transactions.ts';
-import { downMarker, upMarker } from '../listing/sections.ts';
+import { downMarker, upMarker } from '../listing/list.ts';
 import { versionsIn } from '../model/history-table.ts';
-import { type Migration, textOf } from '../model/migration.ts';
-import { pathOf } from '../model/path-list.ts';
+import { type Migration, pathOf, textOf } from '../model/migration.ts';
 import { isDefinite, type RecordedMigration } from '../model/record.ts';
 import { hasStatement } from '../model/source-text.ts';
 import type { Check, HistoryChange, Notice } from '../model/tool.ts';

@@ -6,9 +6,8 @@ import {
   migrationsChanged,
 } from '../../../model/ledger/migration-record.ts';
 import { describeConflicts, findConflicts } from '../history/conflicts.ts';
-import { declaredFiles } from '../listing/declared.ts';
-import { listMigrations } from '../listing/list.ts';
-import { newestPaths } from '../model/path-list.ts';
+import { declaredFiles, listMigrations } from '../listing/list.ts';
+import { newestPaths } from '../model/migration.ts';
 import { isDefinite, unpackMigrations } from '../model/record.ts';
 
 /** Checks a line that no longer has `migrations` against the folders of its last run. */

@@ -2,9 +2,9 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../errors/error.ts';
 import { foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
-import { matchesGlob } from '../../../policy/name-glob.ts';
+import { matchesGlob } from '../../../text/name-glob.ts';
 import { captured, filesAt, foldersAt, sourceOf } from '../model/source-text.ts';
 
 const manifest = z.object({ name: z.string().default(''), scripts: z.record(z.string(), z.unknown()).default({}) });

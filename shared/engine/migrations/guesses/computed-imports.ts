@@ -5,8 +5,7 @@ import { foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
 import { captured, filesMatching, foldersAt, sourceOf, unrelatedFolder } from '../model/source-text.ts';
 import { anyTool } from '../tools/registry.ts';
 import { computingLanguage, importsOf } from './imports.ts';
-import { listsFolder, recursion } from './listed-folders.ts';
-import { withoutLabels } from './read-files.ts';
+import { listsFolder, recursion, withoutLabels } from './read-files.ts';
 
 const staticImport = /\b(?:from |require\()["'][^"'\n]*["'](?! *\+)/g;
 const quotedName = /["'`}]\/?([\w./-]+)(?=["'`$#{*%])/g;

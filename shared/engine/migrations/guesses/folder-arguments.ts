@@ -5,7 +5,7 @@ import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import { isSql } from '../model/migration.ts';
 import { captured, filesAt, filesMatching, foldersAt, schemaDump, sourceOf } from '../model/source-text.ts';
 import { isShell } from './imports.ts';
-import { listsFolder } from './listed-folders.ts';
+import { listsFolder } from './read-files.ts';
 
 /** The value of an option or a variable, or a word with a slash. A plain word is more often a subcommand, such as the `db` in `db seed`. */
 const pathArgument =

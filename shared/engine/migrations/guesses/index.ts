@@ -10,7 +10,7 @@ import type { CommandLine } from '../../../model/op/kinds.ts';
 import type { MigrationsIn, ShellCommand } from '../model/input-rules.ts';
 import { contentOf, type Migration, targetOf } from '../model/migration.ts';
 import type { HistoryChange } from '../model/tool.ts';
-import { filesLoadedBy, filesOfHooks } from './helper-files.ts';
+import { filesLoadedBy, filesOfHooks, findStale } from './helper-files.ts';
 import { dataReadBy, filesReadBy } from './read-files.ts';
 import {
   asFiles,
@@ -24,7 +24,6 @@ import {
 } from './references.ts';
 import { partsOfSeed } from './seed-parts.ts';
 import { settingsAbove } from './settings-files.ts';
-import { findStale } from './stale-readers.ts';
 import { seedFiles } from './task-files.ts';
 
 interface Command {

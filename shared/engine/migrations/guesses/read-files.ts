@@ -1,12 +1,59 @@
 /** Finds the SQL and data files that a migration may read. No table records them, so a change there only warns. */
 
 import { posix } from 'node:path';
-import type { SourceTree } from '../../../iac/checkout/tree.ts';
+import { foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
 import { isSql, mayBeApplied } from '../model/migration.ts';
-import { quotedPaths, schemaDump, sourceOf, unrelatedFolder } from '../model/source-text.ts';
+import { quotedPaths, schemaDump, sourceOf, unrelatedFolder, withoutOuterSlashes } from '../model/source-text.ts';
 import { fromTools } from '../tools/registry.ts';
 import { computingLanguage, startsProgram } from './imports.ts';
-import { filesInNamedFolders, inInnermost, listsFolder } from './listed-folders.ts';
+
+/** Matches code that lists a folder. */
+export const listsFolder: RegExp =
+  /\b(?:(?:read|open)dir(?:Sync)?|listdir|iterdir|scandir|[wW]alk(?:Dir|Sync|_packages)?|iter_modules|ReadDir|(?:\w{0,30}[gG]lob(?!al)\w{0,30}|fg)(?:\.a?sync)?)\(|\bDir(?:\[|\.(?:children|each_child|entries|foreach)\b)|\brequire-(?:dir|all)/;
+
+export const recursion: RegExp = /\b(?:[wW]alk\w*|rglob|recursive|isDirectory|is_?dir)\b|\*\*?\/\*/;
+const adjacentNames = /["']([\w./-]+)["'](?=\s*[,/]\s*["']([\w-]+)["'])/g;
+
+/** `a/b` gives `a/b` and `b`. */
+const endsOf = (folder: string): string[] =>
+  folder === '.' ? [] : folder.split('/').map((_, at, parts) => parts.slice(at).join('/'));
+
+/** The `candidates` in the folders that `code` may list. @param around what its callers and imports quote. */
+function filesInNamedFolders(code: string, around: ReadonlySet<string>, candidates: readonly string[]): string[] {
+  const [own, prefixes, isRecursive] = [quotedPaths(code), prefixesIn(code, candidates), recursion.test(code)];
+  const namesOf = (path: string, isDeep: boolean): string[] =>
+    (isDeep ? foldersUp(posix.dirname(path)) : [posix.dirname(path)])
+      .flatMap(endsOf)
+      .filter((name) => !prefixes.has(name));
+  const named = candidates.filter((path) =>
+    namesOf(path, isRecursive || isSql(path)).some((name) => own.has(name) || (name.includes('/') && around.has(name))),
+  );
+  // A single word elsewhere is often a table or an app, so it stands for other data only if nothing else is named.
+  const guessed = candidates
+    .filter((path) => (isSql(path) || named.length === 0) && !unrelatedFolder.test(path))
+    .filter((path) => namesOf(path, isRecursive).some((name) => around.has(name)));
+  return [...named, ...guessed];
+}
+
+/** Finds the parent folders in joined paths, such as `db` in `join('db', 'views')`. */
+function prefixesIn(code: string, paths: readonly string[]): Set<string> {
+  const pairs = [...code.matchAll(adjacentNames)].map(
+    ([, first = '', second]) => [withoutOuterSlashes(first), second] as const,
+  );
+  return new Set(
+    pairs.filter((pair) => paths.some((path) => `/${path}`.includes(`/${pair.join('/')}/`))).map(([first]) => first),
+  );
+}
+
+/** The `paths` below a named folder. If `db` and `views` are named, `db` does not stand for its other subfolders. */
+function inInnermost(paths: readonly string[], isNamed: (folder: string) => boolean): string[] {
+  const byFolder = Map.groupBy(paths, (path) => foldersUp(posix.dirname(path)).find(isNamed));
+  const leadsOn = (folder: string): boolean => [...byFolder.keys()].some((other) => other?.startsWith(`${folder}/`));
+  return [...byFolder].flatMap(([folder, own]) => {
+    if (folder === undefined) return [];
+    return leadsOn(folder) ? own.filter((path) => posix.dirname(path) === folder) : own;
+  });
+}
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
 const extension = String.raw`\.(?:(?:p|pg|plpg)?sql|ddl|[ct]sv|(?:geo|nd)?json[l5]?|ya?ml|xml|txt|dat|xlsx|gz|zip|j2|jinja2?|tm?pl|template|hbs|ejs|erb|html)`;

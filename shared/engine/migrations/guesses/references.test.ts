@@ -3,8 +3,7 @@ import { sourceTree } from '../../../iac/checkout/tree.ts';
 import { digestScripts } from '../../commands/databases/seed-scripts.ts';
 import { warningOf } from '../checks/line.fixture.ts';
 import { staleReader } from '../checks/skipped.ts';
-import { declaredFiles } from '../listing/declared.ts';
-import { listMigrations } from '../listing/list.ts';
+import { declaredFiles, listMigrations } from '../listing/list.ts';
 import { findLoaded } from '../watch/loaded-files.ts';
 
 type Files = Record<string, string>;

@@ -17,8 +17,7 @@ import {
 import { computedImportsOf, foldersQuotedBy } from './computed-imports.ts';
 import { inFolderArguments } from './folder-arguments.ts';
 import { importsOf, isShell, pythonFiles, scriptExtension, scriptFiles, startsProgram } from './imports.ts';
-import { listsFolder } from './listed-folders.ts';
-import { dataFile } from './read-files.ts';
+import { dataFile, listsFolder } from './read-files.ts';
 import { pythonCompanions, subcommandFiles, toolSettings, usualSettings } from './settings-files.ts';
 import { filesMatchedBy } from './shell-wildcards.ts';
 import { seedFiles, tasksCalledBy } from './task-files.ts';

@@ -1,8 +1,7 @@
 /** The files that migration tools load without being told to. */
 
 import { posix } from 'node:path';
-import { findUp, packageFiles } from '../../../iac/checkout/file-sets.ts';
-import { foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
+import { findUp, foldersUp, packageFiles, type SourceTree } from '../../../iac/checkout/tree.ts';
 import { captured, filesAt, filesMatching } from '../model/source-text.ts';
 import { fromTools } from '../tools/registry.ts';
 

@@ -2,9 +2,7 @@
 
 import { posix } from 'node:path';
 import { followsByName } from '../listing/order.ts';
-import type { Conflict, PossibleConflict } from '../model/conflict.ts';
-import { fileOf, type Migration } from '../model/migration.ts';
-import { pathOf } from '../model/path-list.ts';
+import { type Conflict, fileOf, type Migration, type PossibleConflict, pathOf } from '../model/migration.ts';
 import { hasRun, isDefinite, type RecordedMigration, shortDigest, slotOf } from '../model/record.ts';
 import { anyTool, firstAnswer } from '../tools/registry.ts';
 import { pairMigrations } from './pairs.ts';

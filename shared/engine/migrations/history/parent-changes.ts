@@ -1,7 +1,6 @@
 /** Finds the changes that a preview only took over from its parent's branch. They warn instead of deleting its data. */
 
-import { removedIn } from '../model/conflict.ts';
-import type { Migration } from '../model/migration.ts';
+import { type Migration, removedIn } from '../model/migration.ts';
 import { hasRun, markUnclear, type RecordedMigration } from '../model/record.ts';
 import { findConflicts, findOlder } from './conflicts.ts';
 import { pairMigrations, sharedWith } from './pairs.ts';

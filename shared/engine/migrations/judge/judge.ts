@@ -1,7 +1,7 @@
 /** Decides what follows when a commit rewrites the history of its migrations. Pure. */
 
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
-import { markAlternatives } from '../history/alternatives.ts';
+import { whyUnpadded } from '../checks/order.ts';
 import {
   findConflicts,
   findOlder,
@@ -9,15 +9,13 @@ import {
   findRenumbered,
   findSameVersion,
 } from '../history/conflicts.ts';
-import { pairMigrations } from '../history/pairs.ts';
+import { markAlternatives, notSharedWith, pairMigrations } from '../history/pairs.ts';
 import { type Histories, markParentChanges, type ParentHistory } from '../history/parent-changes.ts';
 import { allowsAnyOrder, findTwins } from '../listing/order.ts';
-import { type Conflict, removedIn } from '../model/conflict.ts';
-import type { Migration } from '../model/migration.ts';
+import { type Conflict, type Migration, pathOf, pathsOfPair, removedIn, textOf } from '../model/migration.ts';
 import { hasRun, isDefinite, markUnclear, type RecordedMigration } from '../model/record.ts';
-import type { MigrationTool } from '../model/tool.ts';
-import { fromTools } from '../tools/registry.ts';
-import { whyUnrunnable } from './unrunnable.ts';
+import type { MigrationTool, RebuildCase } from '../model/tool.ts';
+import { firstAnswer, fromTools } from '../tools/registry.ts';
 import type { Judgement, Verdict } from './verdict.ts';
 
 export interface Situation extends Histories {
@@ -189,4 +187,25 @@ function parentConflicts({ current, ran }: Situation, { atTip, atFork }: ParentH
   const others = added.filter((file) => !older.some(({ now }) => now === file));
   const gained = atTip.filter((file) => !had.has(file));
   return [...rewritten, ...squashed, ...findRenumbered(current, ran, gained), ...older, ...findOlder(others, atTip)];
+}
+
+type Change = Pick<RebuildCase, 'tree' | 'current' | 'ran' | 'ofParent' | 'commands'> & {
+  readonly tools: readonly MigrationTool[];
+};
+
+/**
+ * Finds mistakes that would leave a new database wrong too, so that a rebuild would delete the data for nothing.
+ * Mostly ignores mistakes that involve only the parent's files, because the parent has run those.
+ */
+export function whyUnrunnable(change: Change, causes: readonly Conflict[]): string | undefined {
+  const { tree, tools, current, ran, ofParent, commands } = change;
+  const all = current.filter(isDefinite);
+  const own = notSharedWith(all, [ofParent]);
+  const twins = findTwins(all).find((files) => files.some((file) => own.includes(file)));
+  if (twins) return `${pathsOfPair(twins)} have one version`;
+  const conflicted = own.find((file) => /^<{7} /m.test(textOf(tree, file)));
+  if (conflicted) return `${pathOf(conflicted)} has a merge conflict`;
+  const [known, unmerged] = [pairMigrations(current, ran), notSharedWith(current, [ofParent])];
+  const rebuild = { ...change, causes, known, own, unmerged };
+  return whyUnpadded(own, commands) ?? firstAnswer(({ checks }) => checks?.whyUnrunnable?.(rebuild), tools);
 }

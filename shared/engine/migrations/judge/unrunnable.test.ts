@@ -4,8 +4,7 @@ import { sourceTree } from '../../../iac/checkout/tree.ts';
 import { findConflicts } from '../history/conflicts.ts';
 import { listMigrations } from '../listing/list.ts';
 import { identifyTools } from '../tools/registry.ts';
-import { markSuperseded } from './judge.ts';
-import { whyUnrunnable } from './unrunnable.ts';
+import { markSuperseded, whyUnrunnable } from './judge.ts';
 
 type Files = Record<string, string | null>;
 

@@ -1,7 +1,6 @@
 /** What the judge can find about a line's history. */
 
-import type { Conflict, PossibleConflict } from '../model/conflict.ts';
-import type { Migration } from '../model/migration.ts';
+import type { Conflict, Migration, PossibleConflict } from '../model/migration.ts';
 
 interface Changes {
   readonly conflicts: readonly Conflict[];

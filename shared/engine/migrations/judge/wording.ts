@@ -10,8 +10,7 @@ import {
 } from '../../../model/ledger/migration-record.ts';
 import { listed } from '../../../text/quoted.ts';
 import { describeConflicts } from '../history/conflicts.ts';
-import type { Conflict } from '../model/conflict.ts';
-import { pathsOfPair } from '../model/path-list.ts';
+import { type Conflict, pathsOfPair } from '../model/migration.ts';
 import { fromTools } from '../tools/registry.ts';
 import type { Situation } from './judge.ts';
 import type { Judgement, Verdict } from './verdict.ts';

@@ -5,8 +5,8 @@ import type { CommandLine } from '../../../model/op/kinds.ts';
 import { calledScripts, readByMigrations } from '../guesses/index.ts';
 import type { MigrationsIn } from '../model/input-rules.ts';
 import { type Migration, targetOf } from '../model/migration.ts';
-import { unplaced } from '../model/placement.ts';
 import { importedFolder, isImported, type RecordedMigration, shortDigest } from '../model/record.ts';
+import { unplaced } from '../model/tool.ts';
 import { fromTools } from '../tools/registry.ts';
 
 /** The code and data outside `declared` that the migrations load, and the settings that decide what they do. */

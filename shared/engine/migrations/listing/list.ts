@@ -1,8 +1,10 @@
 /** Tells migrations from the other files in their folders, and puts them in their tool's order. */
 
 import { posix } from 'node:path';
-import { foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
-import { readByFile } from '../guesses/index.ts';
+import { matchAcrossFolders } from '../../../iac/checkout/globs.ts';
+import { expand, foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
+import type { CommandLine } from '../../../model/op/kinds.ts';
+import { calledScripts, readByFile } from '../guesses/index.ts';
 import {
   codeFile,
   contentOf,
@@ -15,14 +17,12 @@ import {
   targetOf,
   textOf,
 } from '../model/migration.ts';
-import { type Placement, placeByVersion, unplaced } from '../model/placement.ts';
 import { isDefinite, markUnclear, shortDigest } from '../model/record.ts';
 import { filesMatching } from '../model/source-text.ts';
-import { anyTool, firstAnswer, fromTools } from '../tools/registry.ts';
-import { type Declaration, outrightFolders } from './declared.ts';
+import { type MigrationTool, type Placement, placeByVersion, unplaced } from '../model/tool.ts';
+import { anyTool, firstAnswer, fromTools, migrationTools } from '../tools/registry.ts';
 import { listImported } from './imported.ts';
 import { inToolOrder } from './order.ts';
-import { upSectionOf } from './sections.ts';
 
 /** Some tools skip these, and others run them. */
 export const oftenIgnored: RegExp = /(?:^|\.)(?:test|spec|draft|wip|skip|ignored?|disabled|bak)\.\w+$/;
@@ -132,4 +132,69 @@ export function migrationFilesIn(tree: SourceTree, folder: string): string[] {
     .filter(
       (path) => /migrat|\.sql$/i.test(path) || /\bup ?[(:=,]|down_revision|Migration/.test(contentOf(tree, path)),
     );
+}
+
+type Declaration = Pick<CommandLine, 'path' | 'migrations'> & Partial<Pick<CommandLine, 'run'>>;
+
+/** The files in the line's `migrations`. A link to a file keeps its own name, which is the one that the tool sees. */
+export function declaredFiles(tree: SourceTree, { path, run = '', migrations = [] }: Declaration): string[] {
+  const root = targetOf(tree, path);
+  const matches = migrations.flatMap((pattern) => matchAcrossFolders(tree, root, pattern));
+  const inside = matches
+    .flatMap((match) => expand(tree, match))
+    .flatMap((folder) => [...(tree.folders.get(folder) ?? [])].map((name) => posix.join(folder, name)));
+  const all = [...new Set([...matches, ...inside])];
+  const folders = all.map((file) => posix.dirname(file));
+  const unversioned = unversionedFolders(tree, root, run, folders);
+  return all.flatMap((file) => {
+    if (unversioned.includes(posix.dirname(file))) return [];
+    const target = targetOf(tree, file);
+    if (tree.gaps.has(target)) return target;
+    return tree.files.has(target) ? file : [];
+  });
+}
+
+/** Those of `folders` that every run applies in full, so that their files have no history. */
+export function unversionedFolders(
+  tree: SourceTree,
+  root: string,
+  run: CommandLine['run'],
+  folders: readonly string[],
+): string[] {
+  const commands = calledScripts(tree, { path: root, run });
+  return fromTools(({ inputs }) => inputs?.unversioned?.(tree, commands, folders));
+}
+
+/** What the line's `migrations` name outright. A final wildcard does not vouch for the folders that it matches. */
+function outrightFolders(tree: SourceTree, { path, migrations = [] }: Declaration): string[] {
+  const root = targetOf(tree, path);
+  return migrations
+    .filter((pattern) => !posix.basename(pattern).includes('*'))
+    .flatMap((pattern) => matchAcrossFolders(tree, root, pattern))
+    .map((folder) => targetOf(tree, folder));
+}
+
+/** A file without which the list would be wrong, such as a journal with conflict markers. */
+export const findUnreadable = (tree: SourceTree, paths: readonly string[]): string | undefined =>
+  paths.find((path) =>
+    tree.gaps.has(path)
+      ? codeFile.test(path) || tree.gaps.get(path)?.folder
+      : anyTool(({ files }) => files?.index && path.endsWith(files.index.path) && !files.index.isValid(tree, path)),
+  );
+
+const markersFor = (way: string, tools: readonly MigrationTool[] = migrationTools): string =>
+  fromTools(({ files }) => files?.sectionMarker?.(way), tools).join('|');
+
+export const upMarker: RegExp = new RegExp(markersFor('up'), 'im');
+export const downMarker: RegExp = new RegExp(`(?:${markersFor('down')}).*`, 'im');
+
+const plainTools = migrationTools.filter(({ files }) => !files?.upSection);
+const plainMarkers = new RegExp(markersFor('(?:up|down)', plainTools), 'gim');
+
+/** Undefined unless the SQL has one up section and then one down section. */
+function upSectionOf(name: string, text: string): string | undefined {
+  const [up, down, ...more] = text.matchAll(plainMarkers);
+  if (!up) return firstAnswer(({ files }) => files?.upSection?.(name, text));
+  const isPair = down && more.length === 0 && /up$/i.test(up[0]) && /down$/i.test(down[0]);
+  return isPair ? text.slice(0, down.index).trimEnd() : undefined;
 }

@@ -2,7 +2,7 @@
 
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import { isTimed, type Migration } from '../model/migration.ts';
-import { sortable } from '../model/placement.ts';
+import { sortable } from '../model/tool.ts';
 import { anyTool, firstAnswer, migrationTools, toolsFor } from '../tools/registry.ts';
 
 const datePrefix = /^((?:19|20)\d{6})(\d*\D)(.*)/;

@@ -1,8 +1,7 @@
 /** What a tool's program demands of an SQL file. Its library may accept more. */
 
 import type { KnownBy } from '../../../model/ledger/migration-record.ts';
-import { bytesOf, fileOf } from './migration.ts';
-import { pathOf } from './path-list.ts';
+import { bytesOf, fileOf, pathOf } from './migration.ts';
 import type { RebuildCase } from './tool.ts';
 
 export interface FormatRule {

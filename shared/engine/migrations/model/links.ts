@@ -1,7 +1,6 @@
 /** Finds mistakes among migrations that name their predecessors. */
 
-import type { Migration } from './migration.ts';
-import { pathOf, pathsOfPair } from './path-list.ts';
+import { type Migration, pathOf, pathsOfPair } from './migration.ts';
 import { isDefinite } from './record.ts';
 
 export interface Linked {

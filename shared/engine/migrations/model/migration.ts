@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { resolvePath, type SourceTree } from '../../../iac/checkout/tree.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import { type RecordedMigration, shortDigest } from './record.ts';
 
 export interface Migration extends RecordedMigration {
@@ -58,3 +59,28 @@ function isDownOfPair(tree: SourceTree, path: string): boolean {
 
 export const digestOf = (tree: SourceTree, path: string, time = ''): string =>
   shortDigest(`${time}\n${contentOf(tree, path)}`);
+
+/** For example `3_c.sql and 2 more`. @param paths oldest first. */
+export function newestPaths(paths: readonly string[], maxShown: number = 1): string {
+  const shown = paths.slice(-maxShown).map((path) => foreignText(path));
+  const more = paths.length > maxShown ? ` and ${paths.length - maxShown} more` : '';
+  return `${shown.join(', ')}${more}`;
+}
+
+export const pathOf = ({ folder, name }: RecordedMigration): string =>
+  foreignText(name === undefined ? `a migration in ${folder}` : posix.join(folder, name));
+
+export const pathsOfPair = (files: readonly RecordedMigration[]): string => files.slice(0, 2).map(pathOf).join(' and ');
+
+/** A change to the migrations that a database has run. For `older`, `ran` is the newest that has run in the folder. */
+export type Conflict =
+  | { readonly is: 'edited' | 'older'; readonly ran: RecordedMigration; readonly now: Migration }
+  | { readonly is: 'removed'; readonly ran: RecordedMigration; readonly now?: undefined };
+
+/** A change that may or may not leave the database out of step. */
+export type PossibleConflict =
+  | Conflict
+  | { readonly is: 'moved' | 'added again'; readonly ran: RecordedMigration; readonly now: Migration };
+
+export const removedIn = (conflicts: readonly Conflict[]): RecordedMigration[] =>
+  conflicts.flatMap(({ is, ran }) => (is === 'removed' ? ran : []));

@@ -1,13 +1,12 @@
 /** What Lockkeeper knows about one migration tool. A part that a tool leaves out does not apply to it. */
 
+import { posix } from 'node:path';
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import type { KnownBy, MigrationRecord } from '../../../model/ledger/migration-record.ts';
-import type { Conflict } from './conflict.ts';
 import type { HistoryTable } from './history-table.ts';
 import type { InputRules } from './input-rules.ts';
-import type { Migration } from './migration.ts';
-import type { Placement } from './placement.ts';
-import type { RecordedMigration } from './record.ts';
+import { type Conflict, digestOf, type Migration } from './migration.ts';
+import { type RecordedMigration, shortDigest } from './record.ts';
 
 export interface MigrationTool {
   /** Matches a command that runs the tool. */
@@ -24,7 +23,6 @@ export interface MigrationTool {
   readonly sqliteModule?: string;
 }
 
-/** Which files are the tool's migrations. */
 interface FileRules {
   /** Recognizes a file by its text, if the tool's table does not list it by name. */
   readonly marked?: { readonly knownBy: KnownBy; test?(path: string, text: string): boolean };
@@ -121,7 +119,6 @@ export interface HistoryChange {
   readonly known: ReadonlyMap<Migration, RecordedMigration>;
 }
 
-/** A line, as its checks see it. */
 export interface CheckedLine extends HistoryChange {
   /** The text of `run` and its scripts. */
   readonly commands: string;
@@ -186,3 +183,47 @@ interface ToolAdvice {
   /** Why its table may lack a file with this extension after a successful run. */
   readonly unrecorded?: { readonly extension: string; readonly hint: string };
 }
+
+export type Placement = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate'>;
+
+export const versionPrefix: RegExp = /^(?:v|m|migration|version)?[-_]?(\d+(?:[._-]\d+)*)/i;
+
+/** Pads each number, so that versions compare as text. */
+export const sortable = (version: string): string =>
+  version
+    .split(/\D/)
+    .map((part) => part.padStart(24, '0'))
+    .join('.');
+
+/** A file such as `2_b/up.sql`, whose folder has the migration's name. */
+export const hasOwnFolder = (path: string): boolean => /^(?:migration|up)\.\w+$/.test(posix.basename(path));
+
+function locationOf(path: string): Pick<Placement, 'folder' | 'name'> {
+  const [folder, name] = [posix.dirname(path), posix.basename(path)];
+  return hasOwnFolder(path)
+    ? { folder: posix.dirname(folder), name: `${posix.basename(folder)}/${name}` }
+    : { folder, name };
+}
+
+/** For a file without a place in the order. */
+export const unordered = (path: string): Placement => ({
+  folder: posix.dirname(path),
+  name: posix.basename(path),
+  position: '',
+  ifLate: 'runs',
+});
+
+/** Its position is empty if its name has no version. */
+export function placeByVersion(path: string): Placement {
+  const { folder, name } = locationOf(path);
+  const version = versionPrefix.exec(name)?.[1];
+  const ifLate = !hasOwnFolder(path) && /\.(?:sql|go)$/i.test(name) ? 'unknown' : 'runs';
+  return { folder, name, position: version === undefined ? '' : `${sortable(version)} ${name}`, ifLate };
+}
+
+/** Any file, in the form that a record stores. */
+export const unplaced = (tree: SourceTree, path: string): Migration => ({
+  ...unordered(path),
+  id: shortDigest(posix.basename(path)),
+  digest: digestOf(tree, path),
+});

@@ -1,8 +1,7 @@
 import { posix } from 'node:path';
 import type { SeedSearch } from '../model/input-rules.ts';
-import { placeByVersion } from '../model/placement.ts';
 import { captured, filesAt, filesMatching, sourceOf } from '../model/source-text.ts';
-import type { MigrationTool } from '../model/tool.ts';
+import { type MigrationTool, placeByVersion } from '../model/tool.ts';
 
 const migrationFile = /\/migration\.sql$/;
 const schemaFiles = ['schema.prisma', 'prisma/schema.prisma', 'prisma/.env'];

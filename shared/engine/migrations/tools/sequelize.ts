@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { SeedSearch } from '../model/input-rules.ts';
 import { captured, filesMatching, sourceOf } from '../model/source-text.ts';
 import type { MigrationTool } from '../model/tool.ts';
-import { filesInDirectory, usualSeedFolder } from './knex/seeds.ts';
+import { filesInDirectory, usualSeedFolder } from './knex.ts';
 import { tableOfNames } from './other.ts';
 
 const configuredSeeds = ({ tree, root }: SeedSearch): string[] =>

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../../iac/checkout/tree.ts';
 import { describeConflicts, findConflicts, findPossibleConflicts } from '../history/conflicts.ts';
-import { declaredFiles } from '../listing/declared.ts';
-import { listMigrations } from '../listing/list.ts';
+import { declaredFiles, listMigrations } from '../listing/list.ts';
 import { isDefinite } from '../model/record.ts';
 import { findLoaded } from './loaded-files.ts';
 

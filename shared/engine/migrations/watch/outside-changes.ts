@@ -2,8 +2,7 @@
 
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
 import { type HistoryFinding, migrationsChanged } from '../../../model/ledger/migration-record.ts';
-import { fileOf } from '../model/migration.ts';
-import { newestPaths } from '../model/path-list.ts';
+import { fileOf, newestPaths } from '../model/migration.ts';
 import { isDefinite, type RecordedMigration, shortDigest, slotOf } from '../model/record.ts';
 import type { OutsideFile } from './outside-files.ts';
 

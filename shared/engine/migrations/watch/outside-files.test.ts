@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../../iac/checkout/tree.ts';
-import { declaredFiles } from '../listing/declared.ts';
-import { listMigrations } from '../listing/list.ts';
+import { declaredFiles, listMigrations } from '../listing/list.ts';
 import { packMigrations, unpackMigrations } from '../model/record.ts';
 import { compareOutside } from './outside-changes.ts';
 import { listOutside } from './outside-files.ts';

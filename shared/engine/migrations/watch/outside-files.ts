@@ -6,12 +6,11 @@
 import { posix } from 'node:path';
 import { foldersUp, type SourceTree } from '../../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../../model/op/kinds.ts';
-import { declaredFiles } from '../listing/declared.ts';
-import { migrationFilesIn, setAside } from '../listing/list.ts';
+import { declaredFiles, migrationFilesIn, setAside } from '../listing/list.ts';
 import { codeFile, contentOf, mayBeApplied, targetOf } from '../model/migration.ts';
-import { unplaced } from '../model/placement.ts';
 import type { RecordedMigration } from '../model/record.ts';
 import { schemaDump, unrelatedFolder } from '../model/source-text.ts';
+import { unplaced } from '../model/tool.ts';
 import { fromTools } from '../tools/registry.ts';
 
 /** The list shares a ledger item with two records of migrations. */

@@ -15,7 +15,7 @@ import type { Identity } from '../../../model/ledger/identity.ts';
 import type { ShownChange } from '../../../model/op/resource.ts';
 import { fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import { entryAddress } from '../../remove/removal-effects.ts';
 import { fieldsOf, withinValueBudget } from './fields.ts';
 
@@ -36,7 +36,6 @@ export function stackEffects(
   };
 }
 
-/** The effect address of one resource in a stack. */
 export const addressInStack = (identity: Identity, address: string): string =>
   entryAddress({ ...identity, key: inStack(identity.key, address) });
 

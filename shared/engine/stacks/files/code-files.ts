@@ -1,17 +1,15 @@
 import { posix } from 'node:path';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { openCheckout } from '../../../iac/checkout/checkout.ts';
-import { digestFiles } from '../../../iac/checkout/file-sets.ts';
 import { TarError } from '../../../iac/checkout/tar-file.ts';
-import { type SourceTree, sourceTree } from '../../../iac/checkout/tree.ts';
+import { digestFiles, type SourceTree, sourceTree } from '../../../iac/checkout/tree.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { Run } from '../../../model/run/run.ts';
 import { planSpellings } from '../../../plan/plan-path.ts';
-import { policyPath } from '../../../policy/policy-file.ts';
+import { policyPath } from '../../../policy/policy.ts';
 import type { Ports } from '../../../runtime/ports.ts';
-import type { StackSource } from './stack-files.ts';
-import { filesOfStack, watchStack } from './stack-files.ts';
+import { filesOfStack, type StackSource, watchStack } from './stack-files.ts';
 
 type CodeLine = Pick<LineSpec, 'adapter' | 'op'> & StackSource;
 

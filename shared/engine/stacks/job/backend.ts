@@ -1,6 +1,6 @@
 import { together } from '../../../async/together.ts';
 import { stackTool } from '../../../iac/stack-tools.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { runScope } from '../../../model/run/run.ts';
 import { readClaim } from '../../../store/lease/claim.ts';
 import { scopeKey } from '../../../table/keys.ts';
 import type { InspectContext } from '../../inspect/ownership/context.ts';

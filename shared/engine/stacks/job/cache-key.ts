@@ -1,7 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
-import type { Run } from '../../../model/run/run.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../../model/run/run.ts';
 import type { ToolPurpose } from '../../../ports/tool-runner.ts';
 import type { EncryptionKey } from '../../../secrets/keys.ts';
 

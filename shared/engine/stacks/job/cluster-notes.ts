@@ -2,7 +2,7 @@ import { hasWrites } from '../../../iac/values/compare-changes.ts';
 import type { KeptObject, TakenObject } from '../../../model/iac/cluster-work.ts';
 import type { StackPlan } from '../../../model/iac/tool-work.ts';
 import { clusterNotes, notSavedNote } from '../../../model/run/report.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import { listAddresses, mostAddresses } from './problem.ts';
 
 /** What a plan says besides its changes: which of them the server did not check, the hooks, what only the state gets, and what stays. */

@@ -15,11 +15,9 @@ import type { StackLine } from '../../../model/op/kinds.ts';
 import { stackOpOf } from '../../../model/op/line-kind.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
-import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
+import { hasPurpose, isScan } from '../../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
-import { isScan } from '../../../model/run/purpose/run-kind.ts';
-import { isCancelled, isDashboardRun, isRechecking, reconciles } from '../../../model/run/run.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { isCancelled, isDashboardRun, isRechecking, reconciles, runScope } from '../../../model/run/run.ts';
 import type { ToolPurpose } from '../../../ports/tool-runner.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { readKnownEdits } from '../../../store/scans/known-edits.ts';
@@ -50,7 +48,6 @@ export interface ResolvedStack {
   /** For a line in a cluster: what the run may overwrite. */
   readonly may?: Permissions;
   readonly recorded?: NonNullable<ClusterWork['recorded']>;
-  /** The ledger has the stack as adopted. */
   readonly isAdopted?: boolean;
 }
 

@@ -3,12 +3,12 @@
 import type { ToolRecord } from '../../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../../model/iac/tool-work.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
-import { all, equal, lacks } from '../../../ports/condition.ts';
+import { all, equal, lacks } from '../../../ports/table.ts';
 import { queueStep } from '../../../store/runs/phase.ts';
 import { logEvent } from '../../../store/runs/run-log.ts';
 import { lineKey } from '../../../table/keys.ts';
 import { write } from '../../../table/write.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import type { StackContext } from './job.ts';
 
 type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;

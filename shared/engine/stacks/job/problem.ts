@@ -1,16 +1,14 @@
-import { advised } from '../../../errors/advice.ts';
+import { advised, type Step } from '../../../errors/advice.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { Problem } from '../../../errors/error.ts';
 import type { RunnerReport } from '../../../iac/jobs/runner-limits.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import { roleTimeLimitMs } from '../../../model/iac/role-time-limit.ts';
 import type { LostReason } from '../../../model/iac/tool-record.ts';
-import type { ToolFailure, ToolFailureCause } from '../../../model/iac/tool-work.ts';
+import type { Diagnostic, ToolFailure, ToolFailureCause } from '../../../model/iac/tool-work.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
 import { unsavedStateStep } from '../../../store/tool-jobs/unsaved-state.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
-import { capitalize } from '../../../text/quoted.ts';
-import { diagnosticSentences, toolOutputStep } from './diagnostics.ts';
+import { capitalize, foreignText } from '../../../text/quoted.ts';
 import { lockText } from './lock-wait.ts';
 
 const codes: Readonly<Record<ToolFailureCause, Code>> = {
@@ -185,3 +183,53 @@ export function listAddresses(addresses: readonly string[]): string {
     .join(', ');
   return addresses.length > mostAddresses ? `${named} and ${addresses.length - mostAddresses} more` : named;
 }
+
+const names: Readonly<Record<string, string>> = {
+  failed: 'Error',
+  'already-exists': 'Resource already exists',
+  'expected-change-not-seen': 'Planned change not made',
+  'missing-configuration': 'Missing configuration value',
+  'no-passphrase': 'Missing passphrase',
+  'no-plugin': 'Missing plugin',
+  'no-project': 'Project not found',
+  'no-stack': 'Stack not found',
+  state: 'The backend could not read or write the state',
+  'prevented-by-configuration': 'Blocked by prevent_destroy',
+  'provider-missing': 'Provider not available',
+  'runtime-missing': 'Language runtime or package manager not found',
+  'violates-plan': 'Change outside the saved plan',
+  condition: 'Condition failed',
+  protected: 'Protected resource',
+};
+
+const mostNamed = 5;
+
+/** One sentence per distinct error, as `Configuration error (Unsupported argument) at net/main.tf:3 in aws_vpc.main.` */
+export function diagnosticSentences(diagnostics: readonly Diagnostic[]): string[] {
+  const errors = diagnostics.filter(
+    ({ severity, kind, address, file }) =>
+      severity === 'error' && kind !== 'locked' && (kind !== 'failed' || address !== undefined || file !== undefined),
+  );
+  const all = [...new Set(errors.map(sentenceOf).map(foreignText))];
+  return all.length > mostNamed ? [...all.slice(0, mostNamed), `And ${all.length - mostNamed} more.`] : all;
+}
+
+function sentenceOf({ kind, title, file, line, address, path }: Diagnostic): string {
+  if (kind === 'not-recorded') return `The change to ${address} is not recorded.`;
+  const spelled = `${kind.charAt(0).toUpperCase()}${kind.slice(1).replaceAll('-', ' ')}${kind.includes('-') ? '' : ' error'}`;
+  const parts = [
+    Object.hasOwn(names, kind) ? names[kind] : spelled,
+    title && `(${title})`,
+    file && `at ${file}${line ? `:${line}` : ''}`,
+    address && `in ${address}`,
+    path && `(property ${path})`,
+  ];
+  return `${parts.filter(Boolean).join(' ')}.`;
+}
+
+export const toolOutputStep = (run: string, line: string): Step => ({
+  verb: 'output',
+  run,
+  line,
+  to: 'read the tool’s output',
+});

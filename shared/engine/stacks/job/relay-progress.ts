@@ -19,8 +19,7 @@ import { jobOutputsOf, withJobOutput } from '../../../model/run/lines/job-output
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
 import { modeOf } from '../../../model/run/mode.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
-import { all, equal, lacks } from '../../../ports/condition.ts';
-import type { Change } from '../../../ports/table.ts';
+import { all, type Change, equal, lacks } from '../../../ports/table.ts';
 import { maskedTail } from '../../../redact/masked-tail.ts';
 import { maskUrlPasswords } from '../../../redact/url-passwords.ts';
 import { queueStep } from '../../../store/runs/phase.ts';

@@ -11,22 +11,34 @@ import {
 } from '../../../iac/jobs/stored-object.ts';
 import { editedPathOf, writtenPaths } from '../../../model/iac/edited-paths.ts';
 import { type StateFacts, stateId } from '../../../model/iac/state-facts.ts';
-import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWarning } from '../../../model/iac/tool-work.ts';
-import { stackPart } from '../../../model/kinds/stack.ts';
+import type {
+  EncryptedObjectRef,
+  StackChange,
+  StackPlan,
+  ToolFailure,
+  ToolOutcome,
+  ToolWarning,
+} from '../../../model/iac/tool-work.ts';
+import { stackEntryOf, stackPart } from '../../../model/kinds/stack.ts';
 import type { DriftItem } from '../../../model/ledger/drift.ts';
 import { identityHash } from '../../../model/ledger/identity.ts';
 import { jobOutputsOf, withJobOutput } from '../../../model/run/lines/job-outputs.ts';
-import type { LineResult, NamedResource, StackPart } from '../../../model/run/lines/line-result.ts';
+import type { JobOutcome, LineResult, NamedResource, StackPart } from '../../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
 import type { StackJobRecord, StackSettings } from '../../../model/run/lines/stack-job.ts';
+import { isScan } from '../../../model/run/purpose/purpose.ts';
+import { excludedStackNote } from '../../../model/run/report.ts';
 import { withoutIgnored } from '../../../model/scan/ignored.ts';
+import type { ScannedLine } from '../../../model/scan/scanned-line.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { saveLine } from '../../../store/runs/run-store.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
-import { listed } from '../../../text/quoted.ts';
+import { foreignText, listed } from '../../../text/quoted.ts';
+import type { InspectContext } from '../../inspect/ownership/context.ts';
+import { emptyResult } from '../../values/job-outcomes.ts';
 import { inStack, stackChanges } from '../changes/effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
-import { outputWithProgress } from './progress.ts';
+import { storeStackOutputs } from './outputs.ts';
+import { mostAddresses, partialApplyNotes, toolOutputStep } from './problem.ts';
 
 /** Stores the tool output and returns the fields common to all stack results. */
 export async function stackResult(
@@ -160,4 +172,79 @@ export function stackDrift(
       },
     ];
   });
+}
+
+/** For a stack that its own configuration switches off, as Terragrunt's `exclude` does. Lines that depend on it still run. */
+export const exclusionText = ({ message }: ToolFailure): string => `excluded ${foreignText(message)}`;
+
+export function excludedResult(
+  { ports, run, line, op, ledger }: InspectContext,
+  resolved: ResolvedStack,
+  failure: ToolFailure,
+  toolResult: StackPart,
+): JobOutcome {
+  const { id } = line.spec;
+  const why = exclusionText(failure);
+  const stored = storeStackOutputs(ports, op, line.spec, failure.planned?.outputs ?? {});
+  const unavailable = [...stored.missing, ...stored.tooLarge].map((name): [string, Problem] => [
+    name,
+    {
+      code: 'OUTPUT_UNAVAILABLE',
+      message: `The output \`${id}.${name}\` cannot be read, because line ${id} is ${why}.`,
+      hint: 'Remove the exclusion, or the reference to this output.',
+    },
+  ]);
+  return {
+    result: {
+      ...emptyResult,
+      status: 'unchanged',
+      ...stored.result,
+      notes: { [excludedStackNote]: `${foreignText(failure.message)}, so it was neither planned nor applied` },
+      ...(unavailable.length > 0 && { unavailable: Object.fromEntries(unavailable) }),
+      names: stackNames(resolved, false, stackEntryOf(ledger, resolved.identity) !== undefined),
+      ...toolResult,
+      ...(isScan(run.kind) && { scanned: notScanned(id, why) }),
+    },
+    secret: stored.secret,
+  };
+}
+
+function notScanned(line: string, why: string): ScannedLine {
+  const unobserved = { reason: 'cannot-read', detail: `The stack is ${why}.` } as const;
+  return {
+    looked: 'cannot',
+    resources: [],
+    stack: { records: [{ address: line, status: 'not-observed', unobserved }] },
+  };
+}
+
+const isLong = ({ done = [], notDone = [] }: ToolFailure): boolean =>
+  Math.max(done.length, notDone.length) > mostAddresses;
+
+/** The tool's output, followed by all that an interrupted apply did and did not do. Notes have room for only a few addresses. */
+function outputWithProgress(outcome: ToolOutcome): string {
+  if (outcome.did !== 'failed' || !isLong(outcome)) return outcome.toolOutput;
+  const list = (title: string, addresses: readonly string[] = []): string =>
+    [`${title} (${addresses.length}):`, ...addresses].join('\n  ');
+  return [outcome.toolOutput, list('Done', outcome.done), list('Not done', outcome.notDone)].join('\n\n');
+}
+
+/** Long lists start with their deletions and replacements, and say where the rest is. */
+export function progressFields(
+  failure: ToolFailure,
+  planned: readonly StackChange[],
+  { run, spec }: Pick<RunLine, 'run' | 'spec'>,
+): Pick<LineResult, 'notes' | 'next'> {
+  const notes = partialApplyNotes(failure);
+  if (!isLong(failure)) return Object.keys(notes).length > 0 ? { notes } : {};
+  const deleted = new Set(planned.filter(({ actions }) => actions.includes('delete')).map(({ address }) => address));
+  const ordered = (addresses: readonly string[] = []): string[] =>
+    addresses.toSorted((left, right) => Number(deleted.has(right)) - Number(deleted.has(left)));
+  return {
+    notes: {
+      ...partialApplyNotes({ done: ordered(failure.done), notDone: ordered(failure.notDone) }),
+      'complete lists': 'at the end of the tool’s output',
+    },
+    next: [{ ...toolOutputStep(run, spec.id), to: `read the complete lists of line ${spec.id}` }],
+  };
 }

@@ -3,8 +3,8 @@ import { audiencesOf, type CloudIdentities, identitiesFor } from '../../../model
 import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
 import type { Run } from '../../../model/run/run.ts';
 import type { ToolPurpose } from '../../../ports/tool-runner.ts';
+import { roleSession } from '../../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
-import { roleSession } from '../../../runtime/role-grant.ts';
 
 interface RoleContext {
   readonly ports: Pick<WorkerPorts, 'roles' | 'redactor'>;

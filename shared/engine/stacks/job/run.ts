@@ -1,5 +1,4 @@
-import { LockkeeperError } from '../../../errors/error.ts';
-import { RetryLater } from '../../../errors/retry-later.ts';
+import { LockkeeperError, RetryLater } from '../../../errors/error.ts';
 import { stackResult } from '../../../iac/jobs/outcome-codec.ts';
 import { type RunnerReport, runnerReport } from '../../../iac/jobs/runner-limits.ts';
 import type { ToolJobResult } from '../../../iac/jobs/stop-job.ts';
@@ -9,8 +8,8 @@ import type { StateFacts } from '../../../model/iac/state-facts.ts';
 import { isJobOpen, type RetryHistory, type ToolRecord } from '../../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../../model/iac/tool-work.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
-import { all, equal, has, lacks } from '../../../ports/condition.ts';
+import { runScope } from '../../../model/run/run.ts';
+import { all, equal, has, lacks } from '../../../ports/table.ts';
 import { readClaimByHash } from '../../../store/lease/claim.ts';
 import { isLive, readLease } from '../../../store/lease/lease.ts';
 import { readLedger, readLedgerLine, saveLedgerLine } from '../../../store/ledger/ledger-line.ts';

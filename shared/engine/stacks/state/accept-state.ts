@@ -3,8 +3,7 @@
 import type { Problem } from '../../../errors/error.ts';
 import type { StateFacts } from '../../../model/iac/state-facts.ts';
 import { stackEntryOf } from '../../../model/kinds/stack.ts';
-import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
-import { knownState, type StackRecord } from '../../../model/ledger/stack-entry.ts';
+import { knownState, type StackEntry, type StackRecord } from '../../../model/ledger/stack-entry.ts';
 import { listStack, type StateHolder, stateKeys, unlistStack } from '../../../store/lease/state-index.ts';
 import { destroyableAddresses, observedState } from './entry.ts';
 import { findSharing, isOwnLine, isRecordedState, judgeState, latestStack, type StateOrigin } from './judge-state.ts';

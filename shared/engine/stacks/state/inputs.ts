@@ -2,8 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { codedError, LockkeeperError } from '../../../errors/error.ts';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { codedError, LockkeeperError, orUndefined } from '../../../errors/error.ts';
 import type { Scalar } from '../../../model/config/plan.ts';
 import type { ClusterLine } from '../../../model/iac/cluster-work.ts';
 import { isStackEntry, stackInputsContext } from '../../../model/kinds/stack.ts';

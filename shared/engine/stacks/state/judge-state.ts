@@ -7,7 +7,7 @@ import { stackEntriesIn, stackEntryOf } from '../../../model/kinds/stack.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { identityHash } from '../../../model/ledger/identity.ts';
 import { type KnownState, knownState, type StackEntry } from '../../../model/ledger/stack-entry.ts';
-import { isScan } from '../../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../../model/run/purpose/purpose.ts';
 import { isOutsideSelection } from '../../../model/run/purpose/selection.ts';
 import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../../store/lease/state-index.ts';
 import { readIntactRun, readRunLine } from '../../../store/runs/run-store.ts';

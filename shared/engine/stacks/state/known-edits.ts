@@ -1,19 +1,24 @@
 /** Keeps a stack's outside edits from one tool job to the next. `model/iac/known-edit.ts` says why. */
 
 import { hasDrifted } from '../../../drift/format/record.ts';
+import { setPartsApart } from '../../../drift/format/set-apart.ts';
 import { overlaps } from '../../../model/iac/edited-paths.ts';
 import { afterApply, type KnownEdit, nameOfEdit } from '../../../model/iac/known-edit.ts';
 import type { StackChange, StackPlan } from '../../../model/iac/tool-work.ts';
+import { stackEntriesIn } from '../../../model/kinds/stack.ts';
+import { ledgerLineOf } from '../../../model/ledger/codec.ts';
 import type { JobOutcome } from '../../../model/run/lines/line-result.ts';
-import { isScan } from '../../../model/run/purpose/run-kind.ts';
+import { isScan } from '../../../model/run/purpose/purpose.ts';
 import { isTargeted } from '../../../model/run/purpose/selection.ts';
 import { notRevertedNote } from '../../../model/run/report.ts';
 import { withoutIgnored } from '../../../model/scan/ignored.ts';
+import type { Table } from '../../../ports/table.ts';
 import { readKnownEdits, updateKnownEdits } from '../../../store/scans/known-edits.ts';
+import { unlessDamaged } from '../../../table/damaged.ts';
+import { ledgerPrefix, scopePartition } from '../../../table/keys.ts';
 import type { InspectContext } from '../../inspect/ownership/context.ts';
 import type { ResolvedStack } from '../job/job.ts';
 import { listAddresses } from '../job/problem.ts';
-import { withPartsOfLedger } from './parts.ts';
 
 type Context = Pick<InspectContext, 'ports' | 'run' | 'scope' | 'line'>;
 
@@ -72,4 +77,22 @@ export async function withEditsLeft(
   if (left.length === 0) return outcome;
   const names = listAddresses([...new Set(left.map(({ address }) => address))]);
   return { ...outcome, result: { ...outcome.result, notes: { [notRevertedNote]: names, ...outcome.result.notes } } };
+}
+
+interface LineInScope {
+  readonly ports: { readonly table: Table };
+  readonly scope: string;
+}
+
+/**
+ * A tool job knows one root, so it reports a part that another root manages as drift. The engine knows the other roots.
+ * Sets apart what the scope's stacks managed after their last applies. An orphan does not count, because no scan would find edits of its parts.
+ */
+export async function withPartsOfLedger({ ports, scope }: LineInScope, plan: StackPlan): Promise<StackPlan> {
+  if (!plan.drift.some(({ attributes }) => attributes?.some(({ part }) => part !== undefined))) return plan;
+  // Another line's damaged item must not keep a finished apply from being recorded.
+  const items = await ports.table.query(scopePartition(scope), ledgerPrefix);
+  const entries = items.flatMap((item) => stackEntriesIn(unlessDamaged(() => ledgerLineOf(item))));
+  const managed = new Set(entries.flatMap(({ orphan, record }) => (orphan ? [] : (record.observed?.parts ?? []))));
+  return { ...plan, drift: plan.drift.map((record) => setPartsApart(record, 'sibling', (part) => managed.has(part))) };
 }

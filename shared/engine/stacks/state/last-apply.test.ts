@@ -6,7 +6,7 @@ import { encryptionKey, fingerprintKey } from '../../../secrets/keys.ts';
 import type { ResolvedStack } from '../job/job.ts';
 import { unknownEntry } from './entry.ts';
 import { encryptInputs } from './inputs.ts';
-import { lastApplyOf, withRoomForValues } from './last-apply.ts';
+import { lastApplyOf, withRoomForValues } from './record.ts';
 
 const secret = 'k'.repeat(32);
 const ports = {

@@ -9,7 +9,7 @@ import type { Claim, Holder } from '../../../store/lease/claim.ts';
 import { holderLabels } from '../../../store/lease/uses.ts';
 import { readHead } from '../../../store/ledger/head.ts';
 import { readLedgerLine } from '../../../store/ledger/ledger-line.ts';
-import { inBatches } from '../../../table/in-batches.ts';
+import { inBatches } from '../../../table/write.ts';
 
 /** Names the scopes that still rely on a stack. A use ends when its scope is destroyed, or its line has a stack of its own. */
 export async function relyingScopes(

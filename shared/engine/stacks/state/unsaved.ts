@@ -46,7 +46,6 @@ export function withoutValues(entry: StackEntry): StackEntry {
   return { ...entry, record: stack };
 }
 
-/** What is known of a later job. */
 export interface LaterJob {
   /** The state's serial before it. */
   readonly from?: number | undefined;

@@ -3,7 +3,7 @@
 import { type AttributePath, parseFieldPattern, valueAt } from '../../../json/attribute-path.ts';
 import { isList, isMap, type Json, memberOf } from '../../../json/json-value.ts';
 import type { ClusterLine } from '../../../model/iac/cluster-work.ts';
-import { matchesGlob } from '../../../policy/name-glob.ts';
+import { matchesGlob } from '../../../text/name-glob.ts';
 import { isAtomic, type Managed, managedFields, managedItem, managedMember } from '../managed-fields.ts';
 import type { Versions } from '../merge.ts';
 import { groupKindOf, isSecret, type KubeObject, listAt, mapAt, textAt } from '../object.ts';

@@ -5,7 +5,7 @@
 
 import type { AttributePath } from '../../../json/attribute-path.ts';
 import type { Json } from '../../../json/json-value.ts';
-import { contentOf } from '../compare-object.ts';
+import { contentOf, type ObjectFacts } from '../compare-object.ts';
 import { managedFields, managersOf } from '../managed-fields.ts';
 import { helmName, helmNamespace, ownerMark } from '../manifests/ownership.ts';
 import { mergeObject } from '../merge.ts';
@@ -14,7 +14,7 @@ import { createdMark } from '../rollout/namespace-content.ts';
 import { isNamespace } from '../rollout/retention.ts';
 import { lastApplied } from '../secret-data.ts';
 import { isLeftField } from './controller-fields.ts';
-import { type Field, fieldId, fieldTree, firstAbsent, isWithin, partIn, withoutHeld } from './field-set.ts';
+import { type Field, fieldId, fieldText, fieldTree, firstAbsent, isWithin, partIn, withoutHeld } from './field-set.ts';
 import { appliedFields, isApplyOf, isLineManager, managedBy, managerKind, managerName } from './managers.ts';
 
 /** `whole`: all that deployment tools have set. `metadata`: their labels and annotations. `none`: the object is ours. */
@@ -165,4 +165,21 @@ export function contestedPart(desired: KubeObject, live: KubeObject): KubeObject
   const fields = withoutHeld(all, [...lines.flatMap(managedBy), ...all.map((field) => field.slice(0, -1))]);
   const part = fields.length === 0 ? {} : mapAt(partIn(desired, fields));
   return { ...part, ...refOf(desired), metadata: { ...mapAt(part, 'metadata'), ...refOf(desired).metadata } };
+}
+
+/** The fields that leave the declaration and stay in the object, by the other manager that has set them. */
+export function stayingFields({ previous, desired, live }: ObjectFacts, manager: string): Map<string, string[]> {
+  if (!previous || !desired || !live) return new Map();
+  const ours = new Set(appliedFields(live, manager).map(fieldId));
+  const staying = managersOf(live)
+    .filter((entry) => managerName(entry) !== manager && !textAt(entry, 'subresource'))
+    .map((entry) => {
+      const all = managedBy(entry);
+      const fields = all
+        .filter((field) => firstAbsent(desired, field) && !firstAbsent(previous, field))
+        .filter((field) => managerKind(entry) === 'controller' || !ours.has(fieldId(field)))
+        .filter((field) => !all.some((inner) => inner.length > field.length && isWithin(inner, field)));
+      return [managerName(entry), fields.map(fieldText)] as [string, string[]];
+    });
+  return new Map(staying.filter(([, paths]) => paths.length > 0));
 }

@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { KubeObject } from '../object.ts';
 import { clusterParams } from '../tools/cluster-params.ts';
 import { leftPaths, withLeftFields } from './controller-fields.ts';
-import { type ClaimRequest, claimFields } from './field-claim.ts';
+import { type ClaimRequest, claimFields, stayingFields } from './field-claim.ts';
 import { fieldsIn, fieldTree } from './field-set.ts';
-import { stayingFields } from './staying-fields.ts';
 
 /** @param managers each one's fields, as `a.b`. */
 function thing(content: object, managers: Record<string, string[]> = {}): KubeObject {

@@ -1,7 +1,7 @@
 /** The ConfigMap in which a manifests line lists its objects. Clusters hold this format, so it must stay readable. */
 import { z } from 'zod';
 import { definedFields } from '../../../json/defined-fields.ts';
-import { tryParseJson } from '../../../json/try-parse.ts';
+import { tryParseJson } from '../../../json/json-value.ts';
 import type { ClusterLine } from '../../../model/iac/cluster-work.ts';
 import { addressOf, groupKindOf, type KubeObject, refOf, textAt } from '../object.ts';
 

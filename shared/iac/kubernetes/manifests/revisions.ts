@@ -3,7 +3,7 @@
  * names, so none is ever left over. Clusters hold this format, so it must stay readable.
  */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../errors/error.ts';
 import { type KubeObject, listAt, serializeObjects, textAt } from '../object.ts';
 import { parseObjects } from '../parse-objects.ts';
 import { revisionType } from '../secret-data.ts';

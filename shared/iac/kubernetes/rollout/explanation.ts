@@ -3,7 +3,7 @@
 import { valueAt } from '../../../json/attribute-path.ts';
 import type { Json } from '../../../json/json-value.ts';
 import { compareTexts } from '../../../text/compare.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import { addressOf, type KubeObject, listAt, numberAt, textAt } from '../object.ts';
 
 type Mask = (text: string) => string;

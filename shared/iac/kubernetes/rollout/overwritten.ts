@@ -3,9 +3,8 @@
 import { valueAt } from '../../../json/attribute-path.ts';
 import { type Json, jsonEquals } from '../../../json/json-value.ts';
 import { type Comparison, compareObject } from '../compare-object.ts';
-import { isZero } from '../equivalent.ts';
 import { byHand, managersOf } from '../managed-fields.ts';
-import type { Edit } from '../merge.ts';
+import { type Edit, isZero } from '../merge.ts';
 import { type KubeObject, mapAt, numberAt, textAt } from '../object.ts';
 import { isTerminating } from '../terminating.ts';
 import { expires } from './readiness.ts';

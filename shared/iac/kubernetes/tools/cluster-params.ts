@@ -6,7 +6,7 @@ import type { ClusterAccess, ClusterLine } from '../../../model/iac/cluster-work
 import type { StackRoot } from '../../../model/iac/tool-work.ts';
 import type { Op } from '../../../model/op/op.ts';
 import { isValue, type ResolvedParams, shownValueOf } from '../../../model/op/value.ts';
-import { plainOutput } from '../../../plan/params/outputs.ts';
+import { plainOutput } from '../../../plan/params/param.ts';
 import { literalAt, partAt, textAt, toJsonValue } from '../../../plan/params/value-tree.ts';
 import { fromForm, secretForm, templated } from '../../../plan/value-forms.ts';
 import { declaredOutputs, invalidName, stackOp, whenChangedParam } from '../../definition/stack-params.ts';

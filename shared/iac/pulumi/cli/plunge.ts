@@ -1,10 +1,9 @@
 import { readDriftStream } from '../../../drift/readers/drift-v1.ts';
 import type { DriftReading, ReaderContext } from '../../../drift/readers/parsing/reading.ts';
 import { isUnknownSection } from '../../../drift/readers/parsing/unknown-sections.ts';
-import { inputBytes } from '../../../json/input-bytes.ts';
+import { inputBytes, UnreadableError } from '../../../json/input-bytes.ts';
 import { childNode, mapIn, rootNode } from '../../../json/json-node.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import type { CommandOutcome } from '../../../ports/command-outcome.ts';
 import { createRedactor } from '../../../redact/redactor.ts';
 import { maskUrlPasswords } from '../../../redact/url-passwords.ts';

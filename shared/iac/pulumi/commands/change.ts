@@ -5,7 +5,7 @@ import { type Json, jsonEquals, memberOf } from '../../../json/json-value.ts';
 import type { StackChange } from '../../../model/iac/tool-work.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import { attributeDiffs, type Mask, type ResourceValues } from '../../diff/attributes.ts';
-import { publicValues } from '../../diff/public-values.ts';
+import { publicValues } from '../../diff/full-diff.ts';
 import { driftedInputs } from '../refresh/findings.ts';
 import type { PulumiStep } from './event.ts';
 import { deleteOps, foldSteps, type ResourceActions } from './fold.ts';

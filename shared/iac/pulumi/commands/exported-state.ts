@@ -1,5 +1,5 @@
 import { urnParts } from '../../../drift/format/urn.ts';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../errors/error.ts';
 import { childNode, hasValue, itemsIn, rootNode } from '../../../json/json-node.ts';
 import { isMap, type Json, jsonEquals } from '../../../json/json-value.ts';
 import { rootType } from './change.ts';

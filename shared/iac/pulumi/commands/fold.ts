@@ -1,6 +1,6 @@
 import { deposedAddress } from '../../../drift/readers/parsing/reading.ts';
+import { UnreadableError } from '../../../json/input-bytes.ts';
 import { sha256 } from '../../../json/sha256.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import type { StackAction } from '../../../model/iac/tool-work.ts';
 import type { PulumiStep } from './event.ts';
 

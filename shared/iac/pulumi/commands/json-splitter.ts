@@ -1,7 +1,6 @@
-import { inputLines } from '../../../json/input-bytes.ts';
+import { inputLines, UnreadableError } from '../../../json/input-bytes.ts';
 import type { Json } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import { onLine } from '../refresh/stream.ts';
 
 export interface JsonSplitter {

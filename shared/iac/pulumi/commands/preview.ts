@@ -1,6 +1,5 @@
-import { inputBytes } from '../../../json/input-bytes.ts';
+import { inputBytes, UnreadableError } from '../../../json/input-bytes.ts';
 import { type Json, jsonEquals } from '../../../json/json-value.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import type { StackChange } from '../../../model/iac/tool-work.ts';
 import { changesOf, type DisplayOptions, rootType } from './change.ts';
 import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';

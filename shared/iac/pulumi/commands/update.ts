@@ -1,4 +1,4 @@
-import { UnreadableError } from '../../../json/unreadable.ts';
+import { UnreadableError } from '../../../json/input-bytes.ts';
 import { rootType } from './change.ts';
 import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
 import { deleteOps, foldSteps } from './fold.ts';

@@ -13,7 +13,7 @@ import {
   unknownSections,
   withUnknownSections,
 } from '../../../drift/readers/parsing/unknown-sections.ts';
-import { type InputLine, inputLines } from '../../../json/input-bytes.ts';
+import { type InputLine, inputLines, UnreadableError } from '../../../json/input-bytes.ts';
 import {
   childNode,
   flagIn,
@@ -27,7 +27,6 @@ import {
 } from '../../../json/json-node.ts';
 import { isMap, type JsonMap, jsonEquals } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import { isoTime } from '../../../time/timestamps.ts';
 import {
   corruptNote,

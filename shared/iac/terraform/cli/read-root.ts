@@ -5,13 +5,11 @@ import { mapDriftToGraph } from '../../../drift/format/placement.ts';
 import { graphOfPlan } from '../../../drift/readers/terraform-graph.ts';
 import { readTerraformPlan } from '../../../drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../drift/readers/terraform-state.ts';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../errors/error.ts';
 import { valueAt } from '../../../json/attribute-path.ts';
-import { inputBytes } from '../../../json/input-bytes.ts';
-import type { Json } from '../../../json/json-value.ts';
+import { inputBytes, UnreadableError } from '../../../json/input-bytes.ts';
+import { type Json, tryParseJson } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { tryParseJson } from '../../../json/try-parse.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import type { CommandOutcome } from '../../../ports/command-outcome.ts';
 import type { ToolRead, ToolReadResult } from '../../definition/drift-reader.ts';
 import { launchProblem, notObserved, versionProblem } from '../../definition/not-observed.ts';
@@ -26,7 +24,7 @@ import {
   workspacesIn,
 } from '../commands/arguments.ts';
 import { withEarlyVariables } from '../commands/variables.ts';
-import { readAttributeUses } from '../configuration/module-folders.ts';
+import { readAttributeUses } from '../configuration/module-files.ts';
 import { otherBackendSettings, varFilesOf, writeValues } from './line-inputs.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Arguments and environment variables for Terraform and OpenTofu, shared by tool jobs and local drift reads. */
 
-import { tryParseObject } from '../../../json/try-parse.ts';
+import { tryParseObject } from '../../../json/json-value.ts';
 import type { StackRoot, Targeting } from '../../../model/iac/tool-work.ts';
 import { targetingArgs } from '../../values/targeting.ts';
 

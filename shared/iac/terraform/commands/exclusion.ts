@@ -1,6 +1,6 @@
 /** Reads Terragrunt's `exclude` blocks. Lockkeeper takes the place of `run --all`, so a block counts with or without `no_run`. */
 import { z } from 'zod';
-import { tryParseJson } from '../../../json/try-parse.ts';
+import { tryParseJson } from '../../../json/json-value.ts';
 import { terragruntEnvironment } from './terragrunt.ts';
 
 /** Lists the units in a folder and below it. Evaluates includes, locals, values and feature flags, but reads no state. */

@@ -1,8 +1,8 @@
 /** How Terragrunt is called for one unit, and how Terraform's output is separated from Terragrunt's. */
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { parseEmbeddedJson } from '../../../drift/format/sensitive-key.ts';
-import { tryParseJson } from '../../../json/try-parse.ts';
+import { parseEmbeddedJson } from '../../../drift/format/masking.ts';
+import { tryParseJson } from '../../../json/json-value.ts';
 
 /** Retries are off because a saved plan is stale after a partial apply. The log level keeps the warning about mock outputs visible. */
 export const terragruntEnvironment: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 /** How a line's variables reach Terraform and OpenTofu. */
 
-import { parseEmbeddedJson } from '../../../drift/format/sensitive-key.ts';
+import { parseEmbeddedJson } from '../../../drift/format/masking.ts';
 import { parseExact } from '../../../json/exact-json.ts';
 import type { Tool, ToolWork } from '../../../model/iac/tool-work.ts';
 import { isAtLeast } from '../../values/version.ts';

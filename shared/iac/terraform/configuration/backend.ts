@@ -3,8 +3,8 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { canonicalJson } from '../../../json/canonical-json.ts';
+import { tryParseJson } from '../../../json/json-value.ts';
 import { sha256 } from '../../../json/sha256.ts';
-import { tryParseJson } from '../../../json/try-parse.ts';
 import type { BackendConfig } from '../../../model/iac/tool-work.ts';
 
 /** Settings that select a state, across the built-in backends. Stack identities depend on this list: changing it re-identifies stacks. */

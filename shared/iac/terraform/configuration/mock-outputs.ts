@@ -1,4 +1,4 @@
-import { parseEmbeddedJson } from '../../../drift/format/sensitive-key.ts';
+import { parseEmbeddedJson } from '../../../drift/format/masking.ts';
 import { parseExact } from '../../../json/exact-json.ts';
 import { parseHcl } from '../../hcl/parse.ts';
 import { blocksOf } from '../../hcl/syntax.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { scratchFolder, writeFiles } from '../../../../test/support/tools/git/repository.ts';
-import { readAttributeUses } from './module-folders.ts';
+import { readAttributeUses } from './module-files.ts';
 
 const hcl = (body: string): string => `resource "group" "a" {\n  ${body}\n}\n`;
 const json = (a: object): string => JSON.stringify({ resource: { group: { a } } });

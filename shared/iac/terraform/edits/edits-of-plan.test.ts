@@ -5,8 +5,7 @@ import { readTerraformPlan } from '../../../drift/readers/terraform-plan.ts';
 import type { JsonMap } from '../../../json/json-value.ts';
 import { afterApply, type KnownEdit } from '../../../model/iac/known-edit.ts';
 import { changesOfPlan } from '../plan/changes.ts';
-import { editsOfPlan } from './edits-of-plan.ts';
-import { recordedAddress, rowsIn, withExpectedValues } from './restore-expected.ts';
+import { editsOfPlan, recordedAddress, rowsIn, withExpectedValues } from './edits-of-plan.ts';
 
 const key = { id: 'k', key: Buffer.alloc(32) };
 const context = { member: 'app', observedAt: '2026-01-01T00:00:00Z', show: [], graph: anyGraph };

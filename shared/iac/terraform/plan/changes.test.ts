@@ -2,12 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseShowPattern } from '../../../drift/readers/parsing/show.ts';
+import { UnreadableError } from '../../../json/input-bytes.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { UnreadableError } from '../../../json/unreadable.ts';
 import type { StackChange } from '../../../model/iac/tool-work.ts';
 import { fingerprintKey } from '../../../secrets/keys.ts';
-import { UnsupportedPlanError } from './actions.ts';
-import { type ChangeContext, changesOfPlan } from './changes.ts';
+import { type ChangeContext, changesOfPlan, UnsupportedPlanError } from './changes.ts';
 
 const recordings = join(import.meta.dirname, '../../../../test/recordings');
 const context: ChangeContext = { key: fingerprintKey('f'.repeat(40)), show: [] };

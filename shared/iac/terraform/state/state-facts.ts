@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { parseEmbeddedJson } from '../../../drift/format/sensitive-key.ts';
+import { parseEmbeddedJson } from '../../../drift/format/masking.ts';
 import { partsManagedElsewhere } from '../../../drift/readers/refresh/parts.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import {

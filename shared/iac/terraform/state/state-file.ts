@@ -1,11 +1,10 @@
 /** Reads the state file that `state pull` prints. Unlike `show -json`, that starts no provider, but it does not mark every secret. */
 
 import { z } from 'zod';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../errors/error.ts';
 import { inputBytes } from '../../../json/input-bytes.ts';
-import { isPlainMap, type Json, type JsonMap, jsonEquals } from '../../../json/json-value.ts';
+import { isPlainMap, type Json, type JsonMap, jsonEquals, tryParseObject } from '../../../json/json-value.ts';
 import { parseJson } from '../../../json/parse-json.ts';
-import { tryParseObject } from '../../../json/try-parse.ts';
 import type { StateVersion } from '../../../model/iac/tool-work.ts';
 
 const instance = z.looseObject({

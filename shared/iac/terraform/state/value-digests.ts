@@ -5,8 +5,7 @@
 import { createHmac } from 'node:crypto';
 import { documentForm, documentIn, isEmpty } from '../../../drift/readers/refresh/equivalence.ts';
 import type { AttributePath } from '../../../json/attribute-path.ts';
-import { isList, isMap, type Json } from '../../../json/json-value.ts';
-import { tryParseJson } from '../../../json/try-parse.ts';
+import { isList, isMap, type Json, tryParseJson } from '../../../json/json-value.ts';
 import { maxDigestsLength } from '../../../model/iac/state-facts.ts';
 import type { StateFile } from './state-file.ts';
 

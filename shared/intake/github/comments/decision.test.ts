@@ -7,7 +7,7 @@ import {
   writeDecision,
 } from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
-import { withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
+import { withdrawDecisionByDigest } from '../../../approvals/decisions/submit-decision.ts';
 import { cancelRun } from '../../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../../lifecycle/control/retry.ts';
 import type { Run } from '../../../model/run/run.ts';

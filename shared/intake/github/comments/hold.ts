@@ -7,7 +7,7 @@ import type { Advice } from '../../../errors/advice.ts';
 import { LockkeeperError, type Problem, usageError } from '../../../errors/error.ts';
 import { isActive } from '../../../model/approval/hold.ts';
 import type { Policy } from '../../../model/config/policy.ts';
-import type { PlanSource } from '../../../model/run/purpose/plan-source.ts';
+import type { PlanSource } from '../../../model/run/purpose/purpose.ts';
 import { mainScope } from '../../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../../policy/policy.ts';
 import { isPushed } from '../../../policy/promotion.ts';

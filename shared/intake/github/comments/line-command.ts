@@ -1,14 +1,14 @@
 import type { LineCommandRequest } from '../../../../events/line-command.ts';
 import { together } from '../../../async/together.ts';
 import { type Problem, usageError } from '../../../errors/error.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { runScope } from '../../../model/run/run.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readLedgerLine } from '../../../store/ledger/ledger-line.ts';
 import type { NewRun } from '../../../store/runs/create-run.ts';
 import { confirmLine, findStep } from '../../requests/confirm-line.ts';
 import { authorizeLineCommand, startLineCommand } from '../../requests/record-line-command.ts';
-import { atCurrentCommit } from './promotion.ts';
 import { attempt, type CommentRequest, refusal } from './request.ts';
+import { atCurrentCommit } from './retry.ts';
 import {
   closedError,
   defaultBranchScopes,

@@ -2,7 +2,7 @@ import type { CommentCommand } from '../../../../events/comments/comment-command
 import { authorizeRemoval } from '../../../approvals/decisions/authorize.ts';
 import { usageError } from '../../../errors/error.ts';
 import type { Purpose } from '../../../model/run/purpose/purpose.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { runScope } from '../../../model/run/run.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../../store/repositories/load-policy.ts';

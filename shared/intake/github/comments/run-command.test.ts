@@ -8,8 +8,7 @@ import {
   throughAws,
 } from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../../test/support/harness/harness.ts';
-import { submitDecision } from '../../../approvals/decisions/submit-decision.ts';
-import { givenBefore } from '../../../approvals/decisions/withdraw-decision.ts';
+import { givenBefore, submitDecision } from '../../../approvals/decisions/submit-decision.ts';
 import type { Run } from '../../../model/run/run.ts';
 import type { RequestedApproval } from '../../../model/run/run-approval.ts';
 

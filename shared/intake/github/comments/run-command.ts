@@ -1,6 +1,6 @@
 import type { RunComment } from '../../../../events/comments/comment-commands.ts';
 import { authorizeActor } from '../../../approvals/decisions/authorize.ts';
-import { givenBefore, withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
+import { givenBefore, withdrawDecisionByDigest } from '../../../approvals/decisions/submit-decision.ts';
 import { authorizeHold } from '../../../approvals/holds/hold-voters.ts';
 import { codedError } from '../../../errors/error.ts';
 import { affectedEnvironments, cancelRun } from '../../../lifecycle/control/cancel.ts';

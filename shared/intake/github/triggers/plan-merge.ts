@@ -1,6 +1,5 @@
 import { applyRules } from '../../../approvals/rules/apply-rules.ts';
-import { firstAction } from '../../../approvals/rules/first-action.ts';
-import { opsOf } from '../../../approvals/rules/line-facts.ts';
+import { firstAction, opsOf } from '../../../approvals/rules/line-facts.ts';
 import { readPlanLines } from '../../../engine/plan-file/plan-lines.ts';
 import { lineOfProblem } from '../../../errors/details.ts';
 import { type Problem, problemOf } from '../../../errors/error.ts';
@@ -10,7 +9,7 @@ import type { LineFacts } from '../../../model/approval/plan-facts.ts';
 import type { Ruling } from '../../../model/approval/ruling.ts';
 import type { ActiveLine } from '../../../model/config/plan.ts';
 import type { Policy } from '../../../model/config/policy.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { runScope } from '../../../model/run/run.ts';
 import { planFileAt } from '../../../plan/plan-path.ts';
 import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../../policy/after-merge.ts';
 import { policyDenials } from '../../../policy/authorize/denials.ts';

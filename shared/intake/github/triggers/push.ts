@@ -6,7 +6,7 @@ import { environmentPolicy, hasDashboard, runsFor } from '../../../policy/policy
 import type { Repository } from '../../../ports/code-host.ts';
 import { reportInvalidPolicy } from '../../../reporting/publish/invalid-policy.ts';
 import type { Ports } from '../../../runtime/ports.ts';
-import { markDashboardDisabled } from '../../../store/dashboard/mark-dirty.ts';
+import { markDashboardDisabled } from '../../../store/dashboard/issue-item.ts';
 import { branchState } from '../../../store/repositories/handled-refs.ts';
 import { createRun } from '../../../store/runs/create-run.ts';
 import { readDriftStates } from '../../../store/scans/drift-state.ts';
@@ -68,7 +68,7 @@ async function rescanDrifted(ports: Ports, repository: Repository, policy: Polic
       const address = { repository: repository.id, plan: name, environment, scope: mainScope };
       const known = await readDriftStates(ports, scopeKey(address));
       const lines = [...known.values()]
-        .filter((one) => one.drifted !== undefined || one.failed !== undefined)
+        .filter((row) => row.drifted !== undefined || row.failed !== undefined)
         .map(({ line }) => line);
       if (lines.length === 0 || !(await planFileAt(ports.codeHost, repository, path, commit))) continue;
       const scan = { by: 'push', slot: commit, lines } as const;

@@ -4,7 +4,7 @@ import { submitDecision } from '../../../approvals/decisions/submit-decision.ts'
 import type { Run } from '../../../model/run/run.ts';
 import type { RequestedApproval } from '../../../model/run/run-approval.ts';
 import { decodeRun } from '../../../model/run/run-codec.ts';
-import { present } from '../../../ports/condition.ts';
+import { present } from '../../../ports/table.ts';
 import { runKey } from '../../../table/keys.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];

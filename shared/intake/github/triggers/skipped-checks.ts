@@ -1,5 +1,5 @@
 import type { Policy } from '../../../model/config/policy.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { runScope } from '../../../model/run/run.ts';
 import { mergeRuns } from '../../../policy/after-merge.ts';
 import { runsFor } from '../../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../../ports/code-host.ts';

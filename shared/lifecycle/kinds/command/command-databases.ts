@@ -2,8 +2,8 @@
 
 import type { ActiveLine, Params } from '../../../model/config/plan.ts';
 import { reachable } from '../../../model/config/reachable.ts';
-import { declaredOutputs } from '../../../model/op/declared-outputs.ts';
 import { lineTraitsOf } from '../../../model/op/line-kind.ts';
+import { declaredOutputs } from '../../../model/op/op.ts';
 import { outputsIn } from '../../../plan/references.ts';
 import { opOf } from '../../../runtime/line-call.ts';
 import type { Ports } from '../../../runtime/ports.ts';

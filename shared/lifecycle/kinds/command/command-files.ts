@@ -4,13 +4,12 @@ import { ignoredErrorsWarning } from '../../../engine/migrations/checks/command.
 import { undeclaredFolderWarnings } from '../../../engine/migrations/checks/undeclared.ts';
 import { findLoaded } from '../../../engine/migrations/watch/loaded-files.ts';
 import type { Problem } from '../../../errors/error.ts';
-import { digestFiles, expand } from '../../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../../iac/checkout/globs.ts';
-import { foldersUp, resolvePath, type SourceTree } from '../../../iac/checkout/tree.ts';
+import { digestFiles, expand, foldersUp, resolvePath, type SourceTree } from '../../../iac/checkout/tree.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { CommandLine } from '../../../model/op/kinds.ts';
 import type { CommandLineSpec, LineSpec } from '../../../model/run/lines/line-spec.ts';
-import { foreignText } from '../../../text/foreign-text.ts';
+import { foreignText } from '../../../text/quoted.ts';
 
 /** The list of files shares the ledger item with that of the previous run. */
 const maxListBytes = 48 * 1024;

@@ -1,8 +1,7 @@
 import { readKeptCheckout } from '../../../engine/commands/records/kept-checkout.ts';
 import { fileOf } from '../../../engine/migrations/model/migration.ts';
 import { listOutside } from '../../../engine/migrations/watch/outside-files.ts';
-import { digestFiles } from '../../../iac/checkout/file-sets.ts';
-import type { SourceTree } from '../../../iac/checkout/tree.ts';
+import { digestFiles, type SourceTree } from '../../../iac/checkout/tree.ts';
 import type { CommandsPolicy } from '../../../model/config/policy.ts';
 import type { EncryptedArtifact } from '../../../model/iac/encrypted-artifact.ts';
 import { commandEntryIn } from '../../../model/kinds/command.ts';

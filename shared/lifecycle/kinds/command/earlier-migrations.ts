@@ -4,9 +4,8 @@ import { databaseNameIn } from '../../../engine/commands/databases/new-database.
 import { findConflicts, findPossibleConflicts } from '../../../engine/migrations/history/conflicts.ts';
 import { pairMigrations } from '../../../engine/migrations/history/pairs.ts';
 import type { ParentHistory } from '../../../engine/migrations/history/parent-changes.ts';
-import { declaredFiles } from '../../../engine/migrations/listing/declared.ts';
 import { deletedImports } from '../../../engine/migrations/listing/imported.ts';
-import { listMigrations } from '../../../engine/migrations/listing/list.ts';
+import { declaredFiles, listMigrations } from '../../../engine/migrations/listing/list.ts';
 import { type Migration, targetOf } from '../../../engine/migrations/model/migration.ts';
 import {
   isDefinite,
@@ -16,9 +15,8 @@ import {
 } from '../../../engine/migrations/model/record.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { openCheckout } from '../../../iac/checkout/checkout.ts';
-import { digestFiles } from '../../../iac/checkout/file-sets.ts';
 import { TarError } from '../../../iac/checkout/tar-file.ts';
-import { type SourceTree, sourceTree } from '../../../iac/checkout/tree.ts';
+import { digestFiles, type SourceTree, sourceTree } from '../../../iac/checkout/tree.ts';
 import { commandEntryIn } from '../../../model/kinds/command.ts';
 import { type CommandRecord, withAbandonedAttempt } from '../../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';

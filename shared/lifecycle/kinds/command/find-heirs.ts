@@ -18,15 +18,14 @@ import { commandEntryIn } from '../../../model/kinds/command.ts';
 import type { Entry, LedgerLine } from '../../../model/ledger/entry.ts';
 import { possibleTeardowns, teardownsOf } from '../../../model/ledger/teardown.ts';
 import type { LiveResource } from '../../../model/op/resource.ts';
-import type { Run } from '../../../model/run/run.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../../model/run/run.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { holderLabel } from '../../../store/lease/uses.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import { readLatestReceipt } from '../../../store/receipts/chain.ts';
 import { damagedProblem } from '../../../table/damaged.ts';
-import { inBatches } from '../../../table/in-batches.ts';
 import { scopeAddress, scopePartition, scopePath, scopeText } from '../../../table/keys.ts';
+import { inBatches } from '../../../table/write.ts';
 import { lostLines } from '../../start/verify-ledger.ts';
 
 /** What becomes of a removed line's teardowns. `from` has its entry once an abandoned attempt has been ended. */

@@ -18,8 +18,7 @@ import type { CommandEntry, Teardown } from '../../../model/ledger/command-entry
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { teardownsOf } from '../../../model/ledger/teardown.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
-import type { Run } from '../../../model/run/run.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../../model/run/run.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readLedger, saveLedgerLine } from '../../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';

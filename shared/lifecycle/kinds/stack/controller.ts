@@ -84,7 +84,6 @@ async function prepareRemoval({ ports, run, selected, readPolicy }: RemovalConte
   };
 }
 
-/** The links of each stack, by line id. */
 function stackLinks(ports: Pick<Ports, 'registry'>, lines: readonly ActiveLine[]): ReadonlyMap<string, StackLinks> {
   const stacks = lines.filter((line) => isStack(ports, line));
   const needs = new Map(lines.map((line) => [line.id, line.needs]));

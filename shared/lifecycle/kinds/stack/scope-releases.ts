@@ -2,7 +2,7 @@
 
 import { together } from '../../../async/together.ts';
 import { readIntactLedger } from '../../../engine/commands/teardown/neighbours.ts';
-import { orUndefined } from '../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../errors/error.ts';
 import { sourcesPrefix, storeEncryptedObject } from '../../../iac/jobs/stored-object.ts';
 import { mayBeOwner } from '../../../iac/kubernetes/manifests/object-owner.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
@@ -21,15 +21,13 @@ import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../../model/op/kinds.ts';
 import { stackOpOf } from '../../../model/op/line-kind.ts';
 import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
-import type { PlanSource } from '../../../model/run/purpose/plan-source.ts';
-import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
-import type { Run } from '../../../model/run/run.ts';
-import { runAddress } from '../../../model/run/run-scope.ts';
+import { hasPurpose, type PlanSource } from '../../../model/run/purpose/purpose.ts';
+import { type Run, runAddress } from '../../../model/run/run.ts';
 import { resolveParams, type ValueSources } from '../../../plan/resolve.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';
-import { inBatches } from '../../../table/in-batches.ts';
 import { scopeKey } from '../../../table/keys.ts';
+import { inBatches } from '../../../table/write.ts';
 import type { LoadedPlan } from '../../plan/load-plan.ts';
 import { currentCommit, linesOfPlan, plansOfRun } from '../../plan/scope-plans.ts';
 import { withStackSettings } from './settings.ts';

@@ -25,8 +25,8 @@ import { listHeads } from '../../../store/ledger/head.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../../store/runs/phase.ts';
 import { readRunLines } from '../../../store/runs/run-store.ts';
-import { inBatches } from '../../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../../table/keys.ts';
+import { inBatches } from '../../../table/write.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
 function stackSettings(policy: Policy, run: Pick<Run, 'environment' | 'request'>): StackSettings {

@@ -132,7 +132,6 @@ export const wholePart = (key: string, toolOutput?: EncryptedObjectRef): KindPar
   record: { key, ...definedFields({ toolOutput }) },
 });
 
-/** The ledger keys of what the line declared. */
 export function declaredKeysOf(result: LineResult): string[] {
   const whole = wholeKeyOf(result);
   return whole === undefined ? result.changes.map(({ key }) => key) : [whole];

@@ -1,6 +1,5 @@
 import { definedFields } from '../../../json/defined-fields.ts';
-import { resourceOf } from '../../approval/differences.ts';
-import type { Overwrite } from '../../approval/overwrite.ts';
+import { type Overwrite, resourceOf } from '../../approval/differences.ts';
 import { changeOfEffect, overwrittenPaths } from '../../scan/scanned-edits.ts';
 import type { RunLine } from './run-line.ts';
 

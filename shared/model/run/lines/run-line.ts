@@ -1,11 +1,14 @@
-import type { LineProgress } from '../../iac/job-progress.ts';
+import { detailsOf } from '../../../errors/details.ts';
+import type { Problem } from '../../../errors/error.ts';
+import { isWrite } from '../../approval/effect.ts';
+import type { LineProgress, ResourceProgress } from '../../iac/job-progress.ts';
 import type { RetryHistory, ToolRecord } from '../../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../../iac/tool-work.ts';
 import type { LinePhase } from '../../phase/phase.ts';
 import type { Stay } from '../purpose/rollback.ts';
 import type { JobRecord } from './job-record.ts';
 import type { LineResult } from './line-result.ts';
-import type { LineSpec } from './line-spec.ts';
+import { type LineSpec, usesToolJob } from './line-spec.ts';
 
 /** The item `RUN#<id>` / `LINE#<line>`. `result` is there exactly when the line is final for its round and phase. */
 export interface RunLine {
@@ -64,3 +67,50 @@ export const stayOf = ({
   readonly spec: LineSpec;
   readonly result?: LineResult | undefined;
 }): Stay | undefined => result?.stays ?? spec.rollback?.planned?.stays;
+
+/** Every approved effect ends as applied, as found already true in its run, or as not done in a run that fails (I14). */
+export const hasApprovedWrites = ({ approved }: Pick<LineSpec, 'approved'>): boolean =>
+  approved?.some(isWrite) === true;
+
+/** An effect that waited for an output may change nothing once the value is known, and a `todo` is a person's to do. */
+export const hasCertainWrites = ({ approved = [] }: Pick<LineSpec, 'approved'>): boolean =>
+  approved.some((effect) => isWrite(effect) && effect.action !== 'todo' && effect.waitsFor.length === 0);
+
+export const notApplied = (line: string): Problem => ({
+  code: 'NOT_APPLIED',
+  message: `The approved changes to line ${line} were not applied.`,
+});
+
+const doneStatuses: ReadonlySet<string | undefined> = new Set(['applied', 'unchanged', 'destroyed']);
+
+/** For a run that would otherwise be complete: the first line with approved writes that did not end as done. */
+export function findUnapplied(lines: readonly RunLine[]): Problem | undefined {
+  const line = lines.find(({ spec, result }) => hasApprovedWrites(spec) && !doneStatuses.has(result?.status));
+  return line && notApplied(line.spec.id);
+}
+
+/** A stack or command that has no result yet. Holds no output, so every reader of the run may see it. */
+export interface RunningLine {
+  readonly line: string;
+  /** When it first waited for its job, epoch ms. */
+  readonly since: number;
+  readonly resources?: ResourceProgress | undefined;
+}
+
+/** Undefined for any other line. The caller must check that the run is still at work. */
+export function runningLine({ spec, result, deferredSince, progress, round, phase }: RunLine): RunningLine | undefined {
+  if (result || !usesToolJob(spec) || deferredSince === undefined) return undefined;
+  const isCurrent = progress?.round === round && progress.phase === phase;
+  return { line: spec.id, since: deferredSince, resources: isCurrent ? progress.resources : undefined };
+}
+
+/** Identifies the files outside its commit that a line of a protected local run would use. Undefined if there are none. */
+export const uncommittedDigest = ({ warnings = [] }: LineSpec): string | undefined =>
+  warnings
+    .flatMap((warning) => detailsOf(warning, 'FILES_UNCOMMITTED').digest ?? [])
+    .sort()
+    .join(' ') || undefined;
+
+/** Whether a planned line would write with such files. Only a decision on this very plan allows that. */
+export const runsUncommitted = ({ spec, result }: RunLine): boolean =>
+  uncommittedDigest(spec) !== undefined && (result?.effects?.some(isWrite) ?? true) && result?.status !== 'unchanged';

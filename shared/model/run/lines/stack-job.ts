@@ -82,6 +82,5 @@ export interface StackJobRecord extends JobRecord {
   readonly observed?: StateFacts;
   /** See {@link StateFacts.parts}. */
   readonly parts?: readonly string[];
-  /** The tool's version. */
   readonly version?: string;
 }

@@ -5,9 +5,8 @@ import { codec, type Stored } from '../../../json/codec.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { RequestedChanges } from '../../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../../scan/scan-options.ts';
-import type { MoveTarget, Purpose, PurposeName, PurposeOf, Selected } from './purpose.ts';
+import type { MoveTarget, Purpose, PurposeName, PurposeOf, RunOptions, RunRequest, Selected } from './purpose.ts';
 import type { RollbackRequest } from './rollback.ts';
-import type { RunOptions, RunRequest } from './run-request.ts';
 
 export interface PurposeFlags {
   readonly selection?: Selection;

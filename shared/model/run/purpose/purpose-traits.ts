@@ -1,7 +1,6 @@
 /** What follows from a run's purpose. Code that treats several purposes alike asks for a trait instead of listing them. */
 
-import type { PurposeName, WithPurpose } from './purpose.ts';
-import type { RunIntent } from './run-kind.ts';
+import type { PurposeName, RunIntent, WithPurpose } from './purpose.ts';
 
 export interface PurposeTraits {
   /** The stored intent, which selects the workflow. */

@@ -2,10 +2,17 @@
 
 import type { ExecRequest } from '../../../../events/exec-request.ts';
 import type { Selection } from '../../../../events/selection.ts';
+import type { Problem } from '../../../errors/error.ts';
 import type { RequestedChanges } from '../../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../../scan/scan-options.ts';
-import type { PlanSource } from './plan-source.ts';
 import type { RollbackRequest } from './rollback.ts';
+
+/** A plan of the policy. `object` is the bucket key of an uncommitted plan file. */
+export interface PlanSource {
+  readonly name: string;
+  readonly path: string;
+  readonly object?: string;
+}
 
 /** What `--only` selected. */
 export interface Selected {
@@ -111,3 +118,82 @@ export const plannedBranch = (run: WithPurpose): string | undefined =>
 /** The one line to which a prune, forget or move is limited. */
 export const removedLine = ({ request: { purpose } }: WithPurpose): string | undefined =>
   'line' in purpose ? purpose.line : undefined;
+
+/** A kind is a workflow, which several purposes can share. See `purpose.ts`. */
+export type RunKind = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover' | 'drift';
+
+/** The requested kind. `follow` starts as an apply and becomes a destroy if its pull request is closed (P6). */
+export type RunIntent = RunKind | 'follow';
+
+/**
+ * `read` takes no lease and changes neither providers nor the ledger. `apply` writes the plan file's lines and rolls back on failure.
+ * `remove` deletes resources recorded in the ledger. `repair` changes only the ledger.
+ */
+type KindAction = 'read' | 'apply' | 'remove' | 'repair';
+
+const actions: Readonly<Record<RunKind, KindAction>> = {
+  plan: 'read',
+  apply: 'apply',
+  destroy: 'remove',
+  prune: 'remove',
+  drift: 'read',
+  recover: 'repair',
+};
+
+export const initialKind = (intent: RunIntent): RunKind => (intent === 'follow' ? 'apply' : intent);
+
+/** A run whose kind is not decided yet has no action. */
+const actionOf = (kind?: RunIntent): KindAction | undefined =>
+  kind === undefined || kind === 'follow' ? undefined : actions[kind];
+
+export const isReadOnly = (kind?: RunIntent): boolean => actionOf(kind) === 'read';
+export const appliesPlan = (kind?: RunIntent): boolean => actionOf(kind) === 'apply';
+export const isRemoval = (kind?: RunIntent): boolean => actionOf(kind) === 'remove';
+export const isScan = (kind?: RunIntent): boolean => kind === 'drift';
+
+/** What was asked for, by whom and when. Set when the run is created. */
+export interface RunRequest {
+  readonly purpose: Purpose;
+  /** The purpose's intent, as it is stored and printed. */
+  readonly intent: RunIntent;
+  readonly options: RunOptions;
+  readonly startedAt: string;
+  /** GitHub login of the user who triggered the run. Used to refuse self-approval. */
+  readonly triggeredBy?: string;
+  /** Id of the run that this run retries. */
+  readonly retryOf?: string;
+  /** The run may take a free lease before it reads its pull request. Older code ignores this and reads twice. */
+  readonly leaseFirst?: true;
+  /** Started by a pull request's webhook, the sweep or promotion. It brings an expired preview back only for a new commit. */
+  readonly automatic?: true;
+}
+
+/** Modifiers that go with several purposes. What tells one variant of a run from another belongs in its purpose. */
+export interface RunOptions {
+  /** Overwrite changes made outside Lockkeeper, in all lines or the listed ones. */
+  readonly reconcile?: boolean | readonly string[];
+  /** The line whose adoption override started this run. Only this run may use the override. */
+  readonly adopt?: string;
+  /** The line whose `accept` override started this run. If no drift was shown, the run accepts what it finds. */
+  readonly accept?: string;
+  /** Lines whose resources are deleted and recreated. */
+  readonly recreate?: readonly string[];
+  /** Local runs only: every plan of the policy, as found in the working tree. One without `object` has no file. */
+  readonly plans?: readonly PlanSource[];
+  /** Promotion chose the commit, for this run or the one that it repeats, so it need not be the branch tip (P14). */
+  readonly promoted?: true;
+  /** A user chose the commit, and it was on the branch then. A force push that removes it withdraws the run (P6). */
+  readonly wasOnBranch?: true;
+  /** The runs that remove closed pull requests' previews first, by scope (P13). */
+  readonly afterRemovals?: Readonly<Record<string, readonly string[]>>;
+  /** What to do while another run holds the lease. */
+  readonly busy: 'wait' | 'fail';
+  /** The installation that this run bypassed with `--local`. */
+  readonly beside?: string;
+  /** Local runs only: the worktree that started the run, if the repository has several. Any of them may run its steps. */
+  readonly worktree?: string;
+  /** Local runs only: what the CLI found in the working tree before it started the run. */
+  readonly warnings?: readonly Problem[];
+  /** The operating system user who started a local run. It is not a GitHub login, so approval rules ignore it. */
+  readonly localUser?: string;
+}

@@ -133,5 +133,4 @@ export interface PlannedRollback {
   readonly reusesBuild?: true;
 }
 
-/** The note on a line that stays. */
 export const stayNote = 'stays';

@@ -1,8 +1,7 @@
 /** A partial run plans or applies only the lines that `--only` names and those that they depend on. */
 
 import type { Selection } from '../../../../events/selection.ts';
-import type { WithPurpose } from './purpose.ts';
-import { hasPurpose, selectionOf } from './purpose.ts';
+import { hasPurpose, selectionOf, type WithPurpose } from './purpose.ts';
 
 /** The lines that a partial run does not cover. */
 interface LeftOut {

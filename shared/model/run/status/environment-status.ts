@@ -2,7 +2,7 @@
 
 import type { Advice } from '../../../errors/advice.ts';
 import type { CommitSummaries } from '../commit-summary.ts';
-import type { RunKind } from '../purpose/run-kind.ts';
+import type { RunKind } from '../purpose/purpose.ts';
 import type { ReleaseHold } from './release-hold.ts';
 
 /** One plan's default-branch scope in one environment. */
@@ -73,7 +73,6 @@ interface CurrentRollback {
 }
 
 export interface PartialRelease extends AppliedCommit {
-  /** The run that this one undid. */
   readonly undoes?: string;
   readonly text: string;
 }

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../../http/absent.ts';
 import type { Permission, Repository } from '../../../ports/code-host.ts';
-import { inBatches } from '../../../table/in-batches.ts';
+import { inBatches } from '../../../table/write.ts';
 import { type GithubCall, type GithubSend, parseGithubResponse } from './send.ts';
 
 export interface GithubUser {

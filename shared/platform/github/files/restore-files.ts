@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { Checkout } from '../../../iac/checkout/checkout.ts';
-import { mergeCheckouts, nameGap, onlyGap } from '../../../iac/checkout/checkout.ts';
-import type { TarFile } from '../../../iac/checkout/tar-file.ts';
+import { z } from 'zod';
+import { type Checkout, mergeCheckouts, nameGap, onlyGap } from '../../../iac/checkout/checkout.ts';
+import { sourceTooLarge } from '../../../iac/checkout/source-size.ts';
+import { maxEntries, type TarFile } from '../../../iac/checkout/tar-file.ts';
 import { allTools } from '../../../iac/stack-tools.ts';
-import type { Attributes } from '../../checkout/attributes.ts';
-import { attributesIn, checkedOut, isAttributesFile, isConverted } from '../../checkout/attributes.ts';
+import { type Attributes, attributesIn, checkedOut, isAttributesFile, isConverted } from '../../checkout/attributes.ts';
 import type { RepositoryApi } from '../client/api.ts';
-import { blobOf, type TreeEntry } from './tree.ts';
 
 /** Remaining limits for fetching a checkout, shared by a repository and its submodules. */
 export interface Budget {
@@ -114,3 +113,40 @@ const notExported = ({ path, mode }: TreeEntry): Checkout =>
     reason:
       "missing or rewritten in GitHub's archive. Remove its `export-ignore` or `export-subst` from .gitattributes.",
   });
+
+/** https://docs.github.com/en/rest/git/trees#get-a-tree */
+const entry = z.object({
+  path: z.string(),
+  mode: z.string(),
+  type: z.enum(['blob', 'tree', 'commit']),
+  sha: z.string(),
+  size: z.number().default(0),
+});
+const treeResponse = z.object({ tree: z.array(entry), truncated: z.boolean() });
+
+export type TreeEntry = z.infer<typeof entry>;
+
+/** Every file, link and submodule of a commit or tree. A listing that GitHub truncates is read folder by folder. */
+export async function treeOf(api: RepositoryApi, sha: string): Promise<TreeEntry[]> {
+  const route = 'GET /git/trees/{sha}';
+  const whole = await api.request(route, { sha, recursive: 1 }, treeResponse);
+  if (!whole.truncated) return whole.tree.filter(({ type }) => type !== 'tree');
+  const top = await api.request(route, { sha }, treeResponse);
+  if (top.truncated) throw sourceTooLarge();
+  const found = top.tree.filter(({ type }) => type !== 'tree');
+  for (const folder of top.tree.filter(({ type }) => type === 'tree')) {
+    for (const below of await treeOf(api, folder.sha)) found.push({ ...below, path: `${folder.path}/${below.path}` });
+    if (found.length > 2 * maxEntries) throw sourceTooLarge();
+  }
+  return found;
+}
+
+/** https://docs.github.com/en/rest/git/blobs#get-a-blob */
+async function blobOf(api: RepositoryApi, sha: string): Promise<Uint8Array> {
+  const { content } = await api.request(
+    'GET /git/blobs/{sha}',
+    { sha },
+    z.object({ content: z.string(), encoding: z.literal('base64') }),
+  );
+  return Buffer.from(content, 'base64');
+}

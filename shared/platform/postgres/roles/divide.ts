@@ -6,9 +6,8 @@ import { type IsProtected, type StoredState, sortState } from '../../../store/si
 import { contentOfObject, hasReadableContent, type ObjectContent } from '../../../store/sides/stored-references.ts';
 import { decodeItem, encodeItem } from '../../../table/item-json.ts';
 import { sqlState } from '../failures.ts';
-import { fromKeyText } from '../key-text.ts';
 import { takeSchemaTurn } from '../migrate.ts';
-import type { Statements } from '../statements.ts';
+import { fromKeyText, type Statements } from '../statements.ts';
 import { grantsScript, type RoleNames } from './grants.ts';
 
 interface ItemRow {

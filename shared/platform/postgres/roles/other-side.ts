@@ -1,11 +1,9 @@
 /** What one role reads of the other's side. `grants.ts` decides what that is. */
-import { isPlainMap } from '../../../json/json-value.ts';
-import { tryParseJson } from '../../../json/try-parse.ts';
+import { isPlainMap, tryParseJson } from '../../../json/json-value.ts';
 import type { Item, OtherSide } from '../../../ports/table.ts';
 import { ledgerPrefix, scopePartition } from '../../../table/keys.ts';
 import type { RoleSide } from '../../../table/side.ts';
-import { startsWith, toKeyText } from '../key-text.ts';
-import type { Statements } from '../statements.ts';
+import { type Statements, startsWith, toKeyText } from '../statements.ts';
 
 type Queries = Pick<Statements, 'query'>;
 

@@ -1,5 +1,5 @@
-import { problemSentences } from '../../../advice/problem.ts';
 import { anyReader } from '../../../advice/reader.ts';
+import { problemSentences } from '../../../advice/sentences.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
 import type { Fetch, FetchResponse } from '../../../http/exchange.ts';
 import { LookupFailed } from './session.ts';

@@ -1,5 +1,5 @@
 /** How every approval channel says that a plan undoes outside edits. Names are code spans, as in messages, and the caller must escape the texts. */
-import type { Overwrite } from '../../../model/approval/overwrite.ts';
+import type { Overwrite } from '../../../model/approval/differences.ts';
 import { count, formatUtc } from '../labels.ts';
 
 export const overwritesTitle = (total: number): string =>

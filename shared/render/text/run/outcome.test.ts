@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { changeOf, lineOf, reportOf } from '../../../../test/support/reports/report.ts';
-import type { RunKind } from '../../../model/run/purpose/run-kind.ts';
+import type { RunKind } from '../../../model/run/purpose/purpose.ts';
 import type { LineStatus, RunReport, RunStatus } from '../../../model/run/report.ts';
 import { outcomeOf } from './outcome.ts';
 

@@ -2,7 +2,7 @@ import { detailsOf } from '../../../errors/details.ts';
 import type { Problem } from '../../../errors/error.ts';
 import { isStoppedByChecks } from '../../../model/run/check-wait.ts';
 import { isWithheld } from '../../../model/run/preview-state.ts';
-import { isReadOnly } from '../../../model/run/purpose/run-kind.ts';
+import { isReadOnly } from '../../../model/run/purpose/purpose.ts';
 import type { LineReport, RunReport } from '../../../model/run/report.ts';
 import { blockingFreeze, windowTitle } from '../approval/approval-text.ts';
 import { plain } from '../escape.ts';
@@ -147,7 +147,6 @@ export function failedLines(report: RunReport): readonly LineReport[] {
   return own.filter(({ status, problem }) => status === 'skipped' && problem);
 }
 
-/** Whether the line already reports this problem. */
 export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean =>
   problem?.code === code && problem.message === message;
 
@@ -162,7 +161,6 @@ export function removalOf(
   return kind === 'prune' ? 'Prune' : undefined;
 }
 
-/** The label for a removal or a rollback. */
 const labelOf = (report: RunReport): string | undefined => (report.rollback ? 'Rollback' : removalOf(report));
 
 /** What the run does to resources, as in `nothing is deleted`. */

@@ -1,6 +1,6 @@
 /** The part of a run's title that says how far the run got. */
 
-import { isRemoval } from '../../../model/run/purpose/run-kind.ts';
+import { isRemoval } from '../../../model/run/purpose/purpose.ts';
 import type { LineReport, RunReport } from '../../../model/run/report.ts';
 import { plain } from '../escape.ts';
 import { count, deletedResources } from '../labels.ts';

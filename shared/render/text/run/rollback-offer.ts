@@ -1,4 +1,4 @@
-import { appliesPlan } from '../../../model/run/purpose/run-kind.ts';
+import { appliesPlan } from '../../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../model/run/report.ts';
 import { mainScope } from '../../../plan/scope.ts';
 import { leftChanges } from '../../../store/receipts/releases.ts';

@@ -1,7 +1,6 @@
 import { readerAt } from '../../../advice/reader.ts';
-import { commentMarker } from '../../../render/github/comment.ts';
+import { commentMarker, expiryWarning, previewNote, withPreviewNote } from '../../../render/github/comment.ts';
 import { type PlanSection, showsWait } from '../../../render/github/plans-comment.ts';
-import { expiryWarning, previewNote, withPreviewNote } from '../../../render/github/preview-note.ts';
 import { code } from '../../../render/text/escape.ts';
 import type { PreviewRecord } from '../../../store/previews/preview-record.ts';
 import { isoTime } from '../../../time/timestamps.ts';

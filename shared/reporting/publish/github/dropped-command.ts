@@ -1,5 +1,5 @@
 import { flagWords } from '../../../advice/command.ts';
-import { topicOfRun } from '../../../advice/topic.ts';
+import { topicOfRun } from '../../../advice/reader.ts';
 import type { Step } from '../../../errors/advice.ts';
 import type { Problem } from '../../../errors/error.ts';
 import type { RunReport } from '../../../model/run/report.ts';

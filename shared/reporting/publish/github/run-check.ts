@@ -1,9 +1,5 @@
-/** The check run of a run. */
-
-import type { WithPurpose } from '../../../model/run/purpose/purpose.ts';
-import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
+import { appliesPlan, hasPurpose, type WithPurpose } from '../../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan } from '../../../model/run/purpose/run-kind.ts';
 import { isVerification } from '../../../model/run/purpose/selection.ts';
 import type { RunReport } from '../../../model/run/report.ts';
 import { isDashboardRun, kindOf, type Run } from '../../../model/run/run.ts';

@@ -15,7 +15,7 @@ import { LockkeeperError } from '../../../errors/error.ts';
 import { cancelRun } from '../../../lifecycle/control/cancel.ts';
 import { githubCodeHost } from '../../../platform/github/code-host.ts';
 import type { HostDeployments } from '../../../ports/code-host.ts';
-import { always } from '../../../ports/condition.ts';
+import { always } from '../../../ports/table.ts';
 import { runLink } from '../../../render/text/console-link.ts';
 import { undoRun } from '../../../store/runs/undo.ts';
 import { publish } from '../publish.ts';

@@ -1,18 +1,20 @@
 /** The GitHub deployment of a run, in an environment with `github_deployments`. Other runs make no request for it. */
 
 import type { Policy } from '../../../model/config/policy.ts';
-import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
+import { countManaged } from '../../../model/ledger/entry.ts';
+import { appliesPlan, hasPurpose } from '../../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan } from '../../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../../model/run/report.ts';
 import type { Run } from '../../../model/run/run.ts';
 import type { RunSettings } from '../../../model/run/run-settings.ts';
 import { mainScope } from '../../../plan/scope.ts';
 import { environmentPolicy } from '../../../policy/policy.ts';
-import type { Deployment, DeploymentStatus } from '../../../ports/code-host.ts';
+import type { Deployment, DeploymentStatus, Repository } from '../../../ports/code-host.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { listHeads } from '../../../store/ledger/head.ts';
-import type { ScopeAddress } from '../../../table/keys.ts';
+import { readLedger } from '../../../store/ledger/ledger-line.ts';
+import { policyIfValid } from '../../../store/repositories/load-policy.ts';
+import { type ScopeAddress, scopeKey } from '../../../table/keys.ts';
 import {
   applying,
   type DeploymentRecord,
@@ -27,7 +29,6 @@ import { type Origin, originOfProgress, originOfReport } from '../outbox/origin.
 import type { OutboxPorts } from '../outbox/outbox.ts';
 import { submitDeployments } from '../outbox/outbox-deployments.ts';
 import { logRefusal, tryPublish } from '../outbox/published.ts';
-import { formerPlans } from './former-plans.ts';
 
 /** A GitHub deployment says that the environment runs the whole commit, which is not true after a partial release or a repair. */
 const deploysCommit = (run: Run): boolean =>
@@ -98,4 +99,14 @@ async function endFormerPlans(ports: Ports, run: Run): Promise<void> {
     const former = { ...run, plan: { name: address.plan } };
     await logRefusal(ports, run, await submitDeployments(ports, former, (all) => withEnded(all, replaced, () => true)));
   }
+}
+
+/** Returns a test for plans that were renamed or removed in the policy, and manage nothing in the scope. */
+export function formerPlans(ports: Ports, repository: Repository): (address: ScopeAddress) => Promise<boolean> {
+  let policy: Promise<Policy | undefined> | undefined;
+  return async (address) => {
+    policy ??= policyIfValid(ports, repository);
+    if ((await policy)?.plans.some(({ name }) => name === address.plan) !== false) return false;
+    return countManaged(await readLedger(ports.table, scopeKey(address))) === 0;
+  };
 }

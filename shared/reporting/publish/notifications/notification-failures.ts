@@ -1,8 +1,7 @@
 /** The notifications that a receiver has not got, for `doctor`. */
 import { z } from 'zod';
 import { definedFields } from '../../../json/defined-fields.ts';
-import { always } from '../../../ports/condition.ts';
-import type { Key } from '../../../ports/table.ts';
+import { always, type Key } from '../../../ports/table.ts';
 import type { BasePorts } from '../../../runtime/ports.ts';
 import { undeliveredKey, undeliveredPrefix } from '../../../table/outbox-keys.ts';
 import { write } from '../../../table/write.ts';

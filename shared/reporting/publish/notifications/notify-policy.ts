@@ -1,8 +1,7 @@
 import { hasCode } from '../../../errors/error.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
 import type { Policy } from '../../../model/config/policy.ts';
-import { policyOf } from '../../../policy/policy.ts';
-import { policyFile, policyPath } from '../../../policy/policy-file.ts';
+import { policyFile, policyOf, policyPath } from '../../../policy/policy.ts';
 import { notify } from '../../../policy/schema/notify.ts';
 import { privateHosts } from '../../../policy/schema/private-hosts.ts';
 import type { Repository } from '../../../ports/code-host.ts';

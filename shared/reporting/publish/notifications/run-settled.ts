@@ -2,14 +2,13 @@
 
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { NotifyTopic } from '../../../model/config/notify.ts';
-import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
+import type { RunLine } from '../../../model/run/lines/run-line.ts';
+import { appliesPlan, hasPurpose } from '../../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
-import { appliesPlan } from '../../../model/run/purpose/run-kind.ts';
 import type { RunReport } from '../../../model/run/report.ts';
-import type { Run } from '../../../model/run/run.ts';
-import { runScope } from '../../../model/run/run-scope.ts';
+import { type Run, runScope } from '../../../model/run/run.ts';
 import { receiversOf } from '../../../policy/notify.ts';
-import { runNotice } from '../../../render/notice.ts';
+import { runNotice, waitNotice } from '../../../render/notice.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
 import { writtenByLine } from '../../../store/ledger/written-by.ts';
@@ -96,7 +95,7 @@ export const ranOutOfTime = ({ status, problem }: RunReport): boolean =>
   status === 'expired' && problem?.code === 'EXPIRED';
 
 /** Only a prepared apply has the topics in its settings, so other runs read the policy. True if that fails: the outbox reads it again. */
-export async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
+async function hasReceivers(ports: Ports, run: Run, report: RunReport, topic: NotifyTopic): Promise<boolean> {
   if (wantsNotification(ports, run, topic)) return true;
   const isPrepared = appliesPlan(report.kind) && (report.lines.length > 0 || topic === 'released');
   if (!ports.receivers || isPrepared) return false;
@@ -104,4 +103,25 @@ export async function hasReceivers(ports: Ports, run: Run, report: RunReport, to
     (policy) => receiversOf(policy, run.environment, topic).length > 0,
     () => true,
   );
+}
+
+const manualStep = { topic: 'approval', reason: 'manual-step' } as const;
+const interruptedCommand = { topic: 'failed', reason: 'interrupted-command' } as const;
+
+/**
+ * The notification `run.waiting`: a run has stopped until a person acts.
+ * Sends each step once for a commit, however many rounds or repeated jobs wait for it.
+ */
+export async function notifyWaits(ports: Ports, run: Run, report: RunReport, lines: readonly RunLine[]): Promise<void> {
+  for (const line of report.lines.filter(({ status, manual }) => status === 'waiting' && manual)) {
+    const { topic, reason } = line.problem?.code === 'COMMAND_INTERRUPTED' ? interruptedCommand : manualStep;
+    if (!(await hasReceivers(ports, run, report, topic))) continue;
+    const type = 'run.waiting';
+    const step = lines.find(({ spec }) => spec.id === line.id)?.result?.manual?.shown;
+    const id = eventIdOf(type, [runScope(run), run.commit, line.id, JSON.stringify(step ?? null)]);
+    const detail = { id, ...aboutRun(ports, run), line: line.id, reason };
+    const shown = { ...ports.redactor.maskJson(report), ...definedFields({ installation: ports.installation }) };
+    const notice = waitNotice(shown, line.id, run.request.triggeredBy);
+    await queueNotification(ports, run, { topic, event: { type, detail }, notice });
+  }
 }

@@ -5,7 +5,7 @@ import type { Receiver } from '../../../model/config/notify.ts';
 import { modeOf, modeTraits } from '../../../model/run/mode.ts';
 import type { Run } from '../../../model/run/run.ts';
 import { receiverName, receiversOf } from '../../../policy/notify.ts';
-import { present } from '../../../ports/condition.ts';
+import { present } from '../../../ports/table.ts';
 import type { Notice } from '../../../render/notice.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readIntactRun } from '../../../store/runs/run-store.ts';

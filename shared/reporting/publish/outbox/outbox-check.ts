@@ -1,7 +1,7 @@
 import type { Problem } from '../../../errors/error.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { CheckRun, Repository } from '../../../ports/code-host.ts';
-import { present } from '../../../ports/condition.ts';
+import { present } from '../../../ports/table.ts';
 import { linkedCheck } from '../../../render/github/console-links.ts';
 import { consolePage, inConsole } from '../../../render/text/console-page.ts';
 import { checkOutboxKey, checkOutboxPrefix, commitChecks } from '../../../table/outbox-keys.ts';

@@ -1,7 +1,7 @@
 /** Why a run's Slack card could not be written. The run's check says so until Slack accepts it. */
 import type { RunReport } from '../../../model/run/report.ts';
 import type { Run } from '../../../model/run/run.ts';
-import { always } from '../../../ports/condition.ts';
+import { always } from '../../../ports/table.ts';
 import type { BasePorts } from '../../../runtime/ports.ts';
 import { runTtl } from '../../../store/runs/run-log.ts';
 import { isText } from '../../../table/damaged.ts';

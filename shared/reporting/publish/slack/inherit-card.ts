@@ -2,7 +2,7 @@ import { effectsDigest, findPlanDocument } from '../../../model/approval/plan-do
 import { isAwaitingApproval } from '../../../model/phase/phase.ts';
 import { isSameSelection } from '../../../model/run/purpose/selection.ts';
 import { isUnconsumed, type Run, type RunWithRequest } from '../../../model/run/run.ts';
-import { absent, all, lacks, present } from '../../../ports/condition.ts';
+import { absent, all, lacks, present } from '../../../ports/table.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { cardPurpose, pendingPost, readPosted } from '../../../store/runs/post-once.ts';
 import { readIntactRun } from '../../../store/runs/run-store.ts';

@@ -1,7 +1,6 @@
 import type { EncryptedObjectRef } from '../../../model/iac/tool-work.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
-import { always } from '../../../ports/condition.ts';
-import type { Table } from '../../../ports/table.ts';
+import { always, type Table } from '../../../ports/table.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { planDiffKey } from '../../../table/keys.ts';
 import { write } from '../../../table/write.ts';

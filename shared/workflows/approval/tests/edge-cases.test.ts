@@ -13,7 +13,7 @@ import { approvedRun, nextRun } from '../../../../test/support/harness/rounds.ts
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { written } from '../../../../test/support/ports/memory-table.ts';
-import { withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
+import { withdrawDecisionByDigest } from '../../../approvals/decisions/submit-decision.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { recordGitHubDecision } from '../../../intake/requests/submit-decision.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';

@@ -5,7 +5,7 @@ import { comesFrom, deliverUntil } from '../../../../test/support/harness/delive
 import { createHarness, type Harness, maintainer, repository } from '../../../../test/support/harness/harness.ts';
 import { deployedTo } from '../../../../test/support/harness/rounds.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
-import { withdrawDecisionByDigest } from '../../../approvals/decisions/withdraw-decision.ts';
+import { withdrawDecisionByDigest } from '../../../approvals/decisions/submit-decision.ts';
 import { outcomeOf } from '../../../render/text/run/outcome.ts';
 import { freeze, unfreeze } from '../../../store/freezes/freeze.ts';
 

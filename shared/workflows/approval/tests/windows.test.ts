@@ -5,7 +5,7 @@ import { enableSlackApprovals } from '../../../../test/support/harness/slack.ts'
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { recordHotfix } from '../../../intake/requests/record-hotfix.ts';
 import type { Run } from '../../../model/run/run.ts';
-import { policyPath } from '../../../policy/policy-file.ts';
+import { policyPath } from '../../../policy/policy.ts';
 import { withdrawDecision } from '../../../store/approvals/decision.ts';
 import { oldestApprovalRequestSeconds } from '../../../store/approvals/oldest-request.ts';
 import { loadPolicy } from '../../../store/repositories/load-policy.ts';

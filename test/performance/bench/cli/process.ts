@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import { median } from '../median.ts';
 
 export interface Usage {

@@ -2,7 +2,7 @@
 
 import type { LocatedScope } from '../../../../functions/cli/checkout/release.ts';
 import { latestReceipt, receiptOfRun } from '../../../../functions/cli/commands/inspection/receipt.ts';
-import type { View } from '../../../../functions/queries/view.ts';
+import type { View } from '../../../../functions/queries/reader.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
 import { scopeKey, scopePath } from '../../../../shared/table/keys.ts';

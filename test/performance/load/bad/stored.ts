@@ -3,7 +3,7 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { parseReceipt } from '../../../../shared/store/receipts/codec.ts';
 import { findChainFault } from '../../../../shared/store/receipts/verify-chain.ts';
-import { findReadableReceipt } from '../../../../shared/workflows/recover/readable-receipt.ts';
+import { findReadableReceipt } from '../../../../shared/workflows/recover/recover.ts';
 import { createHarness, type Harness, repository } from '../../../support/harness/harness.ts';
 import { canaryIn, stackSecrets } from './canaries.ts';
 import { damagedText, damagedValue } from './damage.ts';

@@ -1,5 +1,5 @@
 /** A command that must not run twice, between a line that it reads and one that uses its output (P9). */
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { commandLine, commandsPolicy, withCommand } from '../../../support/harness/commands.ts';
 import { commitOf, repository } from '../../../support/harness/harness.ts';
 import { type FakeCommands, fakeCommands } from '../../../support/ports/fake-commands.ts';

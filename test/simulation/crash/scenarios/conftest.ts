@@ -1,4 +1,4 @@
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { conftestOn } from '../../../support/harness/conftest.ts';
 import { policies } from '../../../support/tools/conftest/policies.ts';
 import type { CrashScenario } from '../scenario.ts';

@@ -2,7 +2,7 @@
 import { listItem } from '../../../../shared/adapters/http-api/list-item/list-item.ts';
 import { createRegistry } from '../../../../shared/adapters/registry.ts';
 import type { Op } from '../../../../shared/model/op/op.ts';
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { commitOf } from '../../../support/harness/harness.ts';
 import { pullHook } from '../hooks.ts';
 import { type CrashScenario, close, togglePullRequest } from '../scenario.ts';

@@ -1,4 +1,4 @@
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { commitOf, planOf, planPath } from '../../../support/harness/harness.ts';
 import { runsOf } from '../../property/state.ts';
 import { pushHook, shaOf } from '../hooks.ts';

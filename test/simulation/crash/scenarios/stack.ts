@@ -1,5 +1,5 @@
 /** A stack applied by a tool job (P9), and a line that uses its output. */
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { commitOf, repository } from '../../../support/harness/harness.ts';
 import { stackLine, stacksPolicy, withRoot } from '../../../support/harness/stacks.ts';
 import { type FakeStacks, fakeStacks } from '../../../support/ports/fake-stacks.ts';

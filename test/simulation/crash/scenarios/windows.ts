@@ -1,4 +1,4 @@
-import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
 import { commitOf, planOf, planPath } from '../../../support/harness/harness.ts';
 import { channel } from '../../../support/harness/slack.ts';
 import { runsOf } from '../../property/state.ts';

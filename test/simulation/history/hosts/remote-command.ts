@@ -1,5 +1,6 @@
 /** Runs a command's real parser and handler against an in-memory installation. It sends the request and does not wait for the run. */
 import type { Backend, StartRequest, Writer } from '../../../../functions/cli/backends/backend.ts';
+import { sendRetirement } from '../../../../functions/cli/backends/remote/backend.ts';
 import {
   anyCheckout,
   type CommandRequest,
@@ -8,7 +9,6 @@ import {
 } from '../../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../../functions/cli/backends/remote/decisions.ts';
 import type { Installation } from '../../../../functions/cli/backends/remote/installation.ts';
-import { sendRetirement } from '../../../../functions/cli/backends/remote/retire.ts';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
 import { type CommandName, commandTable } from '../../../../functions/cli/command-table.ts';
 import type { CommandHandler } from '../../../../functions/cli/commands/command.ts';

@@ -1,8 +1,7 @@
 /** A repository that takes over another's state numbers its pull requests from 1 again, and must not get the other's previews. */
 import { codedError, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { listOf, record, text } from '../../../../../shared/json/shape.ts';
-import { absent } from '../../../../../shared/ports/condition.ts';
-import type { Item, Table } from '../../../../../shared/ports/table.ts';
+import { absent, type Item, type Table } from '../../../../../shared/ports/table.ts';
 import { listScopes } from '../../../../../shared/store/keys/key-use.ts';
 import { readLedger } from '../../../../../shared/store/ledger/ledger-line.ts';
 import { assertReadableItem } from '../../../../../shared/table/damaged.ts';

@@ -1,8 +1,7 @@
 /** Owns the items that say by which names a database knows each repository. Each side has its own. */
 
 import { listOf, record, text } from '../../../../../shared/json/shape.ts';
-import { absent, equal } from '../../../../../shared/ports/condition.ts';
-import type { Item, Table } from '../../../../../shared/ports/table.ts';
+import { absent, equal, type Item, type Table } from '../../../../../shared/ports/table.ts';
 import { assertReadableItem } from '../../../../../shared/table/damaged.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
 import type { Names } from '../../../checkout/git/repository.ts';

@@ -1,7 +1,7 @@
 import { linkSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
+import { diskFault } from '../../../../../shared/errors/error.ts';
 import { createFile } from '../../../../../shared/platform/write-file.ts';
 
 /** The lock holder and how to reach it. */

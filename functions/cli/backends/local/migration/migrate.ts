@@ -7,8 +7,7 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
-import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError, diskFault, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { renameDurably, replaceDurably } from '../../../../../shared/platform/durable-file.ts';
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 

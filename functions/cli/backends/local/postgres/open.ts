@@ -6,16 +6,14 @@ import { postgresObjects } from '../../../../../shared/platform/postgres/objects
 import { isProductionExposed, otherSideOf } from '../../../../../shared/platform/postgres/roles/other-side.ts';
 import { postgresTable } from '../../../../../shared/platform/postgres/table.ts';
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
-import { absent } from '../../../../../shared/ports/condition.ts';
-import type { Table } from '../../../../../shared/ports/table.ts';
+import { absent, type Table } from '../../../../../shared/ports/table.ts';
 import { isAccountedFor, type Keys, keysOf, keyUses } from '../../../../../shared/secrets/key-ring.ts';
 import { keyRecordKey, readKeyRecord } from '../../../../../shared/store/keys/key-use.ts';
 import { yieldToProduction } from '../../../../../shared/store/sides/yield-to-production.ts';
 import type { StoreSide } from '../../../../../shared/table/side.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
 import { stateAccessIn } from '../../../checkout/state-variables.ts';
-import type { Context } from '../../../model/context.ts';
-import { noteFor } from '../../../model/note.ts';
+import { type Context, noteFor } from '../../../model/context.ts';
 import { type KeySecrets, keysIn, parseStateKey } from '../../state-key.ts';
 import { createLocalStore, type LocalStore } from '../state/store.ts';
 

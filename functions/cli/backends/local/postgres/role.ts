@@ -6,7 +6,7 @@ import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { isProtected, policyOf } from '../../../../../shared/policy/policy.ts';
 import { loadPolicy } from '../../../../../shared/store/repositories/load-policy.ts';
 import { checkSide, type EnvironmentUse } from '../../../../../shared/store/sides/environment-side.ts';
-import type { Store } from '../../../../queries/view.ts';
+import type { Store } from '../../../../queries/reader.ts';
 import type { Checkout } from '../../../checkout/release.ts';
 import type { Session } from '../../../model/session.ts';
 

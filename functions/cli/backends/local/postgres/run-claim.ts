@@ -3,12 +3,11 @@
 import { isVerification } from '../../../../../shared/model/run/purpose/selection.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../../shared/model/run/run-codec.ts';
-import { absent, any, below, equal } from '../../../../../shared/ports/condition.ts';
-import type { Key } from '../../../../../shared/ports/table.ts';
+import { absent, any, below, equal, type Key } from '../../../../../shared/ports/table.ts';
 import { runTtl } from '../../../../../shared/store/runs/run-log.ts';
 import { runKey, runPartition } from '../../../../../shared/table/keys.ts';
 import { write } from '../../../../../shared/table/write.ts';
-import type { Store } from '../../../../queries/view.ts';
+import type { Store } from '../../../../queries/reader.ts';
 
 type Ports = Pick<Store, 'table' | 'ids' | 'clock'>;
 

@@ -2,8 +2,7 @@
 
 import { controlFormat } from '../../../../../events/control/control-format.ts';
 import { codedError, hasCode } from '../../../../../shared/errors/error.ts';
-import type { Run } from '../../../../../shared/model/run/run.ts';
-import { runScope } from '../../../../../shared/model/run/run-scope.ts';
+import { type Run, runScope } from '../../../../../shared/model/run/run.ts';
 import type { SqliteQueues } from '../../../../../shared/platform/sqlite/queues.ts';
 import { ResponseLost } from '../../../../../shared/ports/table.ts';
 import { isLive, readIntactLease } from '../../../../../shared/store/lease/lease.ts';

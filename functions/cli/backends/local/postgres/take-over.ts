@@ -11,8 +11,8 @@ import { readShownOutputs } from '../../../../../shared/store/runs/lines/shown-o
 import { readCurrentReport } from '../../../../../shared/store/runs/reports.ts';
 import { readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { throwIfInterrupted } from '../../../../queries/interrupted.ts';
-import type { Store } from '../../../../queries/view.ts';
-import type { Note } from '../../../model/note.ts';
+import type { Store } from '../../../../queries/reader.ts';
+import type { Note } from '../../../model/context.ts';
 import type { EnvironmentScope, RecoverableSession } from '../../../model/session.ts';
 import { defaultWaitSeconds, isPausedOrDone, isSamePlace, type PollOptions, pollRun } from '../../../runs/poll-run.ts';
 import { attendedUntil } from './run-claim.ts';

@@ -1,7 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { spelled } from '../../../../../events/command-spelling.ts';
-import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
-import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError, diskFault, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { definedFields } from '../../../../../shared/json/defined-fields.ts';
 import { throwIfInterrupted } from '../../../../queries/interrupted.ts';
 import type { Context } from '../../../model/context.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../../shared/errors/error.ts';
 import { openDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 import { sqliteTable } from '../../../../../shared/platform/sqlite/table.ts';
 import { listEveryHead } from '../../../../../shared/store/ledger/head.ts';

@@ -1,6 +1,6 @@
 import type { Problem } from '../../../../../shared/errors/error.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
-import type { Store } from '../../../../queries/view.ts';
+import type { Store } from '../../../../queries/reader.ts';
 import type { Names } from '../../../checkout/git/repository.ts';
 import type { Target } from '../../../model/input.ts';
 import type { RecoverableSession } from '../../../model/session.ts';

@@ -2,8 +2,7 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { advised } from '../../../../../shared/errors/advice.ts';
 import { codes } from '../../../../../shared/errors/codes.ts';
-import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { diskFault, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { createFile, replaceFile } from '../../../../../shared/platform/write-file.ts';
 
 /**

@@ -7,7 +7,7 @@ import { type SqliteQueues, sqliteQueues } from '../../../../../shared/platform/
 import { sqliteTable } from '../../../../../shared/platform/sqlite/table.ts';
 import type { Log } from '../../../../../shared/ports/log.ts';
 import type { Redactor } from '../../../../../shared/redact/redactor.ts';
-import type { Store } from '../../../../queries/view.ts';
+import type { Store } from '../../../../queries/reader.ts';
 import { timingOf } from '../../../../runtime/settings.ts';
 import type { Context } from '../../../model/context.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../../shared/errors/error.ts';
 import { scratchFolder } from '../../../../../test/support/tools/git/repository.ts';
 import { jobProgram, startSpareProcess } from './job-program.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { problemSentences } from '../../../../../shared/advice/problem.ts';
 import { anyReader } from '../../../../../shared/advice/reader.ts';
+import { problemSentences } from '../../../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../../../shared/errors/error.ts';
 import { fakeNetwork } from '../../../../../test/support/network/fake-network.ts';
 import { networkOf, policyWith, type RunFacts, runOf } from './network.fixture.ts';

@@ -4,7 +4,7 @@ import { proxySettings } from '../../../../../shared/http/proxy-settings.ts';
 import { databaseAddress } from '../../../../../shared/model/op/database.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { simulatedSource } from '../../../../../shared/platform/secrets/simulated-source.ts';
-import { policyPath } from '../../../../../shared/policy/policy-file.ts';
+import { policyPath } from '../../../../../shared/policy/policy.ts';
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
 import { withoutCredentials } from '../../../../../shared/redact/credentials.ts';
 import { createRedactor } from '../../../../../shared/redact/redactor.ts';
@@ -12,15 +12,15 @@ import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import type { Keys } from '../../../../../shared/secrets/key-ring.ts';
 import { readHistory } from '../../../../runtime/read-history.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
+import { fetchCommit, fetchNewCommits } from '../../../checkout/fetch-missing.ts';
 import { ciFacts, hostRepositoryId, inCi } from '../../../checkout/git/ci-variables.ts';
 import { localGit } from '../../../checkout/git/local-git.ts';
 import { policyInWorkingTree } from '../../../checkout/project/listed-plans.ts';
 import { registerStateSecrets, withoutStateVariables } from '../../../checkout/state-variables.ts';
 import { withCommitChecks } from '../../../ci/commit-checks.ts';
 import { jobUser } from '../../../ci/job-user.ts';
-import type { Context } from '../../../model/context.ts';
+import type { Context, Reporter } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
-import { withFetchedCommits, withRefresh } from './fetching-host.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
 import { localNetwork, localReceivers } from './network.ts';
 import { localRoles, simulatedRoles } from './roles.ts';
@@ -38,7 +38,7 @@ export interface PortOptions {
   readonly postgres?: PostgresPlace & { readonly keys: Keys };
 }
 
-export interface JobPorts {
+interface JobPorts {
   /** Creates the ports of one job, which has its own redactor. */
   create(): Ports;
   close(): Promise<void>;
@@ -134,4 +134,37 @@ async function startSimulation(folder: string): Promise<{ variables: Record<stri
   const { fakeVariables, startFakeCloud } = await import('./fake-cloud.ts');
   const cloud = await startFakeCloud(folder);
   return { variables: fakeVariables(cloud), stop: () => cloud.stop() };
+}
+
+/** A removal needs the commit that was applied, which a new clone, a force push or `git gc` may have left out. */
+function withFetchedCommits(host: CodeHost, folder: string, { note }: Reporter): CodeHost {
+  // A fetch can outlast the step that started it, whose next attempt then waits for the same one.
+  const fetches = new Map<string, Promise<void>>();
+  return {
+    ...host,
+    async archive(repository, commit, ...rest) {
+      const fetched = fetches.get(commit) ?? fetchCommit(folder, commit, note);
+      fetches.set(commit, fetched);
+      await fetched;
+      return host.archive(repository, commit, ...rest);
+    },
+  };
+}
+
+/** A job can plan or wait for a long time, while its default branch gets a revert or a new rule. */
+function withRefresh(host: CodeHost, folder: string, { note }: Reporter): CodeHost {
+  let pending: Promise<void> | undefined;
+  async function fetchBranch(branch: string): Promise<void> {
+    const failure = await fetchNewCommits(folder, branch);
+    // A remote that does not answer would delay every attempt of the step, so a failed fetch is not repeated.
+    if (failure === undefined) pending = undefined;
+    else note(`Could not fetch ${branch} from origin before writing, so its newest commits are unknown: ${failure}`);
+  }
+  return {
+    ...host,
+    refresh({ defaultBranch }) {
+      pending ??= fetchBranch(defaultBranch);
+      return pending;
+    },
+  };
 }

@@ -1,7 +1,7 @@
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
-import { remoteOf, tipOf } from '../../../../../shared/platform/git/default-tip.ts';
 import { type Git, gitIn } from '../../../../../shared/platform/git/git.ts';
 import { hostedAddress } from '../../../../../shared/platform/git/remote-address.ts';
+import { remoteOf, tipOf } from '../../../../../shared/platform/git/tips.ts';
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
 import { ciFacts, inCi } from '../../../checkout/git/ci-variables.ts';
 import { localGit } from '../../../checkout/git/local-git.ts';

@@ -1,7 +1,6 @@
 import type { Vault } from '../../../../../infra/local/secrets/vault.ts';
 import type { ListedHost } from '../../../../../shared/platform/secrets/api/store-fetch.ts';
-import { environmentSource } from '../../../../../shared/platform/secrets/environment-source.ts';
-import { localStores } from '../../../../../shared/platform/secrets/local-stores.ts';
+import { environmentSource, localStores } from '../../../../../shared/platform/secrets/local-stores.ts';
 import { routeByScheme } from '../../../../../shared/platform/secrets/secret-router.ts';
 import { slackSecretOf } from '../../../../../shared/platform/slack/secret.ts';
 import type { Ports, WorkerPorts } from '../../../../../shared/runtime/ports.ts';

@@ -4,7 +4,7 @@ import { createDatabase } from '../../../../../shared/platform/sqlite/database.t
 import { sqliteQueues } from '../../../../../shared/platform/sqlite/queues.ts';
 import { timingOf } from '../../../../runtime/settings.ts';
 import { consume } from './consumer.ts';
-import { withTimeLimit } from './time-limit.ts';
+import { withTimeLimit } from './workers.ts';
 
 test('a stuck job frees the only slot, and its message stays queued', async () => {
   const database = createDatabase(':memory:');

@@ -1,5 +1,6 @@
+import type { SQSBatchResponse } from 'aws-lambda';
 import { visibilityOf } from '../../../../../infra/constructs/timing.ts';
-import type { Ports } from '../../../../../shared/runtime/ports.ts';
+import type { BasePorts, Ports } from '../../../../../shared/runtime/ports.ts';
 import { deadLetterJob } from '../../../../dead-letter/job.ts';
 import { lineJob } from '../../../../line-worker/job.ts';
 import { controlJob } from '../../../../run-controller/job.ts';
@@ -8,7 +9,6 @@ import type { Context } from '../../../model/context.ts';
 import type { LocalStore } from '../state/store.ts';
 import { type Consumer, type ConsumerOptions, consume } from './consumer.ts';
 import { openJobPorts, type PortOptions } from './ports.ts';
-import { withTimeLimit } from './time-limit.ts';
 
 export interface WorkerOptions extends PortOptions {
   /** Lines processed at a time. */
@@ -87,4 +87,21 @@ async function withinGrace(work: Promise<unknown>): Promise<void> {
   const timer = setTimeout(resolve, graceMs);
   await Promise.race([work, promise]);
   clearTimeout(timer);
+}
+
+type Handler = ReturnType<ConsumerOptions['handler']>;
+
+/**
+ * Gives up on a job after the function timeout, so that a stuck one frees its slot and its message is retried. Unlike in Lambda, its code keeps
+ * running, but its deadline stops it from starting a write (P1.2).
+ */
+export function withTimeLimit(handler: Handler, { timing, log }: Pick<BasePorts, 'timing' | 'log'>): Handler {
+  return (event, context) => {
+    const { promise, resolve } = Promise.withResolvers<SQSBatchResponse>();
+    const timer = setTimeout(() => {
+      log.warn('a job timed out; the message will be retried', { ms: timing.functionTimeout });
+      resolve({ batchItemFailures: event.Records.map(({ messageId }) => ({ itemIdentifier: messageId })) });
+    }, timing.functionTimeout);
+    return Promise.race([handler(event, context), promise]).finally(() => clearTimeout(timer));
+  };
 }

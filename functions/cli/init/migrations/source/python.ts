@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import type { ProjectFolder } from '../../repository/project-folders.ts';
-import { requirementFiles, requirementsText } from '../../repository/requirements.ts';
+import { type ProjectFolder, requirementFiles, requirementsText } from '../../repository/project-folders.ts';
 import { expressionAt, textOf } from './expressions.ts';
 
 const maxModules = 60;

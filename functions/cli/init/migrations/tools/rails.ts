@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { parse } from 'yaml';
 import type { MigrationTool } from '../../../../../shared/adapters/definition/starter.ts';
 import { setsRailsPaths } from '../../../../../shared/engine/migrations/tools/rails.ts';
-import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../../../shared/json/json-value.ts';
 import type { ProjectFolder } from '../../repository/project-folders.ts';
 import { allAs, connectionRefusal, dialectRefusal, text, url, variablesIn } from '../source/connection.ts';

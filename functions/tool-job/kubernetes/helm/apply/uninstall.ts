@@ -18,7 +18,7 @@ import { locatorOf, type Release } from '../release/release.ts';
 import { declaredDocuments, joinManifest, objectsIn, withObjects } from '../release/rendering.ts';
 import { type Revision, rewriteRevision } from '../release/revisions.ts';
 import { keepPolicy, reporting, timeoutArg } from './operation.ts';
-import { unservedAmong } from './stored-manifest.ts';
+import { unservedAmong } from './upgrade.ts';
 
 /** The history goes only after the objects, so that the next job can finish an interrupted uninstall. */
 export function uninstallRelease(

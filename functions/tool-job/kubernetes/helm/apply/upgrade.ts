@@ -1,6 +1,7 @@
 import {
   addressOf,
   byAddress,
+  groupKindOf,
   type KubeObject,
   serializeObjects,
 } from '../../../../../shared/iac/kubernetes/object.ts';
@@ -9,15 +10,16 @@ import type { StackChange, StackOutput, StateVersion } from '../../../../../shar
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import type { ApplyResult } from '../../../stack/driver.ts';
 import { serverSideApplyArgs } from '../../objects/dry-run.ts';
-import { waitToRecreate } from '../../rollout/gone.ts';
+import { readObjects } from '../../objects/read-objects.ts';
 import { ensureNamespace } from '../../rollout/namespaces.ts';
 import { deleteObjects, removeNamespaces } from '../../rollout/removal.ts';
 import { isRollback, reasonToLeave } from '../../rollout/rollback.ts';
-import { waitUntilServed } from '../../rollout/wait.ts';
+import { waitToRecreate, waitUntilServed } from '../../rollout/wait.ts';
+import { jsonAsYaml } from '../client/inputs.ts';
 import { type Compared, compare } from '../plan/compare.ts';
 import { inputsLabel, type SavedRelease } from '../plan/plan.ts';
 import { releaseArgs, render, upgrade } from '../plan/render.ts';
-import { inputsOf, installation, isOurRevision, operationLabels, waitsLabel } from '../release/history.ts';
+import { inEffect, inputsOf, installation, isOurRevision, operationLabels, waitsLabel } from '../release/history.ts';
 import { withMovesNote } from '../release/moves-note.ts';
 import { locatorOf, type Release, resultOf } from '../release/release.ts';
 import {
@@ -25,15 +27,16 @@ import {
   declaredDocuments,
   isHook,
   joinManifest,
+  objectsIn,
+  splitManifest,
   withHelmMarks,
   withHidden,
   withObjects,
 } from '../release/rendering.ts';
-import { rewriteRevision } from '../release/revisions.ts';
+import { type Revision, rewriteRevision } from '../release/revisions.ts';
 import { rollbackNoteOf, wholeRendering, withoutRollbackNote, withRollbackNote } from '../release/rollback-note.ts';
 import { frozenChart } from './frozen-chart.ts';
 import { failRevision, idleRevision, recover, reporting, rollOut } from './operation.ts';
-import { hideFromHelm, showToHelm } from './stored-manifest.ts';
 
 /** Installs or upgrades the release to a planned rendering. @param compared with that rendering, by this job. */
 export async function upgradeRelease(
@@ -169,4 +172,58 @@ async function asPlanned(
     const desired = isHook(object) ? undefined : planned.get(addressOf(located));
     return desired === undefined || jsonEquals(desired, withHelmMarks(located, cluster)) ? object : desired;
   });
+}
+
+/** The stored manifest's objects whose kind or version the cluster no longer serves. Helm compares an upgrade with them, and stops at the first. */
+export async function unservedAmong({ kubectl }: Release, objects: readonly KubeObject[]): Promise<KubeObject[]> {
+  const kinds = await kubectl.kinds();
+  const unusual = objects.filter((object) => kinds.get(groupKindOf(object))?.apiVersion !== object.apiVersion);
+  const { unserved } = await readObjects(kubectl, unusual);
+  return unusual.filter((object) => !kinds.has(groupKindOf(object)) || unserved.has(addressOf(object)));
+}
+
+/**
+ * Hides from Helm what it must not delete or cannot read, in the revisions that it may compare with.
+ * @param spared addresses of objects that another line may be writing at this moment.
+ */
+async function hideFromHelm(release: Release, spared: ReadonlySet<string>): Promise<void> {
+  const locate = await locatorOf(release);
+  for (const revision of inEffect(installation(await release.revisions()))) {
+    const documents = splitManifest(revision.record.manifest);
+    const objects = documents.flatMap(objectsIn).map(locate);
+    const hidden = byAddress([
+      ...(await unservedAmong(release, objects)),
+      ...objects.filter((object) => spared.has(addressOf(object))),
+    ]);
+    if (hidden.size > 0)
+      await storeManifest(
+        release,
+        revision,
+        withHidden(documents, (object) => hidden.has(addressOf(locate(object)))),
+      );
+  }
+}
+
+/** `helm rollback` refuses an existing object that the last revision lacks. */
+async function showToHelm(release: Release, existing: readonly KubeObject[]): Promise<void> {
+  const latest = (await release.revisions()).at(-1);
+  if (!latest) return;
+  const documents = splitManifest(latest.record.manifest);
+  const listed = byAddress(documents.flatMap(objectsIn).map(await locatorOf(release)));
+  const added = existing
+    .filter((object) => !listed.has(addressOf(object)))
+    .map((object) => ({
+      source: 'chart/templates/lockkeeper-restore.yaml',
+      text: jsonAsYaml(serializeObjects([object])),
+    }));
+  if (added.length > 0) await storeManifest(release, latest, [...documents, ...added]);
+}
+
+async function storeManifest(release: Release, revision: Revision, documents: readonly Document[]): Promise<void> {
+  release.forgetRevisions();
+  await rewriteRevision(
+    release,
+    { ...revision, record: { ...revision.record, manifest: joinManifest(documents) } },
+    {},
+  );
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../../../shared/json/json-value.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import type { ToolLog } from '../../../diagnostics/tool-log.ts';
 

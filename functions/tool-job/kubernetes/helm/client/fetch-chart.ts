@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../../shared/errors/error.ts';
 import type { ChartSource } from '../../../../../shared/model/iac/cluster-work.ts';
 import { pathInSource } from '../../../checkout/source.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';

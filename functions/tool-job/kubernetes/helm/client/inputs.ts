@@ -8,7 +8,7 @@ import { unicodeEscape } from '../../../../../shared/text/invisible.ts';
 import { pathInSource } from '../../../checkout/source.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';
 import type { StackContext } from '../../../stack/driver.ts';
-import { checkSize, fileText } from '../../access/file-text.ts';
+import { checkSize, fileText } from '../../access/kustomization.ts';
 
 /** Everything that the line gives Helm. */
 export interface Inputs {

@@ -11,8 +11,7 @@ import { formatAttributePath } from '../../../../../shared/json/attribute-path.t
 import type { Hook, HookChange } from '../../../../../shared/model/iac/cluster-work.ts';
 import type { AttributeDigests, StackPlan } from '../../../../../shared/model/iac/tool-work.ts';
 import { createToolLog } from '../../../diagnostics/tool-log.ts';
-import type { StackContext } from '../../../stack/driver.ts';
-import { readerContext } from '../../../stack/reader-context.ts';
+import { readerContext, type StackContext } from '../../../stack/driver.ts';
 import { hooksOf, isTestOnly } from '../release/rendering.ts';
 import type { Compared } from './compare.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { tryParseJson } from '../../../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../../../shared/json/json-value.ts';
 import { jsonAsYaml } from '../client/inputs.ts';
 import { type Document, splitManifest } from './rendering.ts';
 import type { Revision } from './revisions.ts';

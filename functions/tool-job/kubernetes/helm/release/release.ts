@@ -8,8 +8,7 @@ import type { ClusterWork } from '../../../../../shared/model/iac/cluster-work.t
 import type { StateVersion } from '../../../../../shared/model/iac/tool-work.ts';
 import { type Fingerprint, fingerprint } from '../../../../../shared/secrets/fingerprint.ts';
 import { epochSeconds } from '../../../../../shared/time/timestamps.ts';
-import type { ApplyResult, StackContext } from '../../../stack/driver.ts';
-import { readerContext } from '../../../stack/reader-context.ts';
+import { type ApplyResult, readerContext, type StackContext } from '../../../stack/driver.ts';
 import { type Cluster, openCluster } from '../../access/open-cluster.ts';
 import { createKubectl, type Kubectl } from '../../objects/client.ts';
 import type { NeighbourJob, Neighbours, OpenNeighbours } from '../../rollout/neighbours.ts';
@@ -19,7 +18,6 @@ import { installation, type Operator } from './history.ts';
 import { isHook, objectsIn, type Rendering, withHelmMarks } from './rendering.ts';
 import { type Revision, readRevisions } from './revisions.ts';
 
-/** One job's connection to its release. */
 export interface Release extends Helm, Pick<Cluster, 'location' | 'checkLimits' | 'labelNamespaces'> {
   readonly job: StackContext;
   readonly cluster: ClusterWork;
@@ -131,7 +129,6 @@ export async function locatorOf({ kubectl, cluster }: Release): Promise<(object:
 export const isMarkedOurs = ({ cluster }: Release, live: KubeObject): boolean =>
   helmReleaseOf(live) === `${cluster.namespace}/${cluster.name}`;
 
-/** The other release or line that the object belongs to. */
 export function otherOwnerOf(release: Release, live: KubeObject): string | undefined {
   const owner = isMarkedOurs(release, live) ? undefined : markedOwner(live);
   return owner && ownerText(owner);

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { orUndefined } from '../../../../../shared/errors/or-undefined.ts';
+import { orUndefined } from '../../../../../shared/errors/error.ts';
 import { maxUnpackedBytes } from '../../../../../shared/iac/checkout/tar-file.ts';
 import { listed } from '../../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../../diagnostics/tool-failed.ts';

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { type KubeObject, refOf, serializeObjects } from '../../../../../shared/iac/kubernetes/object.ts';
-import { tryParseJson } from '../../../../../shared/json/try-parse.ts';
+import { tryParseJson } from '../../../../../shared/json/json-value.ts';
 import { jsonAsYaml } from '../client/inputs.ts';
 import { type Document, objectsIn, type Rendering, renderingOf } from './rendering.ts';
 import type { Revision } from './revisions.ts';

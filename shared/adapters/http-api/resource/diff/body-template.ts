@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Resolved } from '../../../../model/op/value.ts';
-import { isValue } from '../../../../model/op/value.ts';
+import { isValue, type Resolved } from '../../../../model/op/value.ts';
 import { toJsonValue } from '../../../../plan/params/value-tree.ts';
 import { jsonWith } from '../find/locate.ts';
 import type { DesiredField } from '../line/spec.ts';

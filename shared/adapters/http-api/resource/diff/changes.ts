@@ -1,15 +1,17 @@
+import type { Problem } from '../../../../errors/error.ts';
 import { valueAt } from '../../../../json/pointer.ts';
-import type { FieldChange, ResourceChange } from '../../../../model/op/resource.ts';
-import type { Resolved } from '../../../../model/op/value.ts';
-import { fieldHashes, shownValueOf } from '../../../../model/op/value.ts';
+import type { OpCall } from '../../../../model/op/call.ts';
+import type { FieldChange, ResourceChange, UnreadInput } from '../../../../model/op/resource.ts';
+import { fieldHashes, isValue, type Resolved, shownValueOf } from '../../../../model/op/value.ts';
 import { invalid, nothingToKeep } from '../../../../plan/params/param.ts';
 import { asScalar, collapseTree, sameJson, toJsonValue } from '../../../../plan/params/value-tree.ts';
+import { listed } from '../../../../text/quoted.ts';
 import { literalValue } from '../../../params/created-fields.ts';
 import { comparable } from '../../sets.ts';
 import type { LiveObject } from '../find/locate.ts';
 import { asRecall, hashOf } from '../line/recall.ts';
-import type { DesiredField, ResourceSpec } from '../line/spec.ts';
-import { isKept } from '../line/spec.ts';
+import { type DesiredField, isKept, type ResourceSpec } from '../line/spec.ts';
+import { boundField } from './body-template.ts';
 
 /**
  * Compares the desired object with the live one.
@@ -73,4 +75,39 @@ function expectedHash({ fields, recall }: ResourceSpec): string | undefined {
   if (wanted.some(({ field, tree }) => collapseTree(tree, field).kind !== 'known')) return undefined;
   const values = new Map(wanted.map(({ field, tree }) => [field, toJsonValue(tree, field)]));
   return hashOf(recall, (field) => values.get(field));
+}
+
+/** Only declared fields are written, so a revert does not take back one that the reverted commit added. */
+export function leftFields(spec: ResourceSpec, { item }: LiveObject, call: OpCall): Problem[] {
+  const recorded = (call.lastWrites?.get(spec.key)?.recall?.['fields'] ?? []) as readonly string[];
+  const left = recorded.filter(
+    (name) => !spec.fields.some(({ field }) => field === name) && (valueAt(item, name) ?? null) !== null,
+  );
+  const message = `${spec.label} keeps ${listed(left, 'and')}, which the line no longer declares.`;
+  return left.length === 0 ? [] : [{ code: 'FIELD_LEFT', message }];
+}
+
+type Member = readonly [steps: readonly string[], tree: Resolved];
+
+/** A list counts as one member. */
+const membersOf = (node: Resolved, steps: readonly string[] = []): Member[] =>
+  isValue(node) || Array.isArray(node)
+    ? [[steps, node]]
+    : Object.entries(node).flatMap(([name, inside]) => membersOf(inside as Resolved, [...steps, name]));
+
+const hasKeep = (node: Resolved): boolean =>
+  isValue(node) ? node.kind === 'keep' : Object.values(node).some((inside) => hasKeep(inside as Resolved));
+
+/** The values that a create sends besides the identifying and managed fields. The engine compares them with what it last sent. */
+export function unreadInputs({ create, update, fields, ignored }: ResourceSpec): UnreadInput[] {
+  const resent = new Set(membersOf(update?.body ?? {}).map(([steps]) => steps.join('.')));
+  return membersOf(create.body ?? {})
+    .filter(
+      ([steps, tree]) => !steps.some((step) => ignored.includes(step)) && !boundField(tree, steps.at(-1) ?? '', fields),
+    )
+    .map(([steps, tree]) => {
+      const path = `create.${create.graphql ? 'graphql.variables' : 'body'}.${steps.join('.')}`;
+      const change = fieldChange(path, hasKeep(tree) ? { kind: 'keep' } : tree, undefined);
+      return { ...change, updatable: resent.has(steps.join('.')) };
+    });
 }

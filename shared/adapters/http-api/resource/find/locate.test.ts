@@ -4,8 +4,7 @@ import type { ProviderHttp } from '../../../../http/request.ts';
 import type { OpCall } from '../../../../model/op/call.ts';
 import type { ResourceRecall } from '../line/recall.ts';
 import { requireNotOnLaterPage } from './later-page.ts';
-import { locate, locateById } from './locate.ts';
-import { checkUnlisted } from './unlisted.ts';
+import { checkUnlisted, locate, locateById } from './locate.ts';
 
 const endless: ProviderHttp = {
   async send({ path, onHeaders }) {

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { Params } from '../../../../model/config/plan.ts';
-import { isKeep } from '../../../../model/config/plan.ts';
+import { isKeep, type Params } from '../../../../model/config/plan.ts';
 import type { OutputSpec } from '../../../../model/op/op.ts';
 import { valueTree } from '../../../../plan/params/value-tree.ts';
 import { secretsIn } from '../../../../plan/references.ts';

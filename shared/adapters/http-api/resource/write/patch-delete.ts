@@ -1,14 +1,12 @@
 import { advised } from '../../../../errors/advice.ts';
-import type { Problem } from '../../../../errors/error.ts';
-import { LockkeeperError } from '../../../../errors/error.ts';
+import { LockkeeperError, type Problem } from '../../../../errors/error.ts';
 import { descendantsOf, isEmpty } from '../../../../json/members.ts';
 import { deepMerge, withoutFields } from '../../../../json/pointer.ts';
 import { sameJson } from '../../../../plan/params/value-tree.ts';
 import { serverProfiles } from '../../../servers/profiles.ts';
 import { sendKeepingUnmanaged } from '../../unmanaged/send.ts';
 import type { Endpoint } from '../../write.ts';
-import type { LiveObject } from '../find/locate.ts';
-import { jsonWith } from '../find/locate.ts';
+import { jsonWith, type LiveObject } from '../find/locate.ts';
 import type { ResourceSpec } from '../line/spec.ts';
 
 interface Target {

@@ -2,10 +2,8 @@
 
 import { posix } from 'node:path';
 import type { SourceTree } from '../../../../iac/checkout/tree.ts';
-import { removedIn } from '../../model/conflict.ts';
 import { type Linked, whyCircular, whyForked, whyOrphaned } from '../../model/links.ts';
-import { contentOf, fileOf, type Migration } from '../../model/migration.ts';
-import { pathOf } from '../../model/path-list.ts';
+import { contentOf, fileOf, type Migration, pathOf, removedIn } from '../../model/migration.ts';
 import { hasRun, isDefinite, type RecordedMigration, slotOf, slotsOf } from '../../model/record.ts';
 import type { HistoryChange, RebuildCase } from '../../model/tool.ts';
 

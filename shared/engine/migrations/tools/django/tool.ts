@@ -1,12 +1,10 @@
 import { posix } from 'node:path';
 import type { SourceTree } from '../../../../iac/checkout/tree.ts';
-import { foreignText } from '../../../../text/foreign-text.ts';
+import { foreignText } from '../../../../text/quoted.ts';
 import { stemOf } from '../../model/history-table.ts';
-import { contentOf, type Migration } from '../../model/migration.ts';
-import { pathOf } from '../../model/path-list.ts';
-import { unordered } from '../../model/placement.ts';
+import { contentOf, type Migration, pathOf } from '../../model/migration.ts';
 import { hasRun, isDefinite, type RecordedMigration } from '../../model/record.ts';
-import type { Check, MigrationTool } from '../../model/tool.ts';
+import { type Check, type MigrationTool, unordered } from '../../model/tool.ts';
 import {
   appLabels,
   migrationsNamed,

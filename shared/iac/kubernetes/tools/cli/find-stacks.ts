@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { orUndefined } from '../../../../errors/or-undefined.ts';
+import { orUndefined } from '../../../../errors/error.ts';
 import type { Repository } from '../../../definition/detection.ts';
 import { type Detection, type FoundStack, type FoundStacks, isBelow, samples } from '../../../definition/detection.ts';
 import { namesEnvironment } from '../../../definition/environment-names.ts';

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { tryParseJson } from '../../../../json/try-parse.ts';
+import { tryParseJson } from '../../../../json/json-value.ts';
 import { foldersUp } from '../../../checkout/tree.ts';
 import type { DetectionContext, FoundStack, Repository } from '../../../definition/detection.ts';
 import { unknownState } from './remote-states.ts';

@@ -43,7 +43,6 @@ export const defaultsOf =
   (name) =>
     attributesOf(mergeBodies(blocksOf(body, 'variable', name)), literals)('default');
 
-/** Adds the body's `local` values to a scope. */
 export function withLocals(body: Body, outer: Scope): Scope {
   const scope: Scope = { ...outer, names: (name) => (name === 'local' ? locals : outer.names(name)) };
   const locals = attributesOf(

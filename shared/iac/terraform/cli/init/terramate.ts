@@ -2,8 +2,7 @@
 
 import { posix } from 'node:path';
 import { foldersUp } from '../../../checkout/tree.ts';
-import type { Repository } from '../../../definition/detection.ts';
-import { anyStack, type Dependency, type FoundStack, isBelow } from '../../../definition/detection.ts';
+import { anyStack, type Dependency, type FoundStack, isBelow, type Repository } from '../../../definition/detection.ts';
 import { parseHcl } from '../../../hcl/parse.ts';
 import { type Body, blocksOf, mergeBodies } from '../../../hcl/syntax.ts';
 import { isConfigurationFile } from '../../configuration/declarations.ts';
