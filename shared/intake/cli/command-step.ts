@@ -3,11 +3,10 @@ import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { TestedReceiver } from '../../../events/notify-test.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { readerAt, type Topic } from '../../advice/reader.ts';
-import { spellProblem } from '../../advice/sentences.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/decisions/authorize.ts';
 import { authorizeHold } from '../../approvals/holds/hold-voters.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
-import { codedError, hasOwnAdvice, LockkeeperError, type Problem, problemOf, usageError } from '../../errors/error.ts';
+import { codedError, LockkeeperError, problemOf, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
@@ -17,7 +16,6 @@ import { hasPurpose, isRemoval } from '../../model/run/purpose/purpose.ts';
 import { purposeTraits, traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { runScope } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { equal } from '../../ports/table.ts';
 import { testNotifications } from '../../reporting/publish/notifications/test-notifications.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -28,7 +26,6 @@ import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { buildUndoRun, undoRun } from '../../store/runs/undo.ts';
 import { commandKey } from '../../table/keys.ts';
-import { write } from '../../table/write.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
@@ -37,6 +34,7 @@ import { recordHotfix } from '../requests/record-hotfix.ts';
 import { authorizeLineCommand, startLineCommand } from '../requests/record-line-command.ts';
 import { startRollback } from '../requests/start-rollback.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
+import { type CommandResult, storeCommandResult } from './command-result.ts';
 import { buildCommandRun, startCommandExec, startCommandScan } from './command-run.ts';
 import { retireRepository, stillReachable } from './retire.ts';
 
@@ -63,29 +61,10 @@ interface Caller {
   readonly by: Actor;
 }
 
-type CommandResult =
-  | Pick<CommandRecord, 'run' | 'held' | 'tested'>
-  | Pick<RetireCommand, 'retired'>
-  | { readonly problem: Problem };
-
 function topicOf({ environment, pullRequest, branch, path, again, lineCommand }: CommandRecord): Topic {
   return again === undefined
     ? { environment, pullRequest, branch, plan: path, line: lineCommand?.line }
     : { run: again };
-}
-
-/** The first result written wins. Released CLIs reject a problem with steps, so they are spelled here. The CLI adds a code's own advice. */
-export async function storeCommandResult(
-  ports: Pick<Ports, 'table' | 'ids' | 'installation'>,
-  id: string,
-  status: 'done' | 'died',
-  result: CommandResult,
-  topic: Topic = {},
-): Promise<void> {
-  const reader = readerAt({ mode: 'installation', installation: ports.installation }, 'terminal', topic);
-  const stored =
-    'problem' in result && hasOwnAdvice(result.problem) ? { problem: spellProblem(result.problem, reader) } : result;
-  await write(ports, commandKey(id), { set: { status, ...stored }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
 async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand): Promise<CommandResult> {

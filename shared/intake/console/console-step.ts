@@ -15,12 +15,11 @@ import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
 import { hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
-import { equal } from '../../ports/table.ts';
 import { shortDigest } from '../../render/text/approval/approval-text.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import { findTakeover, takeoverText } from '../../reporting/status/taken-over.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
 import { openRequestOf } from '../../store/approvals/find-request.ts';
@@ -30,7 +29,6 @@ import { findRun } from '../../store/runs/find-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { deliveryKey } from '../../table/keys.ts';
-import { type Writer, write } from '../../table/write.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { answerOf } from '../requests/hold-command.ts';
@@ -39,6 +37,7 @@ import { recordHotfix } from '../requests/record-hotfix.ts';
 import { rollbackStartedTexts, startRollback } from '../requests/start-rollback.ts';
 import { submitChannelDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
+import { answerConsoleRequest } from './console-answer.ts';
 
 /**
  * Authorizes and performs what a user asked for in the console, and stores the answer (P6). The console vouches only for the login.
@@ -111,23 +110,6 @@ async function assertNotTakenOver({ table }: Ports, run: Run, start: string): Pr
   const other = await findTakeover(table, run);
   if (!other || other.approval.hotfixes?.some((hotfix) => hotfix.start === start)) return;
   throw usageError(takeoverText(other), 'No hotfix was recorded. Reload the page to open that run.');
-}
-
-/** Stores the first answer for the waiting console, and removes the request from the sweep's index. */
-async function answerConsoleRequest(
-  ports: Writer,
-  id: string,
-  status: 'done' | 'died',
-  answer: ConsoleAnswer,
-): Promise<void> {
-  await write(ports, deliveryKey(id), { set: { status, answer }, remove: ['since'] }, equal('status', 'recorded'));
-}
-
-export async function giveUpConsoleRequest(ports: Writer & Pick<BasePorts, 'log'>, id: string): Promise<void> {
-  ports.log.error('console request was dead-lettered', { delivery: id });
-  const message = 'Lockkeeper could not finish this request.';
-  const problem = { code: 'INTERNAL', message, hint: 'Reload the page to see whether it took effect.' };
-  await answerConsoleRequest(ports, id, 'died', { problem });
 }
 
 interface ConsoleOrigin extends Omit<HeldPlace, 'environment'>, Pick<ConsoleRequest, 'id' | 'receivedAt'> {
