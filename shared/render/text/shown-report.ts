@@ -15,8 +15,8 @@ export interface ShownReport extends RunReport {
   readonly consoleUrl?: string;
   /** The repository has other plans, on which a comment without `--plan` would act too. */
   readonly amongPlans?: true;
-  /** Where the commit is in its chain now. */
-  readonly promotionStatus?: PromotionStatus;
+  /** Where the commit is in its chain now. JSON output has it under this name. */
+  readonly outlook?: PromotionStatus;
   /** The report of an approval request whose plan is now being applied. */
   readonly started?: true;
   /** Lists every change and finding of a wide stack, instead of a summary. */

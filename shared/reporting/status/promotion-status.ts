@@ -21,10 +21,10 @@ export const isLeftBehind = (run: Run, status: RunReport['status'] | undefined =
 
 /** Adds where the run's commit is in its chain now. Makes no request for a preview. A damaged record only leaves that out. */
 export async function withPromotionStatus(ports: StatusPorts, run: Run, report: ShownReport): Promise<ShownReport> {
-  if (report.promotionStatus || run.scope !== mainScope) return report;
+  if (report.outlook || run.scope !== mainScope) return report;
   if (!run.settings.promotion && !isLeftBehind(run, report.status)) return report;
-  const promotionStatus = await unlessUnreadable(() => readPromotionStatus(ports, run, report));
-  return promotionStatus ? { ...report, promotionStatus } : report;
+  const outlook = await unlessUnreadable(() => readPromotionStatus(ports, run, report));
+  return outlook ? { ...report, outlook } : report;
 }
 
 async function readPromotionStatus(ports: StatusPorts, run: Run, report: RunReport): Promise<PromotionStatus> {

@@ -23,12 +23,9 @@ export const originTexts = ({ promotion }: ShownReport, quote: Quote): string[] 
 
 /** What the chain says of the commit now: here, and in each later environment. */
 export function promotionStatusTexts(report: ReadReport, quote: Quote, say: Quote): string[] {
-  const { promotionStatus } = report;
-  return promotionStatus
-    ? [
-        ...hereTexts(report, promotionStatus).map((text) => say(text)),
-        ...nextTexts(report, promotionStatus, quote, say),
-      ]
+  const { outlook } = report;
+  return outlook
+    ? [...hereTexts(report, outlook).map((text) => say(text)), ...nextTexts(report, outlook, quote, say)]
     : [];
 }
 
@@ -45,10 +42,10 @@ function originText({ environment, run, since, soakedAt, soakMs, checks }: Evide
 /** What became of the commit of a run that was held back or replaced. Undefined while it may still arrive. */
 export function settledPosition({
   status,
-  promotionStatus,
+  outlook,
 }: ShownReport): Extract<Position, { is: 'contained' | 'withdrawn' }> | undefined {
   const isLeftBehind = status === 'skipped' || status === 'superseded' || status === 'stale';
-  const here = promotionStatus?.here;
+  const here = outlook?.here;
   return isLeftBehind && (here?.is === 'contained' || here?.is === 'withdrawn') ? here : undefined;
 }
 
@@ -57,7 +54,7 @@ export function withCurrentProblem(report: ShownReport): ShownReport {
   const { problem, ...rest } = report;
   if (settledPosition(report)) return rest;
   const { upstream, stopped } = detailsOf(problem, 'PROMOTION_PENDING');
-  const here = report.promotionStatus?.here;
+  const here = report.outlook?.here;
   if (!stopped || (here?.is !== 'soaking' && here?.is !== 'verifying')) return report;
   const hint = 'Its release starts once it has passed.';
   return { ...rest, problem: { code: 'PROMOTION_PENDING', message: waitText(here), hint, details: { upstream } } };
