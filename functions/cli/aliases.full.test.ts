@@ -53,6 +53,8 @@ const story = [
 /** The two repositories differ in these. */
 function withoutIdsAndTimes(key: string, value: unknown): unknown {
   if (typeof value === 'number' && (value > 1e9 || /ms$/i.test(key))) return 0;
+  // Its keys are hashes, which depend on the second in which each repository made its commit.
+  if (key === 'commits' && value) return Object.values(value);
   if (typeof value !== 'string') return value;
   return value.replaceAll(
     /lockkeeper-first-\w+|\b[0-9A-Z]{26}\b|[\w-]*[0-9a-f]{7,}[\w-]*|\d{4}-\d\d-\d\d[ T][\d:.]+/g,
