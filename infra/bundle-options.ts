@@ -10,7 +10,7 @@ export const adaptersImport = 'lockkeeper-custom-adapters';
 export const bundleOptions = {
   bundle: true,
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   format: 'esm',
   mainFields: ['module', 'main'],
   banner: {

@@ -19,7 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [quick, full]
-    # The image has git, Python, Chromium and a Node.js that runs npm. `npm ci` installs Node.js 24.
+    # The image has git, Python, Chromium and a Node.js that runs npm. `npm ci` installs Node.js 26.
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

@@ -55,7 +55,7 @@ function runsHere(major, minor = 0) {
   return ownMajor > major || (ownMajor === major && ownMinor >= minor);
 }
 
-/** Finds the Node.js 24 that npm installs with this package on Linux. */
+/** Finds the Node.js 26 that npm installs with this package on Linux. */
 function packagedNode() {
   if (process.platform !== 'linux') return undefined;
   for (let folder = root; ; folder = dirname(folder)) {

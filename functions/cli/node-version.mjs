@@ -1,4 +1,4 @@
-// Node.js 22.18 is the first version that runs TypeScript directly. On Linux (x64, arm64), npm installs Node.js 24 with this package.
+// Node.js 22.18 is the first version that runs TypeScript directly. On Linux (x64, arm64), npm installs Node.js 26 with this package.
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 22 || (major === 22 && minor < 18)) {
   console.error(

@@ -8,6 +8,7 @@ import {
   Function as LambdaFunction,
   RecursiveLoop,
   Runtime,
+  RuntimeFamily,
 } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
@@ -63,7 +64,8 @@ export class EntryFunction extends Construct {
     });
     this.function = new LambdaFunction(this, 'Function', {
       description: props.description,
-      runtime: Runtime.NODEJS_24_X,
+      // By name, because a user's aws-cdk-lib may be too old to have the constant.
+      runtime: new Runtime('nodejs26.x', RuntimeFamily.NODEJS, { supportsInlineCode: true }),
       architecture: Architecture.ARM_64,
       handler: 'index.handler',
       code:

@@ -32,9 +32,9 @@ describe('the functions', () => {
     expect(functionsOf(template).map(({ entry }) => entry)).toEqual([...entries]);
   });
 
-  it('run on Node.js 24 on ARM64, with no concurrency reserved', () => {
+  it('run on Node.js 26 on ARM64, with no concurrency reserved', () => {
     for (const { properties } of functionsOf(template)) {
-      expect(properties).toMatchObject({ Runtime: 'nodejs24.x', Architectures: ['arm64'], Handler: 'index.handler' });
+      expect(properties).toMatchObject({ Runtime: 'nodejs26.x', Architectures: ['arm64'], Handler: 'index.handler' });
       expect(properties).not.toHaveProperty('ReservedConcurrentExecutions');
     }
   });

@@ -151,8 +151,7 @@ async function workOrReleaseClaim(ports: WorkerPorts, run: Run, line: RunLine): 
 
 /** A job outcome with its sensitive outputs encrypted. */
 type StorableOutcome =
-  | Exclude<JobOutcome, { result: LineResult }>
-  | { readonly result: LineResult; readonly sealed?: string };
+  Exclude<JobOutcome, { result: LineResult }> | { readonly result: LineResult; readonly sealed?: string };
 
 async function work(ports: WorkerPorts, run: Run, line: RunLine): Promise<StorableOutcome> {
   try {

@@ -3,8 +3,7 @@ import { parseNotingRounded } from '../json/rounded-numbers.ts';
 
 /** On failure, `wrong` describes the problem using field names and types, never values. */
 export type ParsedResponse<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly wrong: string };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly wrong: string };
 
 const maxIssues = 3;
 

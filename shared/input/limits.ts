@@ -45,7 +45,7 @@ export function readFileUpTo(path: string, limit: number): Buffer {
   try {
     // Pipes and devices have no size.
     let bytes = Buffer.allocUnsafe(Math.min(fstatSync(descriptor).size || chunkBytes, limit) + 1);
-    for (let length = 0; ; ) {
+    for (let length = 0; ;) {
       const read = readSync(descriptor, bytes, length, bytes.length - length, null);
       length += read;
       if (read === 0 || length > limit) return bytes.subarray(0, length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatShowPattern, mayShow, parseShowPattern } from '../drift/readers/parsing/show.ts';
 import { type AttributePath, formatAttributePath, parseAttributePath } from './attribute-path.ts';
@@ -10,8 +10,8 @@ const key = fc.oneof(
 const segments: fc.Arbitrary<AttributePath> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
 
 describe('a path', () => {
-  it('round-trips with any keys', () => {
-    fc.assert(
+  it('round-trips with any keys', async () => {
+    await fc.assert(
       fc.property(segments, (steps) => {
         expect(parseAttributePath(formatAttributePath(steps))).toEqual(steps);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { canonicalJson } from './canonical-json.ts';
 
@@ -57,7 +57,7 @@ describe('canonical JSON (RFC 8785)', () => {
     expect(canonicalJson(text)).toBe(written);
   });
 
-  test('is lossless and independent of key order', () => {
+  test('is lossless and independent of key order', async () => {
     const shuffled = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(shuffled);
       if (typeof value !== 'object' || value === null) return value;
@@ -67,8 +67,8 @@ describe('canonical JSON (RFC 8785)', () => {
           .reverse(),
       );
     };
-    fc.assert(
-      fc.property(fc.jsonValue({ noUnicodeString: false }), (data) => {
+    await fc.assert(
+      fc.property(fc.jsonValue({ stringUnit: 'binary' }), (data) => {
         const written = canonicalJson(data);
         expect(canonicalJson(shuffled(data))).toBe(written);
         expect(canonicalJson(JSON.parse(written))).toBe(written);

@@ -41,7 +41,7 @@ export interface InputLine {
 /** Yields the non-blank lines without copying them. */
 export function* inputLines(bytes: Uint8Array): Generator<InputLine> {
   let line = 0;
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     line++;
     const found = bytes.indexOf(0x0a, start);
     const end = found < 0 ? bytes.length : found;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatCycle, orderLines } from './order.ts';
 
@@ -22,9 +22,9 @@ describe('the order of lines', () => {
     expect(orderOf({ a: ['gone'] })).toEqual({ ids: ['a'], circles: [] });
   });
 
-  it('puts dependencies first in any acyclic graph', () => {
+  it('puts dependencies first in any acyclic graph', async () => {
     const graphs = fc.array(fc.array(fc.nat(30), { maxLength: 4 }), { minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, (rows) => {
         const needs = new Map(
           rows.map((row, index) => [`l${index}`, row.filter((other) => other < index).map((other) => `l${other}`)]),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { scopeName, scopeOwner } from './scope.ts';
 
@@ -30,9 +30,9 @@ describe('a scope', () => {
     expect(branch(name)).toBe(scope);
   });
 
-  it('maps back to its owner for any branch name', () => {
+  it('maps back to its owner for any branch name', async () => {
     expect([scopeOwner('main'), scopeOwner('pr-42')]).toEqual(['default branch', { pullRequest: 42 }]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, unit: 'grapheme' }), (name) => {
         expect(scopeOwner(branch(name, ''))).toEqual({ branch: name });
       }),
@@ -46,9 +46,9 @@ describe('a scope', () => {
     },
   );
 
-  it('is unique per branch and needs no escaping', () => {
+  it('is unique per branch and needs no escaping', async () => {
     const names = fc.string({ minLength: 1, unit: 'grapheme' });
-    fc.assert(
+    await fc.assert(
       fc.property(names, names, (one, other) => {
         fc.pre(one !== other);
         expect(branch(one, '')).not.toBe(branch(other, ''));

@@ -25,15 +25,22 @@ export const secretForm = z.strictObject({ secret: z.string().regex(secretPatter
 export const keepForm = z
   .strictObject({ keep: z.literal(true) })
   .meta({ id: 'keep', description: 'Leaves the live value unchanged. Only existence and ownership are managed.' });
-const variableText = z
-  .string()
-  .regex(/^(?![\s\S]*\$\{lines\.)[\s\S]*\$\{ctx\.[^}]*\}/, { abort: true })
-  .meta({
-    id: 'variables',
-    description:
-      'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.base_branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
-  });
-export const templateText = z.string().regex(templatePattern, { abort: true }).meta({
+
+/** Other text fails as if it had another type. A union would otherwise report this pattern instead of the literal's error. */
+const textWith = (pattern: RegExp): z.ZodString =>
+  z
+    .string()
+    .regex(pattern)
+    .check((payload) => {
+      if (payload.issues.length > 0) payload.aborted = true;
+    });
+
+const variableText = textWith(/^(?![\s\S]*\$\{lines\.)[\s\S]*\$\{ctx\.[^}]*\}/).meta({
+  id: 'variables',
+  description:
+    'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.base_branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
+});
+export const templateText = textWith(templatePattern).meta({
   id: 'template',
   description:
     'Text containing variables such as `${ctx.scope}`, or outputs as `${lines.<id>.<output>}`. Referenced lines run first. The result is sensitive if any referenced output is.',

@@ -6,8 +6,7 @@ export interface StoredObject {
 
 /** `stored: false` means that the precondition failed (HTTP 412). */
 export type PutResult =
-  | { readonly stored: true; readonly etag: string; readonly version: string }
-  | { readonly stored: false };
+  { readonly stored: true; readonly etag: string; readonly version: string } | { readonly stored: false };
 
 export interface ObjectVersion {
   readonly key: string;

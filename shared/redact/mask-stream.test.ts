@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { maskStream } from './mask-stream.ts';
 import { createRedactor } from './redactor.ts';
@@ -31,9 +31,9 @@ test('a character split over two writes arrives whole', () => {
   expect(streamed([], [bytes.subarray(0, 3), bytes.subarray(3, 8), bytes.subarray(8)]).join('')).toBe('naïve ✓');
 });
 
-test('the result does not depend on chunk boundaries', () => {
+test('the result does not depend on chunk boundaries', async () => {
   const value = fc.stringMatching(/^[a-c]{4,15}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(value, { minLength: 1, maxLength: 3 }),
       fc.array(fc.stringMatching(/^[a-d]{0,6}$/), { maxLength: 12 }),
@@ -50,7 +50,7 @@ test('the result does not depend on chunk boundaries', () => {
   );
 });
 
-test('a secret is masked when a chunk splits an escape or a line break', () => {
+test('a secret is masked when a chunk splits an escape or a line break', async () => {
   const value = 'aA%&"zé-key_0123';
   const written = [
     JSON.stringify(value).slice(1, -1),
@@ -63,7 +63,7 @@ test('a secret is masked when a chunk splits an escape or a line break', () => {
       .replace(/(.{7})/g, '$1\n  '),
     `${value.slice(0, 6)}\r\n${value.slice(6)}`,
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...written), fc.array(fc.nat(90), { maxLength: 6 }), (text, cuts) => {
       const places = [0, ...cuts.map((cut) => cut % text.length).sort((a, b) => a - b), text.length];
       const chunks = places.slice(1).map((place, index) => text.slice(places[index], place));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createRedactor, redacted } from './redactor.ts';
 
@@ -110,8 +110,8 @@ const value = fc
 const around = fc.string({ unit: fc.constantFrom(...'xyz 019-"\n{}:,/'), maxLength: 40 });
 
 describe.each(Object.entries(encodings))('a registered value, %s, in any text', (_name, encode) => {
-  test('does not survive', () => {
-    fc.assert(
+  test('does not survive', async () => {
+    await fc.assert(
       fc.property(value, fc.array(value, { maxLength: 3 }), around, around, (secret, others, before, after) => {
         const redactor = createRedactor();
         for (const one of [secret, ...others]) redactor.register(one);
@@ -124,8 +124,8 @@ describe.each(Object.entries(encodings))('a registered value, %s, in any text', 
   });
 });
 
-test('registering is idempotent: masking again changes nothing', () => {
-  fc.assert(
+test('registering is idempotent: masking again changes nothing', async () => {
+  await fc.assert(
     fc.property(value, around, (secret, text) => {
       const redactor = createRedactor();
       redactor.register(secret);

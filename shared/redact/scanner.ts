@@ -85,7 +85,7 @@ function acrossBreak(span: Span, view: Decoding['view']): Span | undefined {
 /** Moves an offset back until it splits no escape sequence in any decoding. */
 function alignToEscapes(decodings: readonly Decoding[], offset: number): number {
   let at = offset;
-  for (let before = -1; before !== at; ) {
+  for (let before = -1; before !== at;) {
     before = at;
     for (const { view } of decodings) at = view.alignOffset(at);
   }

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decrypt, encrypt } from './encryption.ts';
 import { encryptionKey } from './keys.ts';
@@ -8,8 +8,8 @@ const golden = 'lk1.5d716bdc.BwcHBwcHBwcHBwcH._olUCyshvjVaMrexvq3dhpcYMcEB5A';
 const key = encryptionKey('a'.repeat(64), randomBytes);
 const unreadable = expect.objectContaining({ code: 'SEAL_UNREADABLE' });
 
-test('any text survives encryption and decryption', () => {
-  fc.assert(
+test('any text survives encryption and decryption', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), fc.string(), (text, place) => {
       expect(decrypt(key, encrypt(key, text, place), place)).toBe(text);
     }),

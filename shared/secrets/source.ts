@@ -2,8 +2,7 @@ import type { SecretReference } from './reference.ts';
 
 /** `why` is a clause for an error message and never contains a secret value. */
 export type Resolution =
-  | { readonly found: true; readonly value: string }
-  | { readonly found: false; readonly why: string };
+  { readonly found: true; readonly value: string } | { readonly found: false; readonly why: string };
 
 /**
  * Resolves secrets for an environment. Provider credentials are requested as `env://<variable>`. No cache is needed, because a run resolves

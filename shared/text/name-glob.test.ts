@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { matchesGlob } from './name-glob.ts';
 
@@ -21,10 +21,10 @@ describe('a name glob', () => {
     expect(matchesGlob(pattern, name)).toBe(matches);
   });
 
-  it('agrees with the equivalent regular expression', () => {
+  it('agrees with the equivalent regular expression', async () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 });
     const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '*'), maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         pattern,
         letters,

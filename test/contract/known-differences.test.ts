@@ -8,7 +8,7 @@ const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
 test('docs/contributing/reliability.md lists exactly the known emulator differences', () => {
   const lists = {
-    MiniStack: machineUnkeptBy('MiniStack 1.5.33'),
+    MiniStack: machineUnkeptBy('MiniStack 1.6.4'),
     'local emulator': emulatedMachineUnkept,
     fauxqs: fauxqsUnkept,
     memory: memoryQueuesUnkept,

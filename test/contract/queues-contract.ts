@@ -38,8 +38,7 @@ export interface QueuesUnderTest {
 
 /** Guarantees that some implementations lack. */
 export type QueuePromise =
-  | 'messages are grouped by repository'
-  | 'invalid batch entries are rejected and the rest queued';
+  'messages are grouped by repository' | 'invalid batch entries are rejected and the rest queued';
 
 /** What every implementation of the Queues port must do, and the queues behind it. */
 export function queuesContract(

@@ -3,7 +3,7 @@
 export interface Endpoint {
   /** Base URL without a trailing slash. */
   readonly url: string;
-  /** For example `MiniStack 1.5.33`. */
+  /** For example `MiniStack 1.6.4`. */
   readonly version: string;
 }
 

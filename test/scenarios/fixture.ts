@@ -200,7 +200,7 @@ export async function drainQueues(
 ): Promise<void> {
   if (step.unheard || step.undelivered) return;
   if (!step.twice) return house.quiet(step.backwards ? (ready) => ready - 1 : undefined);
-  for (let seen = 0; house.queues.nextAt() !== undefined; ) {
+  for (let seen = 0; house.queues.nextAt() !== undefined;) {
     for (const message of house.queues.sent.slice(seen))
       house.queues.deliver(message, Math.max(0, message.at - house.clock.now()) / 1000);
     seen = house.queues.sent.length;

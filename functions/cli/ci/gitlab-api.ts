@@ -21,7 +21,7 @@ export async function readEveryPage<T>(
   filter?: Readonly<Record<string, string>>,
 ): Promise<T[]> {
   const found: T[] = [];
-  for (let page: string | null = '1'; page; ) {
+  for (let page: string | null = '1'; page;) {
     const onHeaders = (headers: Pick<Headers, 'get'>): void => {
       page = headers.get('x-next-page');
     };

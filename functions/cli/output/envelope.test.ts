@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { buildEnvelope, failureEnvelope } from './envelope.ts';
 
@@ -9,8 +9,8 @@ const problem = {
   details: { holder: 'r', code: 'X', message: 'Y', hint: 'Z' },
 } as const;
 
-it('is ok exactly when the exit code is 0, and has an error exactly when it is not', () => {
-  fc.assert(
+it('is ok exactly when the exit code is 0, and has an error exactly when it is not', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(0, 1, 2, 3, 130),
       fc.dictionary(fc.constantFrom('ok', 'command', 'error', 'lines'), fc.jsonValue()),

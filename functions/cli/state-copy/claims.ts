@@ -137,7 +137,7 @@ export async function findClaimConflict(transfer: Transfer, { entry }: CopiedCla
 export async function writeClaim(transfer: Transfer, claim: CopiedClaim): Promise<string | undefined> {
   for (const [{ store }, item] of claim.items) {
     const key = { pk: item.pk, sk: item.sk };
-    for (let isWritten = false; !isWritten; ) {
+    for (let isWritten = false; !isWritten;) {
       const found = await store.table.get(key);
       const conflict = await findClaimConflict(transfer, claim);
       if (conflict !== undefined) return conflict;

@@ -137,7 +137,7 @@ const placeOf = (call: Pick<OpCall, 'identity'>): string => path`/notebooks/${ca
 
 async function notesOf(call: Pick<OpCall, 'http' | 'identity'>): Promise<readonly NoteRecord[]> {
   const notes: NoteRecord[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const { items, next } = await call.http.send({
       method: 'GET',
       path: placeOf(call),

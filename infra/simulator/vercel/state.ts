@@ -108,14 +108,7 @@ export interface VercelVariable {
 }
 
 export type ReadyState =
-  | 'QUEUED'
-  | 'INITIALIZING'
-  | 'BUILDING'
-  | 'READY'
-  | 'ERROR'
-  | 'CANCELED'
-  | 'BLOCKED'
-  | 'DELETED';
+  'QUEUED' | 'INITIALIZING' | 'BUILDING' | 'READY' | 'ERROR' | 'CANCELED' | 'BLOCKED' | 'DELETED';
 
 export interface VercelDeployment {
   readonly id: string;

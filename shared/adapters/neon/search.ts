@@ -40,7 +40,7 @@ export async function fetchLineage(
   id: string | undefined,
 ): Promise<BranchRecord[]> {
   const lineage = new Map<string, BranchRecord>();
-  for (let next = id; next !== undefined && !lineage.has(next); ) {
+  for (let next = id; next !== undefined && !lineage.has(next);) {
     const found = known.find((one) => one.id === next) ?? (await findBranch(call, next));
     if (found) lineage.set(next, found);
     next = found?.parent_id;

@@ -60,8 +60,7 @@ export interface Team {
 }
 
 export type Eligibility =
-  | { readonly allowed: true }
-  | { readonly allowed: false; readonly code: Code; readonly why: string };
+  { readonly allowed: true } | { readonly allowed: false; readonly code: Code; readonly why: string };
 
 const maintains: ReadonlySet<Permission | undefined> = new Set(['maintain', 'admin']);
 

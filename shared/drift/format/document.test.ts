@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { countsOf, driftDocument, driftDocumentDigest, parseDriftDocument } from './document.ts';
 import { driftRecord } from './drift-record.ts';
@@ -120,9 +120,9 @@ describe('parseDriftDocument', () => {
     expect(refused(text({ counts: undefined }))).toEqual(at('/counts'));
   });
 
-  it('throws only DRIFT_INPUT_INVALID for corrupted documents', () => {
+  it('throws only DRIFT_INPUT_INVALID for corrupted documents', async () => {
     const whole = text({ later: { a: [1] } });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(whole.length),
         fc.nat(whole.length),

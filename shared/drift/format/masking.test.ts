@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { spellingsOf } from '../../../test/support/canaries/spellings.ts';
 import { driftRecord } from './drift-record.ts';
@@ -141,7 +141,7 @@ describe('everything except plain names is redacted', () => {
   });
 });
 
-it('no sensitive leaf of four or more characters survives in a record (I1)', () => {
+it('no sensitive leaf of four or more characters survives in a record (I1)', async () => {
   const leaf = fc.string({ minLength: 4, maxLength: 24, unit: 'grapheme' }).filter((text) => text.trim().length >= 4);
   const marked = fc.oneof(
     leaf,
@@ -156,7 +156,7 @@ it('no sensitive leaf of four or more characters survives in a record (I1)', () 
     (text) => encodeURIComponent(text),
     (text) => Buffer.from(text).toString('base64'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(marked, fc.boolean(), wrapped, (value, asText, wrap) => {
       const masking = createMasking();
       masking.mark(asText ? JSON.stringify(value) : value);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../errors/error.ts';
 import { driftRecord } from './drift-record.ts';
@@ -182,10 +182,10 @@ describe('an incomplete stream', () => {
   });
 });
 
-it('encoding and decoding round-trips', () => {
+it('encoding and decoding round-trips', async () => {
   const status = fc.constantFrom(...statuses.filter((one) => one !== 'not-observed'));
   const found = fc.array(fc.tuple(fc.string({ minLength: 1, unit: 'grapheme' }), status), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(found, (pairs) => {
       const records = [...new Map(pairs).entries()].map(([address, one]) => record(address, { status: one }));
       const text =
@@ -202,13 +202,13 @@ it('encoding and decoding round-trips', () => {
   );
 });
 
-it('a corrupted stream is folded or rejected without other errors', () => {
+it('a corrupted stream is folded or rejected without other errors', async () => {
   const whole =
     start('a', 'b') +
     recordLine('a') +
     recordLine('b', { status: 'drifted', attributes: [{ path: 'x', after: 1 }] }) +
     settle(record('a'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length), fc.nat(whole.length), fc.string(), (from, to, put) => {
       try {
         foldDriftLines(

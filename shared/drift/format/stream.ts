@@ -118,7 +118,7 @@ export function decodeDriftLine(text: string, number: number): NumberedLine {
 /** Decodes a stream, skipping blank lines. An unterminated last line with invalid JSON is reported as `cut`. */
 export function* decodeDriftLines(text: string): Generator<NumberedLine, void> {
   let number = 0;
-  for (let from = text.startsWith('\ufeff') ? 1 : 0; from < text.length; ) {
+  for (let from = text.startsWith('\ufeff') ? 1 : 0; from < text.length;) {
     number += 1;
     const end = text.indexOf('\n', from);
     const line = text.slice(from, end < 0 ? text.length : end).trim();

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UnreadableError } from '../../json/input-bytes.ts';
 import { isList, isMap, type Json, type JsonMap } from '../../json/json-value.ts';
@@ -161,10 +161,10 @@ describe('a malformed recording is read correctly or rejected', () => {
     }
   });
 
-  it.each(oneOfEach)('%s, with any value replaced', (path) => {
+  it.each(oneOfEach)('%s, with any value replaced', async (path) => {
     const document = documentOf(path);
     const places = placesOf(document);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(places.length - 1), fc.constantFrom(...swaps), (place, swap) => {
         outcome(
           written(
@@ -177,10 +177,10 @@ describe('a malformed recording is read correctly or rejected', () => {
     );
   });
 
-  it.each(oneOfEach)('%s, with any key left out, and any list doubled', (path) => {
+  it.each(oneOfEach)('%s, with any key left out, and any list doubled', async (path) => {
     const document = documentOf(path);
     const places = placesOf(document);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(places.length - 1), fc.boolean(), (place, doubled) => {
         const change = (held: Json): unknown => (doubled && isList(held) ? [...held, ...held] : undefined);
         outcome(written(path, withAt(document, places[place] ?? [], change)));
@@ -189,9 +189,9 @@ describe('a malformed recording is read correctly or rejected', () => {
     );
   });
 
-  it.each(oneOfEach)('%s, with invalid UTF-8', (path) => {
+  it.each(oneOfEach)('%s, with invalid UTF-8', async (path) => {
     const bytes = recording(path);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.constantFrom(0xff, 0xc0, 0x80, 0x00, 0x1f), (at, byte) => {
         const broken = Buffer.from(bytes);
         broken[at] = byte;

@@ -45,7 +45,7 @@ function hasCycle(lines: readonly RedeployNode[]): boolean {
     ...lines.map((line): [string, string[]] => [line.id, [...line.needs, ...line.awaits.map(batchOf)]]),
     ...batches.map((batch): [string, string[]] => [batch.id, [...batch.after]]),
   ]);
-  for (let before = -1; before !== left.size; ) {
+  for (let before = -1; before !== left.size;) {
     before = left.size;
     for (const [id, after] of left) if (after.every((one) => !left.has(one))) left.delete(id);
   }

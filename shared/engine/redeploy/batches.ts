@@ -49,7 +49,7 @@ export function batchesOf(lines: readonly RedeployNode[]): readonly Batch[] {
 
 /** Marks as written every line that can proceed without another redeploy. */
 function writeAll(lines: readonly RedeployNode[], written: Set<string>, deployed: ReadonlySet<string>): void {
-  for (let before = -1; before < written.size; ) {
+  for (let before = -1; before < written.size;) {
     before = written.size;
     for (const line of lines) {
       if (line.needs.every((id) => written.has(id)) && line.awaits.every((id) => deployed.has(id)))

@@ -19,7 +19,7 @@ export function openScope(where: Command = preview, parts: HarnessOptions = {}) 
   async function command(more: Command = {}): Promise<RunReport> {
     const id = await harness.command({ commit: `c${count}`, ...where, ...more });
     await harness.quiet();
-    for (let run = await harness.run(id); run.phase === 'awaiting'; ) run = await answer(harness, run);
+    for (let run = await harness.run(id); run.phase === 'awaiting';) run = await answer(harness, run);
     return harness.report(id);
   }
   function commit(lines: readonly object[], settings: Parameters<Harness['pull']>[3] = {}): string {

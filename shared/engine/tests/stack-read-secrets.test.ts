@@ -27,7 +27,7 @@ async function release(self: StackHarness, lines: readonly Line[]): Promise<void
   commit(self, 'released', lines);
   const id = await self.harness.command({ commit: 'released', environment: 'production', scope: 'main' });
   await self.harness.quiet();
-  for (let run = await self.harness.run(id); run.phase === 'awaiting'; ) run = await answer(self.harness, run);
+  for (let run = await self.harness.run(id); run.phase === 'awaiting';) run = await answer(self.harness, run);
   expect(await self.harness.run(id)).toMatchObject({ outcome: 'complete' });
 }
 
@@ -155,7 +155,7 @@ test('a line waits for a sensitive output that changes again, instead of taking 
   const id = await harness.command({ commit: 'first', environment: 'production', scope: 'main' });
   await harness.quiet();
   harness.secrets.set('PASSWORD', 'CANARY-rotated');
-  for (let run = await harness.run(id); run.phase === 'awaiting'; ) run = await answer(harness, run);
+  for (let run = await harness.run(id); run.phase === 'awaiting';) run = await answer(harness, run);
   expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
   const held = ['infra/net', 'infra/app'].flatMap((path) => [...self.state(path).live.values()]);
   expect(held).toEqual(['CANARY-rotated', 'CANARY-rotated']);

@@ -149,7 +149,7 @@ export class Scanner {
 
   #afterComments(from: number): number {
     const source = this.#source;
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       const start = at + (this.#match(space, at)?.length ?? 0);
       if (source[start] === '#' || source.startsWith('//', start)) at = this.#lineEnd(start);
       else if (source.startsWith('/*', start)) at = this.#commentEnd(start);

@@ -9,9 +9,7 @@ import { commandKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
 export type CommandResult =
-  | Pick<CommandRecord, 'run' | 'held' | 'tested'>
-  | Pick<RetireCommand, 'retired'>
-  | { readonly problem: Problem };
+  Pick<CommandRecord, 'run' | 'held' | 'tested'> | Pick<RetireCommand, 'retired'> | { readonly problem: Problem };
 
 /** The first result written wins. Released CLIs reject a problem with steps, so they are spelled here. The CLI adds a code's own advice. */
 export async function storeCommandResult(

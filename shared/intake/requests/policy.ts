@@ -11,8 +11,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 
 /** The default branch's policy, or its first validation error. `details.problems` lists all errors. */
 export type PolicyResult =
-  | { readonly policy: Policy; readonly broken?: never }
-  | { readonly policy?: never; readonly broken: Problem };
+  { readonly policy: Policy; readonly broken?: never } | { readonly policy?: never; readonly broken: Problem };
 
 /** Returns validation errors as a result. Code host errors are thrown. */
 export async function findPolicy(

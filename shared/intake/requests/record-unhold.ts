@@ -28,8 +28,7 @@ export interface Vote {
 }
 
 type Outcome =
-  | (CountedHold & { readonly barred: readonly string[] })
-  | { readonly hold: Hold; readonly refusal: Problem };
+  (CountedHold & { readonly barred: readonly string[] }) | { readonly hold: Hold; readonly refusal: Problem };
 
 /**
  * Adds a vote to an environment's holds, and lifts those that then have their quorum. Safe to repeat.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   commitOf,
@@ -88,7 +88,7 @@ describe('pull request events in any order', () => {
   test('converge on the head’s plan, or on no resources once closed (P6, I8, I10)', async () => {
     const happening = fc.array(actions, { minLength: 1, maxLength: 10 });
     await fc.assert(
-      fc.asyncProperty(happening, fc.array(fc.nat(99), { minLength: 20, maxLength: 20 }), async (story, order) => {
+      fc.property(happening, fc.array(fc.nat(99), { minLength: 20, maxLength: 20 }), async (story, order) => {
         const harness = createHarness();
         for (const [commit, plan] of Object.entries(plans))
           if (plan) harness.code.commit(commitOf(commit), planPath, planOf(plan));

@@ -95,7 +95,10 @@ describe('a rollback with --installation', () => {
   });
 
   it('is approved on the pull request that it takes back, and leaves earlier comments and checks alone', async () => {
-    const [comments, checks] = structuredClone([[...harness.code.comments], [...harness.code.checks]]);
+    const { comments, checks } = structuredClone({
+      comments: [...harness.code.comments],
+      checks: [...harness.code.checks],
+    });
     await command('kim');
     expect(await comment(harness, 1, 'robin', `approve ${digest()}`)).toMatch(/on pull request #\S*2/);
     await comment(harness, 2, 'robin', `approve ${digest()}`);

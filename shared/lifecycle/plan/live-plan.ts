@@ -66,7 +66,7 @@ export async function readLivePlan(ports: Ports, run: Run): Promise<PastPlan | u
 /** Lines of two commits can name a line that neither has kept, or each other. */
 function withKnownNeeds(lines: readonly ActiveLine[]): ActiveLine[] {
   const usable = new Map<string, ActiveLine>();
-  for (let before = -1; usable.size > before; ) {
+  for (let before = -1; usable.size > before;) {
     before = usable.size;
     for (const line of lines) if (line.needs.every((id) => usable.has(id))) usable.set(line.id, line);
   }

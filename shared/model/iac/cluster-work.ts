@@ -3,8 +3,7 @@ import type { ClusterLimits } from '../config/cluster-limits.ts';
 
 /** The text of a kubeconfig, which only the job validates, or an EKS cluster that the policy's role signs in to. */
 export type ClusterAccess =
-  | { readonly kubeconfig: string }
-  | { readonly eks: { readonly cluster: string; readonly region: string } };
+  { readonly kubeconfig: string } | { readonly eks: { readonly cluster: string; readonly region: string } };
 
 /** `folder` is relative to the repository root. `repository` is an HTTP(S) URL, and `oci` starts with `oci://`. */
 export type ChartSource =

@@ -31,8 +31,7 @@ export type Value =
 
 /** Part of a value built from once-only outputs: literal text, or an output with its fingerprint if that is known. */
 export type OncePart =
-  | string
-  | { readonly ref: string; readonly once: Fingerprint | undefined; readonly available?: boolean };
+  string | { readonly ref: string; readonly once: Fingerprint | undefined; readonly available?: boolean };
 
 /** Part of an interpolated string: literal text or an output. */
 export type TextPiece = string | Output;

@@ -1,14 +1,6 @@
 /** Changed only by compare-and-swap on the run item. workflows/run-lifecycle.ts has the steps and transitions. */
 export type Phase =
-  | 'preparing'
-  | 'planning'
-  | 'awaiting'
-  | 'guarding'
-  | 'applying'
-  | 'waiting'
-  | 'rolling-back'
-  | 'settling'
-  | 'done';
+  'preparing' | 'planning' | 'awaiting' | 'guarding' | 'applying' | 'waiting' | 'rolling-back' | 'settling' | 'done';
 /** The phases in which the round is over. */
 export type IdlePhase = 'waiting' | 'done';
 /** The phases that need neither an approval request nor an outcome. */

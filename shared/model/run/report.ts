@@ -36,16 +36,7 @@ export type RunStatus =
   | 'fenced-out';
 
 export type PlannedStatus =
-  | 'create'
-  | 'update'
-  | 'delete'
-  | 'adopt'
-  | 'unchanged'
-  | 'pending'
-  | 'todo'
-  | 'run'
-  | 'blocked'
-  | 'error';
+  'create' | 'update' | 'delete' | 'adopt' | 'unchanged' | 'pending' | 'todo' | 'run' | 'blocked' | 'error';
 
 export type AppliedStatus =
   | 'applied'

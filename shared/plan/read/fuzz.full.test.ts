@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { damaged } from '../../../test/simulation/property/damaged.ts';
 import { searchSize } from '../../../test/support/search-size.ts';
@@ -55,14 +55,14 @@ function expectValidResult(input: string | Uint8Array): void {
 }
 
 describe('the plan parser', () => {
-  it('never throws for arbitrary bytes [SEC-37]', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), expectValidResult), { numRuns: 500 });
+  it('never throws for arbitrary bytes [SEC-37]', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), expectValidResult), { numRuns: 500 });
   });
 
-  it('never throws for arbitrary YAML punctuation', () => {
+  it('never throws for arbitrary YAML punctuation', async () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
-    fc.assert(fc.property(yaml, expectValidResult), { numRuns: manyRuns });
-    fc.assert(
+    await fc.assert(fc.property(yaml, expectValidResult), { numRuns: manyRuns });
+    await fc.assert(
       fc.property(yaml, (text) =>
         expectValidResult(`version: 1\nchanges:\n  - id: a\n    adapter: neon\n    op: branch\n    name: ${text}`),
       ),
@@ -70,7 +70,7 @@ describe('the plan parser', () => {
     );
   });
 
-  it('never throws for a plan with a part cut out, doubled, moved or replaced', () => {
+  it('never throws for a plan with a part cut out, doubled, moved or replaced', async () => {
     const patches = [
       '',
       'null',
@@ -94,13 +94,13 @@ describe('the plan parser', () => {
       '__proto__: x',
       'from: a',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
       { numRuns: manyRuns },
     );
   });
 
-  it('interpolates any string exactly once, or rejects it with a position', () => {
+  it('interpolates any string exactly once, or rejects it with a position', async () => {
     const piece = fc.constantFrom(
       '${ctx.scope}',
       '${lines.db.host}',
@@ -120,7 +120,7 @@ describe('the plan parser', () => {
       text.replaceAll(/\$\$\{|\$\{([^}]*)\}/g, (_, name?: string) =>
         name === undefined ? '${' : name === 'ctx.scope' ? 'pr-1' : name === 'ctx.git.branch' ? of : '<host>',
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), branch, (pieces, of) => {
         const text = pieces.join('');
         const head = { version: 1, providers: { neon: { project: 'p' }, vercel: { project: 'p' } } };
@@ -145,10 +145,10 @@ describe('the plan parser', () => {
     );
   });
 
-  it('never throws for arbitrary JSON at any path', () => {
+  it('never throws for arbitrary JSON at any path', async () => {
     const place = fc.constantFrom('version', 'environments', 'providers', 'receipts', 'changes', 'else');
     const lineKey = fc.constantFrom('id', 'adapter', 'op', 'environments', 'depends_on', 'values', 'target', 'from');
-    fc.assert(
+    await fc.assert(
       fc.property(place, lineKey, fc.jsonValue({ maxDepth: 4 }), (key, inner, value) => {
         expectValidResult(JSON.stringify({ version: 1, changes: [], [key]: value }));
         expectValidResult(

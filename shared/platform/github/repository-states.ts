@@ -67,7 +67,7 @@ export async function repositoryStates(
     const first = nodes[at];
     if (!first?.defaultBranchRef) continue;
     const pulls: OpenPullRequest[] = [];
-    for (let page: typeof first.pullRequests | undefined = first.pullRequests; page; ) {
+    for (let page: typeof first.pullRequests | undefined = first.pullRequests; page;) {
       pulls.push(...page.nodes.flatMap((pull) => (pull ? [pullRequestOf(pull)] : [])));
       page = page.pageInfo.hasNextPage ? (await read([node], page.pageInfo.endCursor))[0]?.pullRequests : undefined;
     }

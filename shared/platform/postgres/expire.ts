@@ -43,7 +43,7 @@ const unusedCheckouts = `
 /** @param now in epoch ms. */
 export async function findExpired({ query }: Statements, side: StoreSide, now: number): Promise<ExpiredRows> {
   const items: ExpiredItem[] = [];
-  for (let after = { pk: '', sk: '' }; ; ) {
+  for (let after = { pk: '', sk: '' }; ;) {
     const page = await query<ExpiredItem & { json: string }>(candidates, [side, after.pk, after.sk, now / 1000]);
     for (const { json, ...item } of page) {
       const ttl = parseItem(json)?.['ttl'];

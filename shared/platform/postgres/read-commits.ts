@@ -12,8 +12,7 @@ import { findTables } from './history-tables.ts';
  * `other` may be only a tool's lock, or another client's work.
  */
 export type Commits =
-  | { readonly are: 'none' | 'recorded' | 'other' }
-  | { readonly are: 'schema'; readonly objects: readonly string[] };
+  { readonly are: 'none' | 'recorded' | 'other' } | { readonly are: 'schema'; readonly objects: readonly string[] };
 
 /** Leaves out temporary and TOAST tables, and the rows that refreshing a materialized view rewrites. */
 const changedObjects = `

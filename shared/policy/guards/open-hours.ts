@@ -45,7 +45,7 @@ export function openSpans(windows: readonly ReleaseWindow[], offsets: Offsets): 
         open.fill(value, start, start + span.length).fill(value, 0, Math.max(0, start + span.length - weekMinutes));
       }
   const found: WeeklySpan[] = [];
-  for (let start = open.indexOf(1); start >= 0; ) {
+  for (let start = open.indexOf(1); start >= 0;) {
     const end = open.indexOf(0, start);
     found.push({ start, length: (end < 0 ? weekMinutes : end) - start });
     start = end < 0 ? -1 : open.indexOf(1, end);

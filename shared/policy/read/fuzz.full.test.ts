@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { damaged } from '../../../test/simulation/property/damaged.ts';
 import { searchSize } from '../../../test/support/search-size.ts';
@@ -52,14 +52,14 @@ describe('the policy parser', () => {
     expect(readPolicy(sample, 'f').problems).toEqual([]);
   });
 
-  it('never throws for arbitrary bytes', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), expectValidResult), { numRuns: 500 });
+  it('never throws for arbitrary bytes', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), expectValidResult), { numRuns: 500 });
   });
 
-  it('never throws for arbitrary YAML punctuation', () => {
+  it('never throws for arbitrary YAML punctuation', async () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
-    fc.assert(fc.property(yaml, expectValidResult), { numRuns: 1000 });
-    fc.assert(
+    await fc.assert(fc.property(yaml, expectValidResult), { numRuns: 1000 });
+    await fc.assert(
       fc.property(yaml, (text) =>
         expectValidResult(`version: 1\nenvironments:\n  production:\n    approvers: ${text}`),
       ),
@@ -67,7 +67,7 @@ describe('the policy parser', () => {
     );
   });
 
-  it('never throws for a policy with a part cut out, doubled, moved or replaced', () => {
+  it('never throws for a policy with a part cut out, doubled, moved or replaced', async () => {
     const patches = [
       '',
       'null',
@@ -87,16 +87,16 @@ describe('the policy parser', () => {
       'production',
       '/',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
       { numRuns: manyRuns },
     );
   });
 
-  it('never throws for arbitrary JSON at any path', () => {
+  it('never throws for arbitrary JSON at any path', async () => {
     const place = fc.constantFrom('version', 'stack', 'plans', 'events', 'environments', 'else');
     const key = fc.constantFrom('protected', 'approvers', 'expires', 'secrets', 'providers', 'http_hosts', 'from');
-    fc.assert(
+    await fc.assert(
       fc.property(place, key, fc.jsonValue({ maxDepth: 4 }), (top, inner, value) => {
         expectValidResult(JSON.stringify({ version: 1, [top]: value }));
         expectValidResult(JSON.stringify({ version: 1, environments: { production: { [inner]: value } } }));

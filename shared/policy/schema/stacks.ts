@@ -29,8 +29,8 @@ export const timeLimit = patternString(durationPattern, `${durationHint} \`1h\``
 
 const image = patternString(
   /^[a-z0-9][\w./:@-]{0,511}$/,
-  'expected a container image, as in `public.ecr.aws/docker/library/node:24`',
-  'public.ecr.aws/docker/library/node:24',
+  'expected a container image, as in `public.ecr.aws/docker/library/node:26`',
+  'public.ecr.aws/docker/library/node:26',
 );
 
 /** Where an installation runs a job. */

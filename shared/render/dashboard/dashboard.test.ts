@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
 import {
@@ -237,13 +237,13 @@ describe('renderDashboard', () => {
     );
   });
 
-  it('prevents names and values from injecting checkboxes, mentions or issue links', () => {
+  it('prevents names and values from injecting checkboxes, mentions or issue links', async () => {
     const hostile = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.constantFrom(...nasty),
       fc.tuple(fc.constantFrom(...nasty), fc.string()).map((two) => two.join('')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(hostile, { minLength: 8, maxLength: 8 }), (texts) => {
         const [a, b, c, d, e, f, g, h] = texts as [string, string, string, string, string, string, string, string];
         const row = sampleRow(a, {
@@ -285,14 +285,14 @@ describe('renderDashboard', () => {
     );
   });
 
-  it('is deterministic, parseable and within the size limit for any rows', () => {
+  it('is deterministic, parseable and within the size limit for any rows', async () => {
     const anyRow = fc.record({
       plan: fc.stringMatching(/^[a-z][a-z0-9_-]{0,39}$/),
       n: fc.integer({ min: 0, max: 300 }),
       m: fc.integer({ min: 0, max: 300 }),
       long: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(anyRow, { maxLength: 60, selector: ({ plan }) => plan }), (wanted) => {
         const rows = wanted.map(({ plan, n, m, long }) =>
           sampleRow(plan, {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hiddenCharactersIn, hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../../test/support/reports/report.ts';
@@ -149,8 +149,8 @@ describe('the check run', () => {
     expect(block.lines.length + block.omitted).toBe(10_000);
   });
 
-  it('holds valid JSON within 8 KiB whatever text goes in', () => {
-    fc.assert(
+  it('holds valid JSON within 8 KiB whatever text goes in', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ id: hostile, waitingFor: hostile, hint: hostile })),
         hostile,

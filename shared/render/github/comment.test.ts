@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../../test/support/reports/report.ts';
@@ -195,8 +195,8 @@ describe('the comment', () => {
     expect(body).toMatch(/<sub>Commit .*<\/sub>\n$/);
   });
 
-  it('prevents untrusted text from injecting markers, mentions or HTML [SEC-34]', () => {
-    fc.assert(
+  it('prevents untrusted text from injecting markers, mentions or HTML [SEC-34]', async () => {
+    await fc.assert(
       fc.property(
         fc.array(hostile, { minLength: 12, maxLength: 12 }),
         ([a = '', b = '', c = '', d = '', e = '', f = '', g = '', h = '', i = '', j = '', k = '', l = '']) => {

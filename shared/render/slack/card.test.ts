@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { textOf, validateBlocks } from '../../../infra/simulator/slack/block-kit.ts';
 import { buttonsOf } from '../../../infra/simulator/slack/press.ts';
@@ -308,8 +308,8 @@ describe('untrusted text', () => {
     }),
   );
 
-  test('cannot add mentions or links, or exceed Block Kit limits [SEC-65]', () => {
-    fc.assert(
+  test('cannot add mentions or links, or exceed Block Kit limits [SEC-65]', async () => {
+    await fc.assert(
       fc.property(reports, hostile, stops, (report, text, stop) => {
         for (const message of messagesOf(report, text, stop)) {
           expect(validateBlocks(message.blocks)).toEqual([]);

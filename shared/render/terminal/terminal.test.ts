@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hiddenCharactersIn, hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../../test/support/reports/report.ts';
@@ -154,8 +154,8 @@ describe('renderTerminal', () => {
     expect(text).toContain('! lockkeeper.yaml:7:5: POLICY_INVALID: mistake in line 7. ');
   });
 
-  it('strips control sequences from untrusted text [SEC-35]', () => {
-    fc.assert(
+  it('strips control sequences from untrusted text [SEC-35]', async () => {
+    await fc.assert(
       fc.property(hostile, hostile, (a, b) => {
         const lines = [
           lineOf(`x${a}`, {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hostile } from '../../../test/support/reports/hostile.ts';
 import { asciiJson, code, htmlCode, jsonBlock, message, plain, prose } from './escape.ts';
@@ -32,8 +32,8 @@ describe('untrusted text in Markdown', () => {
     expect(prose(text)).toBe(shown);
   });
 
-  it('never holds a raw bracket, tag, bar, backtick, line end, or a mention', () => {
-    fc.assert(
+  it('never holds a raw bracket, tag, bar, backtick, line end, or a mention', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         expect(prose(text)).not.toMatch(/[<>|`[\]\r\n\u2028]|@(?!&#8203;)|:\/\/(?<!&#8203;:\/\/)/);
       }),
@@ -59,16 +59,16 @@ describe('names and values as code', () => {
     expect(code(text)).toBe(shown);
   });
 
-  it('is one balanced span for any input', () => {
-    fc.assert(
+  it('is one balanced span for any input', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         expect(code(text)).toMatch(/^(?:`[^`|<>\r\n]+`|<code>[^`|<>@:*_[\]\r\n]+<\/code>)$/u);
       }),
     );
   });
 
-  it('cannot add tags in HTML', () => {
-    fc.assert(
+  it('cannot add tags in HTML', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         expect(htmlCode(text).slice('<code>'.length, -'</code>'.length)).not.toMatch(/[<>@\r\n]/);
       }),
@@ -77,8 +77,8 @@ describe('names and values as code', () => {
 });
 
 describe('asciiJson', () => {
-  it('round-trips and cannot close its fence', () => {
-    fc.assert(
+  it('round-trips and cannot close its fence', async () => {
+    await fc.assert(
       fc.property(fc.oneof(hostile, fc.jsonValue()), (value) => {
         const json = asciiJson(value);
         expect(JSON.parse(json)).toEqual(JSON.parse(JSON.stringify(value)));
@@ -105,8 +105,8 @@ describe('a message', () => {
     expect(message(text)).toBe(shown);
   });
 
-  it('has balanced code spans and escaped prose for any input', () => {
-    fc.assert(
+  it('has balanced code spans and escaped prose for any input', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         const outside = message(text)
           .replace(/`[^`\n]*`/g, '')

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Block, shorten } from './shorten.ts';
 
@@ -31,8 +31,8 @@ describe('shortening', () => {
     expect(left).toEqual([expect.stringMatching(/^\d+ of 0$/)]);
   });
 
-  it('never exceeds the budget', () => {
+  it('never exceeds the budget', async () => {
     const blocks = fc.array(fc.tuple(fc.array(fc.string()), fc.nat(5)).map(([items, rank]) => block(items, rank)));
-    fc.assert(fc.property(blocks, fc.nat(200), (some, budget) => shorten(some, budget).text.length <= budget));
+    await fc.assert(fc.property(blocks, fc.nat(200), (some, budget) => shorten(some, budget).text.length <= budget));
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createHarness } from '../../../test/support/harness/harness.ts';
 import { plannedIn } from '../../../test/support/harness/rounds.ts';
@@ -108,7 +108,7 @@ function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
 
 const places = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
-test('the document does not depend on ordering, time, attempts or ids [MUT-30]', () => {
+test('the document does not depend on ordering, time, attempts or ids [MUT-30]', async () => {
   const first = buildShuffled({
     lines: [0, 1, 2],
     inside: [0, 1, 2],
@@ -126,7 +126,7 @@ test('the document does not depend on ordering, time, attempts or ids [MUT-30]',
       { id: 'c' },
     ],
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.record({
         lines: places,

@@ -49,7 +49,7 @@ const conflictProblem = (label: string, earlier: RunLine, later: RunLine): Probl
 
 /** Blocks dependants transitively. `lines` may be in any order. */
 function blockDependants(lines: readonly RunLine[], refused: Map<string, Problem>): void {
-  for (let before = -1; before !== refused.size; ) {
+  for (let before = -1; before !== refused.size;) {
     before = refused.size;
     for (const { spec } of lines) {
       const dead = spec.needs.find((id) => refused.has(id));

@@ -49,8 +49,7 @@ export interface GrantedLease {
 export type Grant = GrantedLease | { readonly granted: false; readonly current: Lease };
 
 export type LeaseEntry =
-  | { readonly ours: true; readonly lease: HeldLease }
-  | { readonly ours: false; readonly current: Lease | undefined };
+  { readonly ours: true; readonly lease: HeldLease } | { readonly ours: false; readonly current: Lease | undefined };
 
 export async function readLease(ports: LeasePorts, scope: string): Promise<Lease | undefined> {
   return parseLease(await ports.table.get(leaseKey(scope)));

@@ -116,7 +116,7 @@ export async function listStack<Refusal>(
   refuse?: (others: readonly StateHolder[]) => Promise<Refusal | undefined>,
 ): Promise<Refusal | undefined> {
   for (const key of keys) {
-    for (let isListed = false; !isListed; ) {
+    for (let isListed = false; !isListed;) {
       const listing = await readListing(ports, key);
       if (listing.stacks.some((one) => identityHash(one) === identityHash(own))) break;
       const others = await holdersExcept(ports, listing.stacks, own);

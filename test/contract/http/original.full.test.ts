@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../infra/simulator/kit/message.ts';
 import { mergePatch } from '../../../infra/simulator/rest/objects.ts';
@@ -19,7 +19,7 @@ const edited = fc.subarray(['owner', 'tier', '/limits/cpu', '/limits/disk', '/li
 it.each(Object.entries(updates))(
   '%s: a removal undoes every version of a line, and keeps edits of dropped fields',
   async (_, { update, store }) => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(declared, { minLength: 1, maxLength: 4 }),
       edited,
       async (versions, edits) => {

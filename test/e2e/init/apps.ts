@@ -35,7 +35,7 @@ const drizzle: Files = {
 
 /** Uses PostgreSQL if the condition holds, and otherwise SQLite. */
 export const djangoIf = (condition: string): Files => ({
-  'requirements.txt': 'django==5.2.6\ndj-database-url==3.0.1\npsycopg[binary]==3.2.10\n',
+  'requirements.txt': 'django==6.1.4\ndj-database-url==3.2.0\npsycopg[binary]==3.3.11\n',
   'manage.py': `import os
 from django.core import management
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "garden.settings")
@@ -52,7 +52,7 @@ class Migration(migrations.Migration):
 });
 
 const alembic: Files = {
-  'requirements.txt': 'alembic==1.16.5\nsqlalchemy[asyncio]==2.0.43\nasyncpg==0.31.0\n',
+  'requirements.txt': 'alembic==1.21.0\nsqlalchemy[asyncio]==2.1.11\nasyncpg==0.32.0\n',
   'alembic.ini': '[alembic]\nscript_location = db\n',
   'db/env.py': `import asyncio, os
 from alembic import context

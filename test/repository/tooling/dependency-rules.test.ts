@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 
 const root = join(import.meta.dirname, '../../..');
-const tool = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+const tool = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
 
 const report = z.object({
   summary: z.object({

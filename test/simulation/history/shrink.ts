@@ -44,7 +44,7 @@ export async function shrink(history: History, fails: (history: History) => Prom
   // Each pass goes on from where it last succeeded, since what it has tried before rarely works now.
   while (isShrinking) {
     isShrinking = false;
-    for (let index = 0, all = [...simplerHistories(smallest)]; index < all.length; ) {
+    for (let index = 0, all = [...simplerHistories(smallest)]; index < all.length;) {
       const simpler = all[index] as History;
       if (await fails(simpler)) [smallest, isShrinking, all] = [simpler, true, [...simplerHistories(simpler)]];
       else index += 1;

@@ -1,5 +1,5 @@
 /** Generates scenarios, favoring small ones so that a thousand run quickly. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LineShape, Move, PropertyScenario, Revision, ValueShape } from './scenario.ts';
 
 const pointer = fc.nat(99);
@@ -111,7 +111,7 @@ const frozenWrite: fc.Arbitrary<Move> = fc.record({
 const takenOver: fc.Arbitrary<Move> = fc.record({
   do: fc.constant('takeover'),
   after: fc.nat(3),
-  revisions: fc.constant([]),
+  revisions: fc.constant<never[]>([]),
 });
 
 const happenings: [number, fc.Arbitrary<Act>][] = [

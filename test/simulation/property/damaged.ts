@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Corrupts a text by replacing up to 40 characters with a patch, or copying them elsewhere. */
 export function damaged(text: string, patches: readonly string[]): fc.Arbitrary<string> {

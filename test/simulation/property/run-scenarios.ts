@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { searchSize } from '../../support/search-size.ts';
 import { saveCounterexample } from './found.ts';
 import { playScenario } from './play.ts';
@@ -21,14 +21,23 @@ export async function runScenarios(stories: fc.Arbitrary<PropertyScenario>, shar
   const totals = tally();
   const numRuns = Math.ceil(runs * share);
   const seed = given === 'random' ? undefined : Number(given);
-  const property = fc.asyncProperty(stories, async (story) => {
+  const property = fc.property(stories, async (story) => {
     const stage = await playScenario(story, createPropertyState(story));
     fc.pre(stage.sent.length > 0);
     totals.add(stage);
   });
-  const result = await fc.check(property, { numRuns, ...(seed === undefined ? {} : { seed }) });
+  await fc.assert(property, {
+    numRuns,
+    ...(seed === undefined ? {} : { seed }),
+    plugins: [() => ({ onAllRunsComplete: (result) => report(result, totals) })],
+  });
+  return { tally: totals, stories: numRuns };
+}
+
+/** Its error replaces the library's own. */
+function report(result: fc.RunDetails<[PropertyScenario]>, totals: Tally): void {
   console.log(`seed ${result.seed}: ${totals.toString()}`);
-  if (!result.failed) return { tally: totals, stories: numRuns };
+  if (!result.failed) return;
   const [counterexample] = result.counterexample ?? [];
   const why = result.errorInstance instanceof Error ? result.errorInstance.message : String(result.errorInstance);
   const file = counterexample && saveCounterexample(counterexample, why.split('\n')[0] as string);

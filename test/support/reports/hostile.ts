@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Generates text from fragments used in injection attacks. */
 export const hostile = fc

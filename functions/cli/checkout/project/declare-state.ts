@@ -14,8 +14,7 @@ import { homeIn, stateHome } from './state-home.ts';
 
 /** `skipped`: the folder is not in a git repository, or an installation manages it. */
 export type Declaration =
-  | { readonly status: 'added' | 'present' | 'skipped' }
-  | { readonly status: 'manual'; readonly warning: Problem };
+  { readonly status: 'added' | 'present' | 'skipped' } | { readonly status: 'manual'; readonly warning: Problem };
 
 /**
  * Adds `state` to the repository's lockkeeper.yaml, which it creates if needed. The id is the one that a database

@@ -81,7 +81,7 @@ export function resolveFiles(named: Pick<Invocation, FileField>, startFolder: st
 /** Outside a repository, returns only `folder`. */
 export function foldersUpToRoot(folder: string): string[] {
   const folders = [folder];
-  for (let at = folder; !existsSync(join(at, '.git')); ) {
+  for (let at = folder; !existsSync(join(at, '.git'));) {
     const above = dirname(at);
     if (above === at) return [folder];
     folders.push(above);

@@ -64,7 +64,7 @@ const template = (source: string, stage: string): Entry => ({
   ],
   body: {
     stage,
-    image: 'node:24',
+    image: 'node:26',
     inherit: { default: ['tags'] },
     interruptible: false,
     variables: { GIT_STRATEGY: 'clone', GIT_DEPTH: '0', LOCKKEEPER_PACKAGE: source },

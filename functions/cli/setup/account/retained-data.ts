@@ -88,7 +88,7 @@ async function emptyAndDelete(
   keys: RegExp,
   session: Session,
 ): Promise<boolean> {
-  for (let deleted = 0; ; ) {
+  for (let deleted = 0; ;) {
     // Each pass lists from the start, because a marker would name a version that has just been deleted.
     const { Versions = [], DeleteMarkers = [] } = await s3.send(new ListObjectVersionsCommand(bucket));
     const listed = [...Versions, ...DeleteMarkers];

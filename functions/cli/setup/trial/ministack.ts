@@ -37,7 +37,7 @@ export async function withMinistack<T>(context: Context, use: (endpoint: string)
       if (ministack.failure)
         throw setupFailed(
           `MiniStack did not start: ${ministack.failure}`,
-          'Run `pip install ministack==1.5.33` and check that `ministack` is on the PATH.',
+          'Run `pip install ministack==1.6.4` and check that `ministack` is on the PATH.',
         );
       return (await isHealthy(url)) || undefined;
     });

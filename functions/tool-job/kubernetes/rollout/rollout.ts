@@ -19,7 +19,7 @@ export async function pollUntil(
   { job, cluster, hasWaited }: Rollout,
   isOver: () => Promise<boolean>,
 ): Promise<boolean> {
-  for (let waited = 0; !(await isOver()); ) {
+  for (let waited = 0; !(await isOver());) {
     if (hasWaited || waited >= cluster.timeoutMs) return false;
     const pause = Math.min(firstPauseMs + waited / 2, longestPauseMs);
     await job.sleep(pause);

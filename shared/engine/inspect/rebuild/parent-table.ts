@@ -11,9 +11,7 @@ import { rebuildStep } from '../values/recreate-advice.ts';
 
 /** With `unread`, the git branch decides. `unasked` is for a simulation, or a rebuild that a person requested. */
 export type ParentAnswer =
-  | { readonly is: 'clear' | 'unasked' }
-  | { readonly is: 'unread'; readonly why: string }
-  | KeptDatabase;
+  { readonly is: 'clear' | 'unasked' } | { readonly is: 'unread'; readonly why: string } | KeptDatabase;
 
 /** Reads the preview's own tables, at most once. */
 export type ReadPreview = () => Promise<readonly TableRows[]>;

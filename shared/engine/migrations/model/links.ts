@@ -30,7 +30,7 @@ export function whyForked(links: readonly Linked[], own: readonly Migration[]): 
 export function whyCircular(links: readonly Linked[]): string | undefined {
   const definite = links.filter(({ file }) => isDefinite(file));
   const waiting = new Map(definite.flatMap((link) => link.ids.map((id) => [id, link] as const)));
-  for (let before = -1; before !== waiting.size; ) {
+  for (let before = -1; before !== waiting.size;) {
     before = waiting.size;
     for (const [id, { parents }] of waiting) if (!parents.some((parent) => waiting.has(parent))) waiting.delete(id);
   }

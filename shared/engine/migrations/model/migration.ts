@@ -79,8 +79,7 @@ export type Conflict =
 
 /** A change that may or may not leave the database out of step. */
 export type PossibleConflict =
-  | Conflict
-  | { readonly is: 'moved' | 'added again'; readonly ran: RecordedMigration; readonly now: Migration };
+  Conflict | { readonly is: 'moved' | 'added again'; readonly ran: RecordedMigration; readonly now: Migration };
 
 export const removedIn = (conflicts: readonly Conflict[]): RecordedMigration[] =>
   conflicts.flatMap(({ is, ran }) => (is === 'removed' ? ran : []));

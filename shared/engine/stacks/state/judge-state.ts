@@ -21,8 +21,7 @@ type Context = Pick<InspectContext, 'ports' | 'run' | 'scope' | 'line' | 'ledger
 
 /** Where the resources in a state come from: the stack's `own` entry, the entry of the root before it moved, nobody (`empty`) or somebody else. */
 export type StateOrigin =
-  | { readonly is: 'own' | 'empty' | 'foreign' }
-  | { readonly is: 'moved'; readonly from: StateHolder };
+  { readonly is: 'own' | 'empty' | 'foreign' } | { readonly is: 'moved'; readonly from: StateHolder };
 
 const stateOf = ({ record }: StackEntry): KnownState => knownState(record);
 

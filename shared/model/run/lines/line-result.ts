@@ -107,8 +107,7 @@ export interface NamedResource {
 
 /** A line's result with the sensitive outputs that other lines need, or a request to retry after `later` seconds. */
 export type JobOutcome =
-  | { readonly result: LineResult; readonly secret?: Readonly<Record<string, Scalar>> | undefined }
-  | Requeue;
+  { readonly result: LineResult; readonly secret?: Readonly<Record<string, Scalar>> | undefined } | Requeue;
 
 export interface Requeue {
   readonly later: number;

@@ -21,7 +21,7 @@ export function appDeliveries(key: AppKey, send: GithubSend): HostDeliveries {
   const call = sendAsApp(key, send);
   return {
     async *since(moment) {
-      for (let cursor: string | undefined; ; ) {
+      for (let cursor: string | undefined; ;) {
         const route = 'GET /app/hook/deliveries';
         const response = await call(route, { per_page: 100, ...(cursor === undefined ? {} : { cursor }) });
         const deliveries = parseGithubResponse(withWideIds(response), page, route).map(deliveryOf);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hiddenCharactersIn, hostile } from '../../../../test/support/reports/hostile.ts';
 import { changeOf, lineOf, reportOf } from '../../../../test/support/reports/report.ts';
@@ -215,8 +215,8 @@ describe('an error shared by a run and a line', () => {
   });
 });
 
-it('escapes untrusted names in approval requests, stops and decisions', () => {
-  fc.assert(
+it('escapes untrusted names in approval requests, stops and decisions', async () => {
+  await fc.assert(
     fc.property(hostile, (text) => {
       const report = asks({
         approvalRequest: { ...question, approvers: [text] },

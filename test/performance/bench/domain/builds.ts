@@ -98,7 +98,7 @@ function modelCodeBuild({ harness, runner }: StackHarness): (run: string) => Pro
     const billedMs = new Map<string, number>();
     const began = clock.now();
     let seconds: number | undefined;
-    for (let before = running(); seconds === undefined || before.size > 0; ) {
+    for (let before = running(); seconds === undefined || before.size > 0;) {
       for (let message = queues.take(); message; message = queues.take()) await harness.deliver(message);
       if (['done', 'awaiting'].includes((await harness.run(run)).phase)) seconds ??= (clock.now() - began) / 1000;
       else if (clock.now() - began > 3 * 3_600_000) throw new Error(`run ${run} does not end`);

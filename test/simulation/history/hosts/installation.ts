@@ -138,7 +138,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
     if (init.method !== 'GET' && !interrupted && shuffle?.chance(0.3)) {
       interrupted = true;
       observe(poller.current());
-      for (let left = 1 + shuffle.below(8); left > 0 && (await deliverReady()); ) left -= 1;
+      for (let left = 1 + shuffle.below(8); left > 0 && (await deliverReady());) left -= 1;
       interrupted = false;
     }
     const run = init.method === 'GET' ? undefined : runOfMail(poller.current());
@@ -420,7 +420,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
     },
     now: clock.now,
     async pass(minutes) {
-      for (const end = clock.now() + minutes * minute; clock.now() < end; ) {
+      for (const end = clock.now() + minutes * minute; clock.now() < end;) {
         await host.work(Number.POSITIVE_INFINITY, shuffle);
         clock.set(Math.max(clock.now(), Math.min(end, sweptAt + 15 * minute, queues.nextAt() ?? end)));
         await sweepIfDue();

@@ -88,7 +88,7 @@ export function generateHistory(seed: number, profile: Profile): History {
   // Staging and production often refuse to share a resource, which ends a release before it meets the gates.
   const isWanted = (edit: Edit): boolean => !gated || seed % 3 === 0 || edit.edit !== 'add' || !isShared(edit.line);
   const steps = profile.firstLines ? [openWith(repositories[0] as Repository, profile.firstLines)] : [];
-  for (let left = length - random.below(length / 2); left > 0; ) {
+  for (let left = length - random.below(length / 2); left > 0;) {
     const repository = random.one(repositories);
     const last = steps.at(-1);
     const sequel = gated && last && chooseSequel(random, repository, last, allowedMoves);
