@@ -41,6 +41,8 @@ export function openRecorder(folder: string): Recorder {
     PATH: process.env['PATH'],
     HOME: folder,
     NODE_PATH: sdk,
+    // Pulumi would pass on Node.js's own warnings, which differ between its versions.
+    NODE_NO_WARNINGS: '1',
     PULUMI_CONFIG_PASSPHRASE: passphrase,
   };
 
