@@ -18,8 +18,10 @@ import { setHold } from '../store/holds/holds.ts';
 import { readHead } from '../store/ledger/head.ts';
 import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { policyIfValid } from '../store/repositories/load-policy.ts';
+import { inBatches } from '../table/write.ts';
 import { linesUnlikeTip, valuesOfRun } from './gate/declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit, rolledBackAt } from './gate/holds-of-run.ts';
+import { liftByApproval } from './gate/lifted-holds.ts';
 import { liftedOnUnreleased } from './gate/limit-ruling.ts';
 import { certainValues } from './gate/planned-values.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
@@ -76,11 +78,12 @@ export async function assessPlan(
   ];
   const findings: GateFindings = {
     q,
-    holds: binding.map((one) => ({
+    holds: await inBatches(binding, async (one) => ({
       id: one.id,
       environment: one.environment,
       cause: one.cause.is,
       text: isActive(one) ? holdText(one) : `${causeText(one)}.`,
+      ...definedFields({ lift: await liftByApproval(ports, run, document, one) }),
     })),
     cautions: [...new Set(cautions)].slice(0, maxCautions),
     ...definedFields({

@@ -1,7 +1,7 @@
 import { isReleased } from '../../approvals/gate/is-released.ts';
+import { barredAuthorsOf } from '../../approvals/gate/lifted-holds.ts';
 import { runsByCommit } from '../../approvals/gate/unlisted-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
-import { barredAuthorsOf } from '../../approvals/holds/answer-holds.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/holds/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/holds/hold-voters.ts';
 import type { Advice } from '../../errors/advice.ts';

@@ -7,6 +7,8 @@ export interface ShownHold {
   readonly cause: HoldCause['is'];
   /** Contains masked user input. Escape it for display. */
   readonly text: string;
+  /** Set if approving the plan lifts it, provided that enough approvals come from others than `without`. */
+  readonly lift?: { readonly without: readonly string[] };
 }
 
 /** What the gate found out about a plan when request `q` was made (P7). */

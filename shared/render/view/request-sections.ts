@@ -23,7 +23,7 @@ import {
 } from '../text/approval/approval-text.ts';
 import { hotfixTexts } from '../text/approval/hotfix-text.ts';
 import { overwritesTitle, overwriteText } from '../text/approval/overwrite-text.ts';
-import { isRejectedPreview, objectionTexts, placeText, reviewTexts } from '../text/approval/review-text.ts';
+import { isRejectedPreview, liftTexts, objectionTexts, placeText, reviewTexts } from '../text/approval/review-text.ts';
 import { unreleasedText } from '../text/approval/unreleased-text.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count, formatUtc } from '../text/labels.ts';
@@ -70,6 +70,10 @@ function riskSections(report: ReadReport, request: ReportedApprovalRequest, mark
       modeOf(report.reader).countsApprovals && shortage !== '' ? [message(shortage)] : [],
     ),
     listSection({ name: 'objections', importance, noun: 'objection' }, objections(request, markup)),
+    listSection(
+      { name: 'lifts', importance, noun: 'note on what approving lifts' },
+      liftTexts(request).map((text) => prose(text)),
+    ),
     listSection(
       { name: 'left-out', importance, noun: 'note on lines left out', glyph: '❌', title: 'Some lines are left out' },
       leftOut === undefined ? [] : [prose(leftOut)],

@@ -91,6 +91,7 @@ export type SectionName =
   | 'overwrites'
   | 'shortage'
   | 'objections'
+  | 'lifts'
   | 'left-out'
   | 'deletes'
   | 'replaces'

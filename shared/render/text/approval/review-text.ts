@@ -2,6 +2,7 @@
 
 import type { CarrySource } from '../../../model/approval/review.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../../model/run/report.ts';
+import { among } from '../../../model/run/status/possible-approvers.ts';
 
 /** `plan 3f2a9c81e4d0 on pull request #12`. */
 export const placeText = ({ digest, pullRequest }: Pick<CarrySource, 'digest' | 'pullRequest'>): string =>
@@ -40,6 +41,19 @@ export function objectionTexts(
 ): string[] {
   const anew = 'No earlier approval counts while a hold lasts. This plan needs approvals of its own.';
   return [...holdTexts(request), ...(request.cautions ?? []), ...(request.heldBy && of === 'release' ? [anew] : [])];
+}
+
+/** What an approval does to the holds that its request shows. */
+export function liftTexts({ heldBy = [], barred = [] }: Pick<ReportedApprovalRequest, 'heldBy' | 'barred'>): string[] {
+  const lifts = heldBy.flatMap(({ lift }) => lift ?? []);
+  if (lifts.length === 0) return [];
+  const all = heldBy.length === 1 ? 'the hold' : `all ${heldBy.length} holds`;
+  const which = lifts.length < heldBy.length ? `${lifts.length} of the ${heldBy.length} holds` : all;
+  const authors = [...new Set(lifts.flatMap(({ without }) => without))].filter((name) => !among(barred, name));
+  return [
+    `Approving also lifts ${which}, even if the release then fails.`,
+    ...(authors.length > 0 ? [`An approval by ${authors.join(' or ')} does not lift a hold on their own change.`] : []),
+  ];
 }
 
 /**
