@@ -26,6 +26,7 @@ const notation: Readonly<Record<StackAction, readonly [symbol: string, verb: str
 /**
  * Every change of a plan with its values, in Terraform's notation for all tools. It is rendered from the structured plan, not taken from the tool's
  * own text, so that each value is masked before quoting and indentation can disguise a secret.
+ * The notation is a stored format, which `read-diff.ts` reads.
  *
  * @param values by address.
  */
