@@ -55,12 +55,12 @@ describe('the AWS Solutions rules', () => {
     ]);
   });
 
-  it('have 39 suppressions, each with a reason', () => {
+  it('have 40 suppressions, each with a reason', () => {
     const acknowledged = stackOf()
       .stack.node.findAll()
       .flatMap(({ node }) => node.metadata.filter(({ type }) => type === 'aws:cdk:acknowledged-rules'));
     const entries = acknowledged.flatMap(({ data }) => Object.entries(data as Record<string, string>));
-    expect(entries.length).toBe(39);
+    expect(entries.length).toBe(40);
     expect(new Set(entries.map(([id]) => /AwsSolutions-[A-Z]+\d+/.exec(id)?.[0]))).toEqual(
       new Set(['AwsSolutions-S1', 'AwsSolutions-SMG4', 'AwsSolutions-IAM5', 'AwsSolutions-APIG4', 'AwsSolutions-CB4']),
     );

@@ -8,7 +8,7 @@ import { objectLifetimes } from '../../shared/ports/object-lifetimes.ts';
  * `tools/plan` to run Conftest. It reads `teardown` to see whether a `destroy` command's files are still there.
  */
 export const foldersRead = ['receipts', 'runs', 'plans', 'tools/apply', 'tools/plan', 'teardown'] as const;
-export const foldersInUse = [...foldersRead, 'drift', 'sources', 'unsaved-state'] as const;
+export const foldersInUse = [...foldersRead, 'drift', 'sources', 'unsaved-state', 'words/*/migrations'] as const;
 
 const toolFolders = ['tools', 'plans/saved', 'runs/details'] as const;
 

@@ -124,7 +124,14 @@ export async function prepareLines(
     await closeEarly(ports, run, 'failed', refusal);
     return false;
   }
-  const context = { ports, run, loaded, predecessor: update.settings?.predecessor };
+  const { gated, reviewsOnce } = { ...run.settings, ...update.settings };
+  const context = {
+    ports,
+    run,
+    loaded,
+    predecessor: update.settings?.predecessor,
+    mayAsk: !lease && (gated ?? reviewsOnce ?? false),
+  };
   const withBuilds = lease ? withRedeploys(ports, run, checked) : checked;
   const configured = await throughKinds(withBuilds, (kind, given) => kind.configure(context, given));
   const {

@@ -2,6 +2,7 @@ import { type AdviceParts, advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { History, TableRows } from '../../ports/migration-history.ts';
+import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 
 /** What a table lists instead of a file's name: a revision's id, a journal's time, or the name's number or its very digits. */
 export type KnownBy = 'revision' | 'time' | 'number' | 'digits';
@@ -118,11 +119,23 @@ export interface ShownWarnings {
   readonly messages: readonly string[];
 }
 
+/** The migrations that a release brings, for its approvers. */
+export interface NewMigrations {
+  /** The newest ones, in their order. `isEdited`: the line has run another text under that name. */
+  readonly files: readonly { readonly path: string; readonly isEdited?: true }[];
+  /** How many older ones are left out. */
+  readonly omitted: number;
+  /** A JSON list with the masked text of each file, or null if it is not text. Under the same access rule as a complete diff. */
+  readonly texts: EncryptedObjectRef;
+}
+
 /** A line's migrations, compared when its run was prepared. Only its job knows whether the database is new. */
 export interface HistoryCheck {
   /** What the attempt records. If absent, it keeps the earlier record. */
   readonly record?: MigrationRecord;
   readonly ranOn?: DatabaseMarks;
+  /** Only in a run that may ask for approval. */
+  readonly added?: NewMigrations;
   /** Names the changed files that the line watches only in case its command reads them. */
   readonly outsideNote?: string;
   /** From the attempt in `ranOn`, which may be a renamed line's. */

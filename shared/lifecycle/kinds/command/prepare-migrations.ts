@@ -49,6 +49,7 @@ import {
   migrationsOf,
 } from './earlier-migrations.ts';
 import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
+import { storeNewMigrations } from './new-migrations.ts';
 
 interface Checked {
   readonly history?: HistoryCheck;
@@ -63,6 +64,7 @@ interface Source {
   readonly archive: Uint8Array | undefined;
   /** The scope whose ledger an apply would take over. */
   readonly predecessor: string | undefined;
+  readonly mayAsk: boolean;
 }
 
 export async function withMigrations(
@@ -70,7 +72,7 @@ export async function withMigrations(
   run: Run,
   prepared: readonly PhaseLine[],
   loaded: LoadedPlan,
-  { archive, predecessor }: Source,
+  { archive, predecessor, mayAsk }: Source,
 ): Promise<readonly PhaseLine[]> {
   const plan = new Map([...loaded.lines, ...(loaded.leftOut ?? [])].map((line) => [line.id, line]));
   const lines = withDatabases(ports, plan, prepared);
@@ -98,7 +100,10 @@ export async function withMigrations(
   };
   const checks = new Map<string, Checked>();
   for (const { spec, command } of migrating)
-    checks.set(spec.id, command.migrations ? await checkLine(context, spec, command) : checkUndeclared(context, spec));
+    checks.set(
+      spec.id,
+      command.migrations ? await checkLine(context, spec, command, mayAsk) : checkUndeclared(context, spec),
+    );
   return lines.map((line) => ({ ...line, spec: withChecks(line.spec, checks) }));
 }
 
@@ -109,7 +114,7 @@ function checkUndeclared({ ledger, tree }: Context, spec: LineSpec): Checked {
   return onSameDatabase ? { history: { onSameDatabase, ranOn: { resources: attempt.resources } } } : {};
 }
 
-async function checkLine(context: Context, spec: LineSpec, command: CommandLine): Promise<Checked> {
+async function checkLine(context: Context, spec: LineSpec, command: CommandLine, mayAsk: boolean): Promise<Checked> {
   const { ports, run, tree, commits } = context;
   const declared = declaredFiles(tree, command);
   const unreadable = findUnreadable(tree, declared);
@@ -140,10 +145,11 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: recorded?.tableKeys };
   const request = causes && ranOn && { ...rebuildQueries(sources, causes), ranOn };
   const hasNone = earlier !== undefined && ![...current, ...ran].some(isDefinite);
+  const added = mayAsk ? await storeNewMigrations(ports, spec.id, files, ran) : undefined;
   return {
     history: {
       ...[definedFields(findSkipped(facts, parent?.atFork)), ofOutside].reduce(withFindings, findings),
-      ...definedFields({ ranOn, earlier: warned }),
+      ...definedFields({ ranOn, earlier: warned, added }),
       // A mistyped folder must not erase the record.
       record: (hasNone && recorded) || { ...record, ...definedFields({ outside }) },
     },

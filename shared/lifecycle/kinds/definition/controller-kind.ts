@@ -17,6 +17,8 @@ export interface PlanContext {
   readonly loaded: LoadedPlan;
   /** The scope whose resources an apply would take over. */
   readonly predecessor: string | undefined;
+  /** The lines are about to be planned for an approval request. */
+  readonly mayAsk: boolean;
 }
 
 export interface RemovalContext {
