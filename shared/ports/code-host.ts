@@ -8,6 +8,8 @@ export interface Repository {
 
 export interface PullRequest {
   readonly number: number;
+  /** Its author's text, not masked. Repository states leave it out. */
+  readonly title?: string;
   readonly open: boolean;
   /** Set if it is known to be merged. */
   readonly merged?: true;
@@ -174,6 +176,8 @@ export interface CodeHost {
   inTeam(repository: Repository, team: string, login: string): Promise<boolean | 'hidden'>;
   /** Logins of a commit's author and committer, and of those who opened, queued or merged the pull requests merged with it. */
   authorsOf(repository: Repository, commit: string): Promise<readonly string[]>;
+  /** The pull request that this step has prefetched. For display only, because it may have changed since. */
+  readonly prefetchedPull?: PullRequest | undefined;
   /** Undefined if the host does not have the commit. */
   describeCommit?(repository: Repository, commit: string): Promise<DescribedCommit | undefined>;
   /** A commit's history, newest first. Undefined if `since` is unknown or unrelated. Absent on a code host without accounts. */

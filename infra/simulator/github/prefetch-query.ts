@@ -78,6 +78,7 @@ export function prefetch({ query, variables }: PrefetchQuery, ctx: Context): Sim
 function pullNode(repository: Repository, pull: PullRequest): Json {
   return {
     number: pull.number,
+    title: pull.title,
     state: pull.open ? 'OPEN' : pull.merged ? 'MERGED' : 'CLOSED',
     headRefOid: pull.head,
     headRefName: pull.branch,

@@ -6,13 +6,16 @@ import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { mainScope } from '../../plan/scope.ts';
+import type { PullRequest } from '../../ports/code-host.ts';
 import { summaryOf } from '../../render/text/commit-text.ts';
+import { plain } from '../../render/text/escape.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
 type DescribingPorts = Pick<Ports, 'codeHost' | 'redactor' | 'log'>;
 
-/** Describes the commit that a run releases to the default branch's scope, and the one that a rollback takes back. */
-export async function describeRelease(ports: Ports, run: Run): Promise<Pick<RunSettings, 'commits'>> {
+/** Describes the commit that a run releases to the default branch's scope, and the one that a rollback takes back. A preview gets its pull request's title instead. */
+export async function describeRelease(ports: Ports, run: Run): Promise<Pick<RunSettings, 'commits' | 'pull'>> {
+  if (run.pullRequest !== undefined) return describePull(ports, ports.codeHost.prefetchedPull);
   const rollback = purposeIf(run, 'rollback');
   const isRelease = run.scope === mainScope && (rollback !== undefined || traitsOf(run).releasesCommit);
   if (!isRelease || run.settings.commits) return {};
@@ -23,6 +26,15 @@ export async function describeRelease(ports: Ports, run: Run): Promise<Pick<RunS
     if (summary) commits[commit] = { ...summary, ...(isEdited && { edited: true }) };
   }
   return Object.keys(commits).length > 0 ? { commits } : {};
+}
+
+export function describePull(
+  { redactor }: Pick<Ports, 'redactor'>,
+  pull: PullRequest | undefined,
+): Pick<RunSettings, 'pull'> {
+  if (pull?.title === undefined) return {};
+  const subject = plain(redactor.mask(pull.title), 200);
+  return { pull: { subject, author: pull.openedBy?.login ?? 'ghost', pullRequest: pull.number } };
 }
 
 /** A release does not wait for its name. */

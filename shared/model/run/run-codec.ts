@@ -85,6 +85,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     merged: text,
     promotion: z.object({}),
     commits: z.record(text, z.object({ subject: text, author: text, pullRequest: number.optional() })),
+    pull: z.object({ subject: text, author: text, pullRequest: number.optional() }),
     added: z.array(z.object({ line: text, reason: text, subjects: texts })),
     coverage: z.object({ leftOut: z.object({ count: number, lines: texts }), removed: texts }),
     windows: z.record(text, z.array(z.object({ zone: text, spans: z.array(z.object({ start: number })) }))),

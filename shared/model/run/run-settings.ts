@@ -5,7 +5,7 @@ import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
 import type { WindowsByEnvironment } from '../config/release-window.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
-import type { CommitSummaries } from './commit-summary.ts';
+import type { CommitSummaries, CommitSummary } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { StayingLine } from './purpose/rollback.ts';
 import type { Coverage } from './purpose/selection.ts';
@@ -54,6 +54,8 @@ export interface RunSettings {
   readonly promotion?: RunPromotion;
   /** Releases of the default branch only: the run's commit, and the one that a rollback takes back. */
   readonly commits?: CommitSummaries;
+  /** Previews, and merge previews that can be approved: the title and author of the pull request. */
+  readonly pull?: CommitSummary;
   /** Rollbacks only: what the scope has gained since the earlier release. */
   readonly added?: readonly StayingLine[];
   /** Partial runs only. */

@@ -146,6 +146,7 @@ describe('reading a repository', () => {
     const { number, sha } = openPullRequest();
     expect(await host.pullRequest(repository, number)).toEqual({
       number,
+      title: 'Change feat/checkout',
       open: true,
       head: { sha, branch: 'feat/checkout', fork: false },
       base: 'main',

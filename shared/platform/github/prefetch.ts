@@ -17,6 +17,7 @@ const entry = blobEntry.extend({
 const commitNode = z.looseObject({ oid: z.string().min(1) });
 const pullNode = z.object({
   number: z.int().min(1),
+  title: z.string().optional(),
   state: z.enum(['OPEN', 'CLOSED', 'MERGED']),
   headRefOid: z.string().min(1),
   headRefName: z.string().min(1),
@@ -86,7 +87,7 @@ function prefetchRequest(
     return `{ ... on Commit { oid ${files.join(' ')} } }`;
   };
   const pullFields =
-    'number state headRefOid headRefName headRepository { databaseId } baseRefName author { __typename login }';
+    'number title state headRefOid headRefName headRepository { databaseId } baseRefName author { __typename login }';
   const selection = [
     `repository(owner: ${variable('owner', 'String', owner)}, name: ${variable('name', 'String', name)}) {`,
     `databaseId name owner { login } defaultBranchRef { name target ${commit('tip', atTip)} }`,
@@ -130,9 +131,10 @@ function exactFile(commit: string, path: string, { mode, oid, object }: z.infer<
 }
 
 function pullRequestOf(node: z.infer<typeof pullNode>, own: number): PullRequest {
-  const { number, state, headRefOid, headRefName, headRepository, baseRefName, author } = node;
+  const { number, title, state, headRefOid, headRefName, headRepository, baseRefName, author } = node;
   return {
     number,
+    ...(title && { title }),
     open: state === 'OPEN',
     ...(state === 'MERGED' && { merged: true }),
     head: { sha: headRefOid, branch: headRefName, fork: headRepository?.databaseId !== own },

@@ -84,9 +84,10 @@ async function pullRequestsContaining(api: RepositoryApi, commit: string): Promi
 }
 
 function pullRequestOf(pull: z.infer<typeof pullResponse>): PullRequest {
-  const { number, state, head, base, user, merged_at, merge_commit_sha, draft, labels = [] } = pull;
+  const { number, title, state, head, base, user, merged_at, merge_commit_sha, draft, labels = [] } = pull;
   return {
     number,
+    ...(title && { title }),
     open: state === 'open',
     ...(merged_at && { merged: true }),
     ...(merged_at && merge_commit_sha && { mergedAs: merge_commit_sha }),

@@ -109,9 +109,14 @@ function lookUp(
   return at(path) ?? (isMissing ? { content: undefined } : undefined);
 }
 
-function withFiles(host: CodeHost, { repository: { id }, tip }: Prefetched, known: PrefetchedFile[]): CodeHost {
+function withFiles(
+  host: CodeHost,
+  { repository: { id }, tip, pullRequest }: Prefetched,
+  known: PrefetchedFile[],
+): CodeHost {
   return {
     ...host,
+    prefetchedPull: pullRequest,
     defaultTip: async (repository) => (repository.id === id ? tip : host.defaultTip(repository)),
     async file(repository, path, commit) {
       const found = repository.id === id ? lookUp(known, path, commit) : undefined;

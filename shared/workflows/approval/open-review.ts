@@ -2,6 +2,7 @@
 
 import { assessPlan } from '../../approvals/assess-plan.ts';
 import { storeTerms } from '../../approvals/plan-terms.ts';
+import { describePull } from '../../lifecycle/prepare/describe-release.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { wouldWrite } from '../../model/approval/plan-document.ts';
 import type { PullRequestReview } from '../../model/approval/review.ts';
@@ -65,7 +66,8 @@ export async function openReview(
   const { findings: gate } = await assessPlan(ports, changedRun(run, { approval: { review } }), request.q, plan);
   const approval = { request, review, gate, terms: (await storeTerms(ports, run, plan.document, lines)).digest };
   const progress = { report: await storeReport(ports, shown) };
-  return publishable(ports, await saveRunOrRetry(ports, run, { approval, progress }), review);
+  const settings = describePull(ports, pull);
+  return publishable(ports, await saveRunOrRetry(ports, run, { approval, progress, settings }), review);
 }
 
 async function publishable(ports: Ports, run: Run, { pullRequest }: PullRequestReview): Promise<Reviewed> {
