@@ -76,7 +76,7 @@ const layers = {
   'functions/tool-job/kubernetes': 'access objects rollout * neighbours .',
   'functions/tool-job/kubernetes/helm': 'client release plan apply',
   'functions/tool-job/terraform': 'output calls prepare plan apply . terragrunt',
-  'functions/web-app': 'model',
+  'functions/web-app': 'model buttons',
   'functions/web-app/browser': 'lib components',
 };
 

@@ -15,10 +15,17 @@ export const consoleAction = z.discriminatedUnion('verb', [
   z.strictObject({ verb: z.literal('hold'), environment: name, reason }),
   z.strictObject({ verb: z.literal('unhold'), environment: name, hold: name }),
   z.strictObject({ verb: z.literal('hotfix'), run: name, reason }),
-  /** `of` is the run of the release to take back. */
-  z.strictObject({ verb: z.literal('rollback'), environment: name, plan: name, of: name }),
+  /** `of` is the run of the release to take back, and `to` that of the one to return to. */
+  z.strictObject({ verb: z.literal('rollback'), environment: name, plan: name, of: name, to: name.optional() }),
+  z.strictObject({ verb: z.literal('retry'), run: name, round: z.int().min(1) }),
+  z.strictObject({ verb: z.literal('cancel'), run: name }),
+  /** `step` identifies the instructions. */
+  z.strictObject({ verb: z.literal('confirm'), run: name, line: name, step: name }),
+  /** `run` is the scan that found the line's drift, and `commit` the one to apply again. */
+  z.strictObject({ verb: z.literal('repair'), run: name, line: name, commit: name }),
 ]);
 export type ConsoleAction = z.infer<typeof consoleAction>;
+export type ActionOf<Verb extends ConsoleAction['verb']> = ConsoleAction & { readonly verb: Verb };
 
 const consoleAnswer = z.union([
   /** `run` is the run that the action started. */

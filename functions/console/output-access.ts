@@ -1,6 +1,8 @@
 /** Who may read tool output and complete diffs. Both can hold secrets that Lockkeeper does not know. */
+
 import { loadEnvironmentApprovers } from '../../shared/approvals/decisions/eligible-approvers.ts';
 import { checkEligibility } from '../../shared/approvals/decisions/evaluate-decisions.ts';
+import { hasCode } from '../../shared/errors/error.ts';
 import type { RequiredReview } from '../../shared/model/approval/ruling.ts';
 import type { Policy } from '../../shared/model/config/policy.ts';
 import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
@@ -8,12 +10,13 @@ import { traitsOf } from '../../shared/model/run/purpose/purpose-traits.ts';
 import type { RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { protectedIn } from '../../shared/model/run/run-settings.ts';
-import { environmentPolicy, isProtected } from '../../shared/policy/policy.ts';
+import { isProtected } from '../../shared/policy/policy.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
 import { findPlan } from '../../shared/store/approvals/find-plan.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
 import { readIntactRun, readRunLine } from '../../shared/store/runs/run-store.ts';
 import { loadRunReport } from '../queries/run-report.ts';
+import { currentReviews } from '../web-app/buttons/user.ts';
 import { requireScanAccess } from './scan-access.ts';
 import { type Access, Refusal } from './viewer.ts';
 
@@ -47,6 +50,17 @@ export async function requireDiffAccess(access: Access, wanted: string): Promise
   return digest;
 }
 
+/** Why the user gets a plan's changes without the values of its complete diff. */
+export async function diffRefusal(access: Access, digest: string): Promise<string | undefined> {
+  try {
+    await requireDiffAccess(access, digest);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Refusal) && !hasCode(error, 'POLICY_INVALID')) throw error;
+    return `Some values and migration files are not shown. ${(error as Error).message}`;
+  }
+}
+
 /** Those whose approvers alone may read. An environment counts if it is protected now, or was when the run was prepared. */
 function guardedEnvironments(policy: Policy, run: Run, lineWrites?: string): string[] {
   const isGuarded = (name: string): boolean =>
@@ -65,10 +79,17 @@ async function requireReader(
   report: () => Promise<RunReport | undefined>,
 ): Promise<void> {
   if (guarded.length === 0) return requirePush(access, what);
-  const { approvers, repository, person } = access;
+  const { ports, codeHost, repository, person } = access;
   const [policy, environments] = [await access.policy(), [...new Set(guarded)]];
   const judge = async (reviews: readonly RequiredReview[]) => {
-    const known = await loadEnvironmentApprovers(approvers, policy, repository, environments, [person], reviews);
+    const known = await loadEnvironmentApprovers(
+      { ...ports, codeHost },
+      policy,
+      repository,
+      environments,
+      [person],
+      reviews,
+    );
     return checkEligibility(person, 'approve', { ...known, own: [] });
   };
   const own = await judge([]);
@@ -83,12 +104,3 @@ async function shownReport({ ports, repository }: Access, run: Run): Promise<Run
   if (request) return (await findPlan(ports, repository.id, request.digest)).shown;
   return run.progress.report === undefined ? undefined : loadRunReport(ports, run);
 }
-
-/** The `review` rules that a plan matched, with the approvers that they have now. */
-export const currentReviews = (policy: Policy, report: RunReport | undefined): RequiredReview[] =>
-  (report?.ruling?.reviews ?? []).flatMap(({ rule, environment }) => {
-    const now = environmentPolicy(policy, environment).rules?.find(
-      ({ name, verdict }) => name === rule && verdict === 'review',
-    );
-    return now ? [{ ...now, rule, environment }] : [];
-  });

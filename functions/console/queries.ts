@@ -1,7 +1,6 @@
 import { spellStatus } from '../../shared/advice/status.ts';
 import { hasCode } from '../../shared/errors/error.ts';
 import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
-import { hasRequest } from '../../shared/model/run/run.ts';
 import { githubSiteUrl } from '../../shared/platform/github/client/urls.ts';
 import { policyOf } from '../../shared/policy/policy.ts';
 import { hasWriteAccess } from '../../shared/ports/code-host.ts';
@@ -10,13 +9,14 @@ import { readIntactRun } from '../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../shared/table/write.ts';
 import { listed } from '../../shared/text/quoted.ts';
 import { readerOf } from '../queries/reader.ts';
+import { required } from '../web-app/buttons/actions.ts';
+import { refusalOf } from '../web-app/buttons/user.ts';
 import type { HeldEnvironment, HostedQueries } from '../web-app/model/hosted.ts';
-import type { ApprovalView, OverviewView, Queries, RunView } from '../web-app/model/views.ts';
-import { createQueries, required } from '../web-app/routes.ts';
-import { decisionRefusals, holdRefusal, hotfixOffer } from './offers.ts';
-import { requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';
+import type { OverviewView, Queries, RunView } from '../web-app/model/views.ts';
+import { createQueries, type QuerySource } from '../web-app/routes.ts';
+import { diffRefusal, requireDiffAccess, requireOutputAccess, requirePush } from './output-access.ts';
 import { requireScanAccess, scanRefusal, withoutFindings } from './scan-access.ts';
-import type { Access } from './viewer.ts';
+import { type Access, visitOf } from './viewer.ts';
 
 interface Rule<View> {
   /** Throws to refuse. Every collaborator gets this far. It must replace a prefix that it has judged, which could name another run a moment later. */
@@ -34,7 +34,10 @@ const rules: { readonly [Name in RepositoryQuery]: Rule<Queries[Name]> } = {
   overview: { allow: everyCollaborator, show: overviewFor },
   history: { allow: everyCollaborator },
   run: { allow: everyCollaborator, show: runFor },
-  approval: { allow: everyCollaborator, show: approvalFor },
+  runs: { allow: everyCollaborator },
+  approval: { allow: everyCollaborator },
+  // `diffRefusal` decides on its values.
+  changes: { allow: everyCollaborator },
   scans: { allow: everyCollaborator },
   scopes: { allow: everyCollaborator },
   drift: { allow: (access) => requireScanAccess(access) },
@@ -63,13 +66,19 @@ function guarded<Name extends RepositoryQuery>(name: Name): Query {
   };
 }
 
-function queriesOf({ ports, repository, policy, isOpen }: Access): ReturnType<typeof createQueries> {
-  const source = {
-    read: <T>(use: (state: { store: typeof ports; repository: typeof repository }) => Promise<T>) =>
-      use({ store: ports, repository }),
+const queriesOf = (access: Access): ReturnType<typeof createQueries> =>
+  createQueries(sourceOf(access), access.ports.summaries);
+
+export function sourceOf(access: Access): QuerySource {
+  const { ports, repository, policy, isOpen, describe } = access;
+  return {
+    read: (use) => use({ store: ports, repository }),
+    user: async () => access,
+    diffRefusal: (digest) => diffRefusal(access, digest),
     flags: ports.flags,
     isOpen,
-    remote: `${githubSiteUrl(ports.github.baseUrl)}/${repository.owner}/${repository.name}`,
+    lookUp: describe,
+    site: { host: 'github', url: `${githubSiteUrl(ports.github.baseUrl)}/${repository.owner}/${repository.name}` },
     // The runs that an invalid policy failed must still be readable.
     policy: () =>
       policy().catch((error: unknown) => (hasCode(error, 'POLICY_INVALID') ? policyOf() : Promise.reject(error))),
@@ -79,7 +88,6 @@ function queriesOf({ ports, repository, policy, isOpen }: Access): ReturnType<ty
         () => undefined,
       ),
   };
-  return createQueries(source, ports.summaries);
 }
 
 /** A comment shows no outputs. */
@@ -97,35 +105,7 @@ async function runFor(view: RunView, access: Access): Promise<RunView> {
   const refusal = scanRefusal(access, run);
   if (refusal !== undefined) return withoutFindings(view, refusal);
   const showsOutputs = hasWriteAccess(access.permission) && run !== undefined && !hasPurpose(run, 'exec');
-  return {
-    ...view,
-    lines: showsOutputs ? view.lines : view.lines.map((line) => ({ ...line, outputs: [] })),
-    hotfix: run && (await hotfixOffer(access, run)),
-    rollback: view.rollback && (await rollbackFor(view.rollback, view, access)),
-  };
-}
-
-async function rollbackFor(
-  offer: NonNullable<RunView['rollback']>,
-  { plan, environment }: RunView,
-  access: Access,
-): Promise<RunView['rollback']> {
-  if ((await holdRefusal(access, environment)) !== undefined) return undefined;
-  const hasOthers = (await access.policy()).plans.some(({ name }) => name !== plan);
-  return hasOthers
-    ? { ...offer, text: `${offer.text} Only plan ${plan} goes back and is held. The others go on.` }
-    : offer;
-}
-
-async function approvalFor(view: ApprovalView, access: Access): Promise<ApprovalView> {
-  const run = view.expiresAt && view.run ? await readIntactRun(access.ports.table, view.run) : undefined;
-  if (!run || !hasRequest(run)) return view;
-  const pull = run.approval.review?.pullRequest;
-  if (pull !== undefined && !(await access.isOpen(pull))) {
-    const closed = { expiresAt: undefined, objections: [], warnings: [`Pull request #${pull} is closed or merged.`] };
-    return { ...view, ...closed, badge: { text: 'closed', tone: 'neutral' } };
-  }
-  return { ...view, refusals: await decisionRefusals(access, run), hotfix: await hotfixOffer(access, run) };
+  return showsOutputs ? view : { ...view, lines: view.lines.map((line) => ({ ...line, outputs: [] })) };
 }
 
 /** The environments of the default branch with their holds. A hold on several plans is listed once, because one vote covers them all. */
@@ -140,6 +120,7 @@ async function holdsView(access: Access): Promise<HeldEnvironment[]> {
     });
     const heldPlans = new Set(held.map(({ plan }) => plan)).size;
     const state = heldPlans === 0 ? 'not held' : heldPlans < plans.length ? 'partly held' : 'held';
-    return { name, state, holds, refusal: await holdRefusal(access, name) };
+    const refusal = await refusalOf(visitOf(access), { verb: 'hold', environment: name, reason: '' });
+    return { name, state, holds, refusal: refusal?.message };
   });
 }

@@ -2,38 +2,54 @@ import { failedRequest } from '../../shared/errors/details.ts';
 import { problemOf } from '../../shared/errors/error.ts';
 import { listWaitingRequests } from '../../shared/store/approvals/waiting-requests.ts';
 import { inBatches } from '../../shared/table/write.ts';
+import { isAwaited } from '../web-app/buttons/user.ts';
 import type { RepositoryView } from '../web-app/model/hosted.ts';
-import { approvalSummary } from '../web-app/views/overview.ts';
-import { isAwaited } from './offers.ts';
-import type { Access, Viewer } from './viewer.ts';
+import { listReleases } from '../web-app/views/environments.ts';
+import { summarizeApprovals } from '../web-app/views/run-list.ts';
+import { sourceOf } from './queries.ts';
+import { type Access, type Viewer, visitOf } from './viewer.ts';
 
-/** The first page: each repository with its pending approvals. Those with something for the user come first. */
+/** The first page: each repository with its environments and pending approvals. */
 export async function repositoriesView(viewer: Viewer): Promise<RepositoryView[]> {
   const views = await inBatches(await viewer.repositories(), async (access): Promise<RepositoryView> => {
     const { id, owner, name } = access.repository;
-    const view = { id, name: `${owner}/${name}`, isUsed: access.hasState, approvals: [] };
-    return access.hasState ? { ...view, ...(await approvalsOf(access)) } : view;
+    const view = { id, name: `${owner}/${name}`, isUsed: access.hasState, approvals: [], releases: [] };
+    return access.hasState ? { ...view, ...(await stateOf(access)) } : view;
   });
-  const rank = ({ approvals, isUsed }: RepositoryView): number =>
-    approvals.some(({ isYours }) => isYours) ? 0 : approvals.some(({ isApproved }) => !isApproved) ? 1 : isUsed ? 2 : 3;
-  return views.sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
+  return views.sort((a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name));
+}
+
+/** Broken ones first, and then those with something for the user. */
+function rankOf({ releases, approvals, problem, isUsed }: RepositoryView): number {
+  const rows = releases.flatMap((release) => release.rows);
+  return [
+    rows.some(({ kind, badge }) => badge.tone === 'bad' && kind !== 'drift'),
+    problem !== undefined || rows.some(({ kind, badge }) => badge.tone === 'bad' || kind === 'hold'),
+    approvals.some(({ isYours }) => isYours),
+    approvals.some(({ isApproved }) => !isApproved),
+    isUsed,
+    true,
+  ].indexOf(true);
 }
 
 /** One repository's trouble must not hide the others. */
-async function approvalsOf(access: Access): Promise<Pick<RepositoryView, 'approvals' | 'problem'>> {
+async function stateOf(access: Access): Promise<Partial<RepositoryView>> {
+  const { ports, repository, isOpen } = access;
+  const page = { store: ports, repository, flags: ports.flags, project: sourceOf(access) };
   try {
-    const approvals = await inBatches(
-      await listWaitingRequests(access.ports, access.repository.id, access.isOpen),
-      async (one) => {
-        const summary = approvalSummary(one);
-        return { ...summary, isYours: !summary.isApproved && (await isAwaited(access, one.run)) };
-      },
-    );
-    return { approvals };
+    const [pending, releases] = await Promise.all([
+      listWaitingRequests(ports, repository.id, isOpen),
+      listReleases(page, ports.summaries),
+    ]);
+    const awaited = await inBatches(pending, ({ run }) => isAwaited(visitOf(access), run));
+    const summaries = await summarizeApprovals(page, pending);
+    return {
+      releases,
+      approvals: summaries.map((one, at) => ({ ...one, isYours: !one.isApproved && awaited[at] === true })),
+    };
   } catch (error) {
     if (failedRequest(error).status === 401) throw error;
-    const { code } = problemOf(error);
-    access.ports.log.warn('could not list a repository’s approvals', { repository: access.repository.id, code });
-    return { approvals: [], problem: 'Its approvals cannot be listed at the moment.' };
+    ports.log.warn('could not read a repository’s state', { repository: repository.id, code: problemOf(error).code });
+    return { problem: 'Its state cannot be read at the moment.' };
   }
 }

@@ -7,11 +7,11 @@ import { sha256Bytes } from '../../shared/json/sha256.ts';
 import { githubSend } from '../../shared/platform/github/client/send.ts';
 import { readUser } from '../../shared/platform/github/client/signed-in-user.ts';
 import { readerOf } from '../queries/reader.ts';
+import { actionOf, isActionName, required } from '../web-app/buttons/actions.ts';
 import type { SessionView } from '../web-app/model/views.ts';
 import { errorStatus, maskedJson } from '../web-app/responses.ts';
-import { required, sessionView } from '../web-app/routes.ts';
+import { sessionView } from '../web-app/routes.ts';
 import { problemView } from '../web-app/views/display.ts';
-import { actionOf, isActionName } from './actions.ts';
 import { cookiesOf, type Session, sessionCookie } from './cookies.ts';
 import type { ConsolePorts } from './ports.ts';
 import { repositoryQueries } from './queries.ts';
@@ -19,7 +19,7 @@ import { type Reply, redirect, toResult } from './reply.ts';
 import { repositoriesView } from './repositories.ts';
 import { endSession, finishSignIn, type SignInContext, signedOut, startSignIn } from './sign-in.ts';
 import { submit } from './submit.ts';
-import { forgetViewer, notSignedIn, Refusal, viewerOf } from './viewer.ts';
+import { forgetViewer, notSignedIn, Refusal, viewerOf, visitOf } from './viewer.ts';
 
 /** Payload format 2.0. */
 export interface ConsoleEvent
@@ -136,7 +136,7 @@ async function act(context: SignInContext, call: ApiCall, event: ConsoleEvent): 
   const { login } = await readUser(githubSend(ports.github), session.token);
   const access = await viewerOf(ports, { ...session, login }).accessTo(repository);
   const reason = Buffer.from(event.body ?? '', event.isBase64Encoded ? 'base64' : 'utf8').toString('utf8');
-  const action = await actionOf(name, access, query, reason);
+  const action = await actionOf(name, visitOf(access), query, reason);
   return maskedJson(200, await submit(access, action, required(query, 'click')), ports.redactor);
 }
 

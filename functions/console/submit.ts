@@ -7,7 +7,7 @@ import { maskUrlPasswords } from '../../shared/redact/url-passwords.ts';
 import { consoleRequestIdOf, deliveryKey } from '../../shared/table/keys.ts';
 import { epochSeconds, isoTime } from '../../shared/time/timestamps.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
-import type { Actions } from '../web-app/model/views.ts';
+import type { ActionResult } from '../web-app/model/views.ts';
 import { type Access, Refusal } from './viewer.ts';
 
 const keptSeconds = 7 * 24 * 3600;
@@ -48,7 +48,7 @@ export async function recordAction(
 }
 
 /** Hands the action to the controller and waits for its answer. @throws LockkeeperError with the controller's refusal. */
-export async function submit(access: Access, action: ConsoleAction, click: string): Promise<Actions['rollback']> {
+export async function submit(access: Access, action: ConsoleAction, click: string): Promise<ActionResult> {
   const { ports, person, repository } = access;
   const fields = { login: person.name, repository: repository.id, verb: action.verb };
   ports.log.info('console request', fields);

@@ -1,29 +1,30 @@
 /** What GitHub and the policy say about a signed-in user. Every answer comes from their own token. */
-import type { ApproverPorts } from '../../shared/approvals/decisions/eligible-approvers.ts';
+
 import { sha256 } from '../../shared/json/sha256.ts';
-import type { Person } from '../../shared/model/approval/decision.ts';
-import type { Policy } from '../../shared/model/config/policy.ts';
 import { githubSend } from '../../shared/platform/github/client/send.ts';
 import { type Collaboration, listCollaborations } from '../../shared/platform/github/client/signed-in-user.ts';
 import { githubCodeHost } from '../../shared/platform/github/code-host.ts';
+import type { CodeHost } from '../../shared/ports/code-host.ts';
+import { summaryOf } from '../../shared/render/text/commit-text.ts';
 import { everyRepository, hadListedName } from '../../shared/store/repositories/known-repository.ts';
 import { loadPolicy } from '../../shared/store/repositories/load-policy.ts';
 import { inBatches } from '../../shared/table/write.ts';
+import type { DescribeCommits } from '../queries/commit-sources.ts';
+import type { ConsoleUser, Visit } from '../web-app/buttons/user.ts';
 import type { ProblemView } from '../web-app/model/views.ts';
 import type { Session } from './cookies.ts';
 import { longestMs } from './expiring.ts';
 import type { ConsolePorts } from './ports.ts';
 
 /** A user in one repository. */
-export interface Access extends Collaboration {
+export interface Access extends Collaboration, ConsoleUser {
   readonly ports: ConsolePorts;
-  readonly person: Person;
-  /** Lets the approval rules judge this user, and nobody else. */
-  readonly approvers: ApproverPorts;
-  /** The default branch's. @throws LockkeeperError POLICY_INVALID */
-  policy(): Promise<Policy>;
   isOpen(pullRequest: number): Promise<boolean>;
+  /** For the commits whose runs stopped before they stored a subject. */
+  readonly describe: DescribeCommits;
 }
+
+export const visitOf = (user: Access): Visit => ({ store: user.ports, repository: user.repository, user });
 
 export interface Viewer {
   /** The served repositories in which the user has a role. `hasState` is false if Lockkeeper has had no event of one. */
@@ -34,6 +35,9 @@ export interface Viewer {
 
 /** How old an answer may be. The list of repositories can take many requests. A newcomer need not wait for all of its time. */
 const maxAgeMs = { repositories: longestMs, withoutRepository: 15_000, other: 60_000 } as const;
+
+/** Each costs up to two requests to GitHub. */
+const maxDescribed = 10;
 
 const prefixOf = ({ token }: Session): string => `viewer ${sha256(token)} `;
 
@@ -51,7 +55,13 @@ export function viewerOf(ports: ConsolePorts, session: Session): Viewer {
 
   function accessOf(found: Collaboration): Access {
     const { repository, permission } = found;
-    const codeHost: ApproverPorts['codeHost'] = {
+    const inRepository = <T>(key: unknown[], load: () => Promise<T>): Promise<T> =>
+      remember(JSON.stringify([repository.id, ...key]), load);
+    const codeHost: CodeHost = {
+      ...host,
+      defaultTip: () => inRepository(['tip'], () => host.defaultTip(repository)),
+      ancestry: (_, ...commits) => inRepository(['ancestry', commits], () => host.ancestry(repository, ...commits)),
+      commits: (_, query) => inRepository(['commits', query], async () => host.commits?.(repository, query)),
       permission: async () => permission,
       isPerson: async () => true,
       inTeam: (_, team) => remember(`team ${team}`, () => host.inTeam(repository, team, login)),
@@ -62,7 +72,17 @@ export function viewerOf(ports: ConsolePorts, session: Session): Viewer {
       ...found,
       ports,
       person: { name: login, through: 'console' },
-      approvers: { mode: 'installation', codeHost },
+      codeHost,
+      redactor: ports.redactor,
+      async describe(commits) {
+        const found = await inBatches([...new Set(commits)].slice(0, maxDescribed), async (commit) => {
+          // A page does not fail for want of a subject.
+          const load = async () => host.describeCommit?.(repository, commit).catch(() => undefined);
+          const described = await remember(`commit ${repository.id} ${commit}`, load, longestMs);
+          return described ? [[commit, summaryOf(described, ports.redactor.mask)] as const] : [];
+        });
+        return new Map(found.flat());
+      },
       isOpen: (number) =>
         remember(
           `pull ${repository.id} ${number}`,

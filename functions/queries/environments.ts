@@ -27,22 +27,33 @@ interface SelectedEnvironments {
  * @throws LockkeeperError USAGE if the plan or `--env` selects nothing; STATE_ROLE
  */
 export async function selectEnvironments(
-  { store, repository, flags }: View,
+  view: View,
   policy: Policy,
   plan?: string,
   plans?: CurrentPlans,
 ): Promise<SelectedEnvironments> {
-  const read = (await readStatus(store, repository.id, policy)).map((status) => spellStatus(status, readerOf(flags)));
-  const found = await withFormerPlans({ store, repository }, read, plans);
-  // The default branch has no preview.
-  const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
-  const names = [...found.map((status) => status.environment), ...configured];
-  const hidden = await hiddenAmong({ store, repository }, policy, names, flags.env);
+  const { flags } = view;
+  const { statuses, hidden } = await readEnvironments(view, policy, plans, flags.env);
+  const found = statuses.map((status) => spellStatus(status, readerOf(flags)));
   const all = found.filter(({ environment }) => !hidden.includes(environment));
   const name = policy.plans.find(({ path }) => planSpellings(path).includes(plan ?? ''))?.name ?? plan;
   const ofPlan = select(found, 'plan', name).filter((status) => all.includes(status));
   const environments = select(ofPlan, 'environment', flags.env);
   return { all, environments, hidden };
+}
+
+/** The statuses with their advice not spelled yet, and the names of the `hidden` ones among them. @throws as {@link hiddenAmong} does. */
+export async function readEnvironments(
+  state: State,
+  policy: Policy,
+  plans?: CurrentPlans,
+  selected?: string,
+): Promise<{ readonly statuses: readonly EnvironmentStatus[]; readonly hidden: readonly string[] }> {
+  const statuses = await withFormerPlans(state, await readStatus(state.store, state.repository.id, policy), plans);
+  // The default branch has no preview.
+  const configured = [...Object.keys(policy.environments), alwaysProtected].filter((name) => name !== 'preview');
+  const names = [...statuses.map((status) => status.environment), ...configured];
+  return { statuses, hidden: await hiddenAmong(state, policy, names, selected) };
 }
 
 function select(

@@ -32,7 +32,7 @@ export interface HintFlags {
   /** Set in such a job, if the workflow has a form for commands. */
   readonly form?: CiForm | undefined;
   /** Set by a front end that is not the command line. */
-  readonly reader?: Pick<Reader, 'channel' | 'hasConsole'> | undefined;
+  readonly reader?: Pick<Reader, 'channel' | 'hasConsole' | 'buttonFor'> | undefined;
 }
 
 /** The report's scope wins over the flags, because the user may be on another branch. A typed `--plan` wins, because it may name a plan that left the policy. */

@@ -2,34 +2,37 @@ import { flagWords, stateFlags } from '../../shared/advice/command.ts';
 import { spellProblem } from '../../shared/advice/sentences.ts';
 import { LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
 import type { Decision } from '../../shared/model/approval/decision.ts';
-import { hasEnded } from '../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../shared/model/run/report.ts';
-import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { outcomeOf } from '../../shared/render/text/run/outcome.ts';
-import { rollbackOffer } from '../../shared/render/text/run/rollback-offer.ts';
 import { maxReceiptsSearched } from '../../shared/store/receipts/releases.ts';
-import { findRun } from '../../shared/store/runs/find-run.ts';
-import { type HintFlags, readerOf, type State, type View } from '../queries/reader.ts';
+import { type HintFlags, readerOf, type State } from '../queries/reader.ts';
 import { plainScreen } from '../queries/result.ts';
-import { loadRunReport } from '../queries/run-report.ts';
 import { toolOutput } from '../queries/tool-output.ts';
-import type { Actions, Badge, Queries, SessionView } from './model/views.ts';
+import { actionOf, fullDigest, required } from './buttons/actions.ts';
+import { type ButtonRequest, type ConsoleUser, checkAction } from './buttons/user.ts';
+import type { ActionResult, Actions, Badge, ButtonAction, Queries, SessionView } from './model/views.ts';
 import { approvalView, toolDiffs } from './views/approval.ts';
+import { changesView } from './views/changes.ts';
 import { statusBadge } from './views/display.ts';
 import { listScans, scanView } from './views/drift.ts';
 import { type DriftInput, driftFileHint, parseDriftFile } from './views/drift-file.ts';
-import { historyView, overview, type Project } from './views/overview.ts';
+import { historyView } from './views/history.ts';
+import { overview } from './views/overview.ts';
+import type { Page, Project } from './views/page.ts';
 import { receiptsView } from './views/receipts.ts';
 import { runView } from './views/run.ts';
+import { searchRuns } from './views/run-list.ts';
 import { listScopes } from './views/scopes.ts';
 import { createSummaryCache, type SummaryCache } from './views/summary-cache.ts';
 
-interface QuerySource extends Project {
+export interface QuerySource extends Project {
   /** Opens the state without starting or resuming any run. */
   read<T>(use: (state: State) => Promise<T>): Promise<T>;
-  /** Whether no process executes runs at the moment. Only local state can be without workers. */
-  lacksWorkers?(): Promise<boolean>;
+  /** Undefined if they can press no button. */
+  user?(repository: State['repository']): Promise<ConsoleUser | undefined>;
+  /** Why the user may not read a plan's complete diff. By default, their access to the state decides. */
+  diffRefusal?(digest: string): Promise<string | undefined>;
   readonly flags: HintFlags;
   readonly file?: DriftInput | undefined;
   /** Shown above every page. */
@@ -40,8 +43,8 @@ interface QuerySource extends Project {
 export interface UiSource extends QuerySource {
   /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
   decide(verdict: Decision['verdict'], digest: string): Promise<RunReport>;
-  /** Runs `rollback` if that run is still the latest release, and returns the report likewise. */
-  rollBack(release: Run): Promise<RunReport>;
+  /** Runs the command that a button stands for. It returns a run's report likewise, or else the command's answer. */
+  press(button: ButtonRequest): Promise<RunReport | string>;
 }
 
 /** A terminal's colour codes, as `printable` has escaped them. */
@@ -54,21 +57,28 @@ type Handlers<Responses> = { readonly [Name in keyof Responses]: Handler<Respons
 export type Routes = ReadonlyMap<string, Handler<unknown>>;
 
 export function createQueries(source: QuerySource, cache: SummaryCache): Handlers<Queries> {
-  const read = <T>(use: (view: View) => Promise<T>): Promise<T> =>
-    source.read(({ store, repository }) =>
-      use({ store, repository, flags: { ...source.flags, reader: { channel: 'console', ...source.flags.reader } } }),
+  const flags: HintFlags = { ...source.flags, reader: { channel: 'console', ...source.flags.reader } };
+  const read = <T>(use: (page: Page) => Promise<T>): Promise<T> =>
+    source.read(async ({ store, repository }) =>
+      use({ store, repository, flags, project: source, user: await source.user?.(repository) }),
     );
   return {
     session: () => sessionView(source),
-    overview: () => read((view) => overview(view, source, cache)),
-    history: (query) => read((view) => historyView(view, source, query.get('all') ? maxReceiptsSearched : undefined)),
-    run: (query) => read((view) => runView(view, required(query, 'run'), source.lacksWorkers)),
+    overview: () => read((page) => overview(page, cache)),
+    history: (query) => read((page) => historyView(page, query.get('all') ? maxReceiptsSearched : undefined)),
+    runs: (query) => read((page) => searchRuns(page, query.get('q') ?? '')),
+    run: (query) => read((page) => runView(page, required(query, 'run'))),
     'tool-output': (query) =>
       read(async (view) => {
         const wanted = { ...view, run: required(query, 'run'), other: required(query, 'line') };
         return (await toolOutput(wanted, await source.lacksWorkers?.())).text(plainScreen).replace(escapedColours, '');
       }),
-    approval: (query) => read((view) => approvalView(view, required(query, 'digest'))),
+    approval: (query) => read((page) => approvalView(page, required(query, 'digest'))),
+    async changes(query) {
+      const digest = fullDigest(query);
+      const refusal = await source.diffRefusal?.(digest);
+      return read((page) => changesView(page, { digest, refusal, isDifference: query.get('part') === 'difference' }));
+    },
     'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),
     scans: () => read((view) => listScans(view, cache)),
     drift: (query) => read((view) => scanView(view, required(query, 'run'))),
@@ -80,10 +90,21 @@ export function createQueries(source: QuerySource, cache: SummaryCache): Handler
 
 export function createRoutes(source: UiSource): Routes {
   const queries = createQueries(source, createSummaryCache());
+  const pressing =
+    (name: ButtonAction): Handler<ActionResult> =>
+    (query, body) =>
+      press(source, name, query, body.toString('utf8'));
   const actions: Handlers<Actions> = {
     approve: (query) => decide(source, 'approve', fullDigest(query)),
     reject: (query) => decide(source, 'reject', fullDigest(query)),
-    rollback: (query) => rollBack(source, required(query, 'run')),
+    retry: pressing('retry'),
+    cancel: pressing('cancel'),
+    confirm: pressing('confirm'),
+    repair: pressing('repair'),
+    rollback: pressing('rollback'),
+    hold: pressing('hold'),
+    unhold: pressing('unhold'),
+    hotfix: pressing('hotfix'),
     'open-drift': (query, body) => parseDriftFile(required(query, 'name'), body),
   };
   const under = (method: string, handlers: Record<string, Handler<unknown>>) =>
@@ -110,18 +131,6 @@ const placeIn = (query: URLSearchParams) => ({
   environment: required(query, 'environment'),
   scope: required(query, 'scope'),
 });
-
-export function required(query: URLSearchParams, name: string): string {
-  const value = query.get(name);
-  if (value) return value;
-  throw usageError(`The address has no ${name}.`, 'Check that the link is complete.');
-}
-
-export function fullDigest(query: URLSearchParams): string {
-  const digest = required(query, 'digest');
-  if (/^[0-9a-f]{64}$/.test(digest)) return digest;
-  throw usageError('A decision needs the full plan digest.', 'Reload the page.');
-}
 
 function requireFile({ file }: QuerySource): DriftInput {
   if (file) return file;
@@ -150,14 +159,20 @@ async function decide(source: UiSource, verdict: Decision['verdict'], digest: st
   return { text, tone: statusBadge(report.status).tone };
 }
 
-/** @throws LockkeeperError NOT_FOUND; USAGE if the run cannot be rolled back. */
-export async function findRelease({ store, repository }: State, id: string): Promise<Run> {
-  const run = await findRun(store, repository.id, id);
-  if (hasEnded(run) && rollbackOffer(await loadRunReport(store, run))) return run;
-  throw usageError(`Run ${run.id.slice(0, 12)} is not a finished release of the default branch.`, 'Reload the page.');
-}
-
-async function rollBack(source: UiSource, id: string): Promise<Actions['rollback']> {
-  const report = await source.rollBack(await source.read((state) => findRelease(state, id)));
-  return { run: report.run, text: `${outcomeOf(report).title}.`, tone: statusBadge(report.status).tone };
+/** The command checks the user's role. The check before it adds their channel, and that the page is still true. */
+async function press(
+  source: UiSource,
+  name: ButtonAction,
+  query: URLSearchParams,
+  reason: string,
+): Promise<ActionResult> {
+  const button = await source.read(async (state) => {
+    const action = (await actionOf(name, state, query, reason)) as ButtonRequest;
+    const user = await source.user?.(state.repository);
+    if (user) await checkAction({ ...state, user }, action);
+    return action;
+  });
+  const result = await source.press(button);
+  if (typeof result === 'string') return { text: result, tone: 'good' };
+  return { run: result.run, text: `${outcomeOf(result).title}.`, tone: statusBadge(result.status).tone };
 }

@@ -15,7 +15,8 @@ export type Offer =
   | { readonly as: 'command'; readonly command: string; readonly where?: string; readonly why?: string }
   | ({ readonly as: 'comment' } & Comment)
   | { readonly as: 'form'; readonly command: string; readonly environment: string; readonly form: string }
-  | { readonly as: 'button'; readonly label: string; readonly place: ButtonPlace }
+  /** Without a place, it is beside the text. */
+  | { readonly as: 'button'; readonly label: string; readonly place?: ButtonPlace }
   | { readonly as: 'checkbox'; readonly again?: true }
   /** There is no run to retry, so the reader repeats what they did. */
   | { readonly as: 'repeat' }
@@ -113,6 +114,8 @@ const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
 /** The best way to take a step from the reader's channel, and then any other that they may need. Empty for a verb of a newer version. */
 export function offersFor(step: Step, reader: Reader): readonly Offer[] {
   if (!Object.hasOwn(verbs, step.verb)) return [];
+  const label = reader.buttonFor?.(step, reader);
+  if (label !== undefined) return [{ as: 'button', label }];
   const { notOnStacks }: VerbRow = verbs[step.verb];
   if (notOnStacks && reader.stacks?.includes(step.line ?? reader.line ?? ''))
     return [{ as: 'unavailable', why: notOnStacks }];

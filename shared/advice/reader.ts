@@ -1,4 +1,4 @@
-import type { StepScope, Subject } from '../errors/advice.ts';
+import type { Step, StepScope, Subject } from '../errors/advice.ts';
 import { defaultPlanPath } from '../model/config/plan.ts';
 import type { Mode } from '../model/run/mode.ts';
 import { isRemoval } from '../model/run/purpose/purpose.ts';
@@ -52,6 +52,8 @@ export interface Reader extends Topic, StateOptions {
   readonly form?: CiForm | undefined;
   /** The installation hosts a console. */
   readonly hasConsole?: boolean | undefined;
+  /** The label of the button that takes the step, if the page shows this reader one. */
+  readonly buttonFor?: ((step: Step, reader: Reader) => string | undefined) | undefined;
   /** Undefined if many people read it. */
   readonly isApprover?: boolean | undefined;
 }

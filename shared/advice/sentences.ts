@@ -54,7 +54,7 @@ function lossOf(step: Step): string | undefined {
 
 /** Empty if the reader can do it. */
 function actor(step: Step, reader: Reader): string {
-  if (reader.isApprover || !needsApprover(step, reader)) return '';
+  if (reader.isApprover || reader.buttonFor?.(step, reader) || !needsApprover(step, reader)) return '';
   return reader.isApprover === false ? 'ask an approver to ' : 'an approver can ';
 }
 
@@ -82,7 +82,7 @@ export function phraseOf(offer: Offer, reader: Reader): string {
     case 'form':
       return `paste \`${offer.command}\` into ${offer.form}`;
     case 'button':
-      return `press ${offer.label} ${buttonPlaces[offer.place]}`;
+      return `press ${offer.label}${offer.place ? ` ${buttonPlaces[offer.place]}` : ''}`;
     case 'checkbox':
       return offer.again ? 'select the dashboard checkbox again' : 'select its checkbox in the dashboard issue';
     case 'repeat':

@@ -16,7 +16,7 @@ import { createStackHarness, stackLine } from '../../../test/support/harness/sta
 import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import type { UiClient } from '../../../test/support/ui/client.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
-import { pullRequestUrl } from '../../web-app/views/overview.ts';
+import { linkTo, siteOf } from '../../web-app/views/page.ts';
 import { resourceHistories } from '../../web-app/views/resource-history.ts';
 
 let harness: Harness;
@@ -69,13 +69,13 @@ test('a preview links only to web addresses, and keeps them after a failed run',
 });
 
 test.each([
-  ['git@github.com:acme/shop.git', 'pr-7', 'https://github.com/acme/shop/pull/7'],
-  ['https://kim:CANARY@github.acme.example/acme/shop', 'pr-7', 'https://github.acme.example/acme/shop/pull/7'],
-  ['git@github.com:acme/shop.git', 'branch-fix', undefined],
-  ['git@gitlab.example:acme/shop.git', 'pr-7', undefined],
-  ['', 'pr-7', undefined],
-])('with remote %j, scope %s links to %s', (remote, scope, url) => {
-  expect(pullRequestUrl(remote, scope)).toBe(url);
+  ['git@github.com:acme/shop.git', 'https://github.com/acme/shop/pull/7'],
+  ['https://kim:CANARY@github.acme.example/acme/shop', 'https://github.acme.example/acme/shop/pull/7'],
+  ['git@gitlab.com:acme/web/shop.git', 'https://gitlab.com/acme/web/shop/-/merge_requests/7'],
+  ['git@gitlab.example:acme/shop.git', undefined],
+  ['', undefined],
+])('with remote %j, pull request 7 links to %s', (remote, url) => {
+  expect(linkTo({ project: { site: siteOf(remote) } }, 'pull', 7)).toBe(url);
 });
 
 test('a failed run shows its error, dependencies and rollback', async () => {
@@ -271,6 +271,6 @@ test('a rollback’s approval page leads with what goes back', async () => {
   await answer(harness, await runAwaitingApproval(harness, planOf('1'), 'one'));
   const { id } = await answer(harness, await runAwaitingApproval(harness, planOf('2'), 'two'));
   const { run = '' } = await ui.post('rollback', { run: id });
-  const { kind, warnings } = await ui.get('approval', digestOf(await harness.run(run)));
-  expect([kind, warnings[0]]).toEqual(['rollback', expect.stringContaining('Goes back: a.')]);
+  const { kind, context } = await ui.get('approval', digestOf(await harness.run(run)));
+  expect([kind, context[0]]).toEqual(['rollback', expect.stringContaining('Goes back: a.')]);
 });

@@ -37,11 +37,13 @@ export async function approveByCli(context: DemoContext, login: Login, run: Run)
   });
 }
 
+export const sessionOf = (login: Login): string => `arn:aws:sts::${account}:assumed-role/${login}/laptop`;
+
 /** Opens the installation as the CLI does, with a session of this person's role. */
 export function installationFor({ harness: { emulator } }: DemoContext, login: Login): Installation {
   const session = {
     AWS_ACCESS_KEY_ID: login,
-    AWS_SESSION_TOKEN: sessionTokenOf(login, `arn:aws:sts::${account}:assumed-role/${login}/laptop`),
+    AWS_SESSION_TOKEN: sessionTokenOf(login, sessionOf(login)),
   };
   return installationFromOutputs('lockkeeper', emulator.outputs, { ...emulator.environment, ...session });
 }

@@ -12,10 +12,11 @@ import { isInRepository, markSignedIn, signInOnce } from './lib/sign-in.ts';
 import { ApprovalPage } from './pages/approval.tsx';
 import { DriftPage } from './pages/drift.tsx';
 import { HistoryPage } from './pages/history.tsx';
-import { ApprovalsPage, OverviewPage, RunsPage } from './pages/overview.tsx';
+import { ApprovalsPage, OverviewPage } from './pages/overview.tsx';
 import { ReceiptsPage } from './pages/receipts.tsx';
 import { RepositoriesPage } from './pages/repositories.tsx';
 import { RunPage } from './pages/run.tsx';
+import { RunsPage } from './pages/runs.tsx';
 import { SignedOutPage } from './pages/signed-out.tsx';
 
 function Page({ page, id }: Route): VNode {

@@ -1,5 +1,5 @@
 /** The JSON that only an installation's console sends. */
-import type { Badge, PendingView } from './views.ts';
+import type { PendingView, ReleaseView } from './views.ts';
 
 export interface RepositoryView {
   readonly id: string;
@@ -9,6 +9,8 @@ export interface RepositoryView {
   readonly isUsed: boolean;
   /** `isYours` if the user's approval would count, and is still missing. */
   readonly approvals: readonly (PendingView & { readonly isYours: boolean })[];
+  /** In promotion order, without buttons. */
+  readonly releases: readonly ReleaseView[];
   readonly problem?: string;
 }
 
@@ -29,8 +31,5 @@ export interface HostedQueries {
 }
 
 export interface HostedActions {
-  readonly hold: Badge;
-  readonly unhold: Badge;
-  readonly hotfix: Badge & { readonly run?: string };
   readonly 'sign-out': object;
 }

@@ -24,6 +24,39 @@ export interface Pair {
   readonly value: string;
 }
 
+/** A commit as people know it. The addresses are absent if the host is unknown. */
+export interface ReleaseName {
+  readonly commit: string;
+  readonly url?: string | undefined;
+  readonly subject?: string | undefined;
+  readonly author?: string | undefined;
+  readonly pullRequest?: { readonly number: number; readonly url: string | undefined } | undefined;
+  /** Its plan file was not the commit's. */
+  readonly isEdited?: boolean | undefined;
+}
+
+export type ButtonAction = 'retry' | 'cancel' | 'confirm' | 'repair' | 'rollback' | 'hold' | 'unhold' | 'hotfix';
+
+/** A button that the user may press, with its dialog. It posts `params` to the route `action`. */
+export interface ButtonView {
+  readonly action: ButtonAction;
+  readonly params: Readonly<Record<string, string>>;
+  readonly label: string;
+  readonly title: string;
+  readonly text: string;
+  /** The releases that the dialog names, such as what is live and what comes back. */
+  readonly releases?: readonly { readonly role: string; readonly release: ReleaseName }[];
+  /** The label of the dialog's button. */
+  readonly confirm: string;
+  readonly needsReason?: boolean;
+}
+
+/** What the user can do about something, or why they cannot do it here. */
+export interface Offered {
+  readonly buttons: readonly ButtonView[];
+  readonly refusal?: string | undefined;
+}
+
 export interface SessionView {
   readonly target: string;
   readonly isLocal: boolean;
@@ -53,8 +86,8 @@ export interface RunSummary extends ScopeView {
   readonly run: string;
   readonly kind: string;
   readonly commit: string;
-  /** The commit's subject, pull request and author. */
-  readonly release?: string | undefined;
+  readonly release: ReleaseName;
+  readonly branch: string;
   readonly startedAt: string;
   readonly by: string | undefined;
   readonly badge: Badge;
@@ -88,19 +121,30 @@ export interface ScanSummary extends ScopeView {
   readonly hasDrift: boolean;
 }
 
-/** One plan in one environment. */
-export interface ReleaseView {
+/** One plan in one environment. An environment's card shows all of its plans. */
+export interface ReleaseView extends Offered {
   readonly title: string;
+  readonly plan: string;
+  readonly environment: string;
+  /** The environment that a commit must pass first. */
+  readonly after: string | undefined;
+  /** Its states, the worst first. */
+  readonly badges: readonly Badge[];
   readonly rows: readonly ReleaseRow[];
 }
 
 export interface ReleaseRow {
+  readonly kind: 'live' | 'run' | 'hold' | 'drift' | 'note';
   readonly badge: Badge;
   readonly commit: string | undefined;
   readonly subject: string | undefined;
+  readonly release: ReleaseName | undefined;
+  /** When it went live, or was scanned. */
+  readonly at?: string | undefined;
   readonly run: string | undefined;
   readonly digest: string | undefined;
   readonly text: string;
+  readonly buttons: readonly ButtonView[];
 }
 
 export interface PastReleaseView {
@@ -112,13 +156,18 @@ export interface PastReleaseView {
   readonly pullRequest: { readonly number: number; readonly url: string | undefined } | undefined;
   readonly badges: readonly Badge[];
   readonly details: string;
+  readonly url: string | undefined;
+  readonly rollback: ButtonView | undefined;
 }
 
 export interface HistoryView {
   readonly environments: readonly {
+    readonly name: string;
     readonly title: string;
     readonly releases: readonly PastReleaseView[];
     readonly more: boolean;
+    /** Why the user cannot roll it back. */
+    readonly refusal: string | undefined;
   }[];
   readonly notes: readonly string[];
 }
@@ -141,18 +190,49 @@ export interface OverviewView {
   readonly runs: readonly RunSummary[];
 }
 
+/** A literal is JSON text, so only a placeholder such as `(secret)` starts with a parenthesis. */
 export interface FieldView {
   readonly path: string;
   readonly before: string;
   readonly after: string;
   readonly forcesReplacement?: boolean;
+  /** Only `after` is shown, for context. */
+  readonly isUnchanged?: boolean;
+  /** Takes the place of both values: the lines of a text, each after `+ `, `- ` or two spaces. */
+  readonly lines?: readonly string[];
+  /** Takes the place of both values, such as `new file`. */
+  readonly remark?: string;
 }
 
 export interface ChangeView {
   readonly line: string;
   readonly label: string;
+  /** The type of a stack's resource, if its address shows one. */
+  readonly type?: string | undefined;
   readonly badge: Badge;
   readonly fields: readonly FieldView[];
+}
+
+/** One row for the changes that do the same. */
+export interface ChangeGroup extends Omit<ChangeView, 'label'> {
+  /** `fields` is what they share. A member's own has the same paths as every other member's. */
+  readonly members: readonly Pick<ChangeView, 'label' | 'fields'>[];
+  /** Set if values that the user cannot see are not known to be the same. */
+  readonly hidden?: 'differ' | 'may differ' | undefined;
+  readonly migrations?: MigrationsView | undefined;
+}
+
+export interface MigrationsView {
+  /** `text` is absent if the user may not read it, or if `remark` says why. */
+  readonly files: readonly { readonly path: string; readonly remark: string; readonly text?: string | undefined }[];
+  readonly omitted: number;
+}
+
+export interface ChangesView {
+  /** Most destructive first. */
+  readonly groups: readonly ChangeGroup[];
+  /** Why some values are not shown. */
+  readonly withheld: string | undefined;
 }
 
 export interface LineView {
@@ -165,6 +245,8 @@ export interface LineView {
   readonly outputs: readonly Pair[];
   readonly problem: ProblemView | undefined;
   readonly hasToolOutput: boolean;
+  /** Set while the run waits for a person to do something. */
+  readonly manual?: { readonly title: string; readonly instructions: string; readonly text: string } | undefined;
   /** Only while a stack or command runs. */
   readonly progress?: ProgressView | undefined;
 }
@@ -178,15 +260,18 @@ export interface ProgressView {
     | undefined;
 }
 
-export interface RunView extends RunSummary {
+export interface RunView extends RunSummary, Offered {
   readonly activity: 'running' | 'paused' | 'ended';
+  readonly isScan: boolean;
   readonly summary: string | undefined;
-  /** The button that takes this release back, and its confirmation. */
-  readonly rollback: { readonly label: string; readonly title: string; readonly text: string } | undefined;
-  /** The run that this one waits for, or that has taken its place. */
-  readonly other: { readonly run: string; readonly text: string } | undefined;
-  /** What a hotfix would skip, if a signed-in user can ask for one. */
+  /** The button among `buttons` that takes this release back. */
+  readonly rollback: ButtonView | undefined;
+  /** The run that this one waits for, or that has taken its place. `digest` is the plan for which it awaits approval. */
+  readonly other: { readonly run: string; readonly digest?: string | undefined; readonly text: string } | undefined;
+  /** What the hotfix among `buttons` would skip. */
   readonly hotfix?: string | undefined;
+  /** What to do next, if no problem says it. */
+  readonly next: readonly string[];
   /** The preview's addresses. */
   readonly links: readonly string[];
   readonly unmanaged: { readonly summary: string; readonly names: readonly string[] } | undefined;
@@ -203,10 +288,35 @@ export interface RunView extends RunSummary {
   }[];
 }
 
-export interface ApprovalView extends ScopeView {
+export interface CommitsView {
+  /** Such as `3 commits since the last release`. */
+  readonly title: string;
+  readonly compareUrl: string | undefined;
+  /** Newest first. */
+  readonly commits: readonly ReleaseName[];
+  readonly omitted: number;
+}
+
+export interface ApprovalView extends ScopeView, Offered {
   readonly digest: string;
   readonly kind: string;
   readonly commit: string;
+  readonly release: ReleaseName;
+  /** For a rollback: the release that it takes back. */
+  readonly from: ReleaseName | undefined;
+  readonly by: string | undefined;
+  readonly askedAt: string | undefined;
+  /** Counts the changes. */
+  readonly summary: string | undefined;
+  readonly commits: CommitsView | undefined;
+  /** Where the commit has been, or what a rollback takes back and leaves. */
+  readonly context: readonly string[];
+  /** What may be lost besides the changes that delete or replace, as in a migration. */
+  readonly unknowns: readonly string[];
+  /** What approving does besides the changes. */
+  readonly effects: readonly string[];
+  /** How to decide, if the policy does not allow the user's channel. */
+  readonly elsewhere?: string | undefined;
   readonly run: string | undefined;
   readonly badge: Badge;
   /** Set while the plan can be approved or rejected. */
@@ -215,7 +325,7 @@ export interface ApprovalView extends ScopeView {
   readonly isPreview: boolean;
   /** The number of the request within its run. */
   readonly q: number | undefined;
-  /** Why a signed-in user cannot give a verdict. */
+  /** Why the user cannot give a verdict. */
   readonly refusals?: { readonly approve?: string; readonly reject?: string };
   /** The digest of the plan that replaced this one. */
   readonly replacedBy: string | undefined;
@@ -254,7 +364,24 @@ export interface DriftBlockView {
   readonly records: readonly DriftRecordView[];
 }
 
+/** A line of a scan that found drift in it. */
+export interface DriftedLine extends Offered {
+  readonly line: string;
+  /** A run has written the line since, so the drift may be gone. */
+  readonly isOutdated: boolean;
+  /** The run that is repairing it. */
+  readonly repair: { readonly run: string; readonly digest: string | undefined } | undefined;
+  /** `before` is the expected value, and `after` the live one. */
+  readonly resources: readonly (Omit<ChangeView, 'line'> & {
+    readonly since: string | undefined;
+    readonly notes: readonly string[];
+  })[];
+  readonly advice: string;
+}
+
 export interface DriftView {
+  /** Only for a scan, not for a file. */
+  readonly drifted?: readonly DriftedLine[];
   readonly title: string;
   readonly at: string | undefined;
   readonly warnings: readonly string[];
@@ -300,9 +427,11 @@ export interface Queries {
   readonly session: SessionView;
   readonly overview: OverviewView;
   readonly history: HistoryView;
+  readonly runs: readonly RunSummary[];
   readonly run: RunView;
   readonly 'tool-output': string;
   readonly approval: ApprovalView;
+  readonly changes: ChangesView;
   readonly 'tool-diff': readonly Pair[];
   readonly scans: readonly ScanSummary[];
   readonly drift: DriftView;
@@ -311,11 +440,12 @@ export interface Queries {
   readonly receipts: ReceiptsView;
 }
 
+/** `run` is the run to follow. It is absent if an installation has not started it yet. */
+export type ActionResult = Badge & { readonly run?: string };
+
 /** The response of each `POST /api/<name>`. */
-export interface Actions {
+export interface Actions extends Readonly<Record<ButtonAction, ActionResult>> {
   readonly approve: Badge;
   readonly reject: Badge;
-  /** `run` is absent if an installation has not started it yet. */
-  readonly rollback: Badge & { readonly run?: string };
   readonly 'open-drift': DriftView;
 }

@@ -1,10 +1,23 @@
-/** The run's view as the console's lists of sentences. */
+/** The run's view as the console's lists of sentences, and what an approver should know besides. */
 
+import { say } from '../../../shared/advice/sentences.ts';
 import { bindingHolds, holdsOfRun, isShown } from '../../../shared/approvals/gate/holds-of-run.ts';
 import { holdText } from '../../../shared/model/approval/hold.ts';
+import type { NewMigrations } from '../../../shared/model/ledger/migration-record.ts';
+import { modeOf } from '../../../shared/model/run/mode.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { blockingFreeze } from '../../../shared/render/text/approval/approval-text.ts';
+import { liftTexts } from '../../../shared/render/text/approval/review-text.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { count } from '../../../shared/render/text/labels.ts';
+import { originTexts } from '../../../shared/render/text/run/promotion.ts';
+import { rollbackAdvice } from '../../../shared/render/text/run/rollback-text.ts';
+import type { ReadReport } from '../../../shared/render/text/shown-report.ts';
+import { isToolLine } from '../../../shared/render/text/values-hint.ts';
 import type { SectionName } from '../../../shared/render/view/section.ts';
 import { countFrom, type Rows } from '../../../shared/render/view/shorten.ts';
+import type { PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import type { View } from '../../queries/reader.ts';
 
 const maxRows = 20;
@@ -25,6 +38,8 @@ const objecting: ReadonlySet<SectionName> = new Set(['overwrites', 'objections',
 
 /** The approval page has a place of its own for each of these. */
 const laidOut: ReadonlySet<SectionName> = new Set([
+  'release',
+  'lifts',
   'lines',
   'deletes',
   'replaces',
@@ -54,3 +69,51 @@ export const warningsOf = (view: readonly Rows[]): string[] =>
       ({ section: { name, importance } }) => importance === 'important' && !objecting.has(name) && !laidOut.has(name),
     ),
   );
+
+/** What a rollback takes back and leaves, and where the commit has been. A page's heading names the release. */
+export const contextOf = (report: ReadReport): string[] => [
+  ...rollbackAdvice(report).map((advice) => say(report.reader, ...advice)),
+  ...originTexts(report, plain),
+];
+
+/** What may be lost without a change that says so. */
+export function unknownsOf({ document }: PlanWithRequests, migrations: ReadonlyMap<string, NewMigrations>): string[] {
+  const running = document.lines.filter(({ effects }) => effects.some(({ action }) => action === 'run'));
+  const named = (lines: readonly { readonly id: string }[]): string =>
+    `${lines.length === 1 ? 'line' : 'lines'} ${listed(
+      lines.map(({ id }) => id),
+      'and',
+      maxNamedLines,
+    )}`;
+  const files = [...migrations.values()].reduce((sum, { files, omitted }) => sum + files.length + omitted, 0);
+  const commands = running.filter((line) => !isToolLine(line) && !migrations.has(line.id));
+  const unplanned = running.filter(
+    (line) => isToolLine(line) && line.effects.some(({ waitsFor }) => waitsFor.length > 0),
+  );
+  return [
+    files > 0 &&
+      `It runs ${count(files, 'migration')}. Lockkeeper cannot tell whether ${files === 1 ? 'it deletes' : 'they delete'} data, and no rollback undoes a migration.`,
+    commands.length > 0 && `Lockkeeper cannot tell what running ${named(commands)} changes or deletes.`,
+    unplanned.length > 0 &&
+      `The changes of ${named(unplanned)} are not planned yet, and will need an approval of their own.`,
+  ].filter((text) => text !== false);
+}
+
+const maxNamedLines = 3;
+
+/** What the next approval of an open request sets off. */
+export function effectsOf(run: Run, report: ReadReport): string[] {
+  const { approvalRequest: request, review, frozen } = report;
+  if (!request || review || blockingFreeze(report)) return [];
+  const missing = (request.required ?? 1) - (request.approvedBy?.length ?? 0);
+  const later = run.settings.promotion?.soak?.for ?? [];
+  return [
+    ...(frozen || missing < 1
+      ? []
+      : missing === 1 || !modeOf(report.reader).countsApprovals
+        ? ['Approving applies the changes at once.']
+        : [`Nothing is applied until ${missing} more people have approved.`]),
+    ...liftTexts(request),
+    ...(later.length > 0 ? [`Once released here, the commit can be promoted to ${later.join(' and ')}.`] : []),
+  ];
+}

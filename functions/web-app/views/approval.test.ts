@@ -69,8 +69,8 @@ test('a promoted plan says where it comes from, and that a newer commit has over
   await chain.pass(45);
   const { digest } = approvalRequestOf(chain.awaiting() as Run);
   await chain.merge('two');
-  const { objections, warnings } = await approvalView(viewOf(chain.harness), digest);
-  expect([objections, warnings]).toEqual([
+  const { objections, context } = await approvalView(viewOf(chain.harness), digest);
+  expect([objections, context]).toEqual([
     [expect.stringContaining('A newer commit')],
     [expect.stringContaining('Promoted from staging')],
   ]);

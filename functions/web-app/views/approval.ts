@@ -1,13 +1,15 @@
 import { say } from '../../../shared/advice/sentences.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
-import type { Decision } from '../../../shared/model/approval/decision.ts';
-import { resourceOf } from '../../../shared/model/approval/differences.ts';
-import { actionsOf, type Effect, isWrite } from '../../../shared/model/approval/effect.ts';
+import { replacementOf } from '../../../shared/intake/console/button-gate.ts';
+import { type Decision, verdicts } from '../../../shared/model/approval/decision.ts';
+import { isWrite } from '../../../shared/model/approval/effect.ts';
 import type { ApprovedDifference } from '../../../shared/model/approval/review.ts';
-import type { ShownChange } from '../../../shared/model/op/resource.ts';
 import { hasEnded, isAwaitingApproval } from '../../../shared/model/phase/phase.ts';
-import type { RunReport } from '../../../shared/model/run/report.ts';
-import { effectStyle, inPlanOrder, lineNotes, pathText } from '../../../shared/render/terminal/plan-text.ts';
+import { purposeIf } from '../../../shared/model/run/purpose/purpose.ts';
+import type { ReportedApprovalRequest, RunReport } from '../../../shared/model/run/report.ts';
+import { hasRequest, type Run, type RunWithRequest } from '../../../shared/model/run/run.ts';
+import { among } from '../../../shared/model/run/status/possible-approvers.ts';
+import { lineNotes } from '../../../shared/render/terminal/plan-text.ts';
 import {
   approvalsText,
   approversText,
@@ -17,86 +19,127 @@ import {
 import { placeText } from '../../../shared/render/text/approval/review-text.ts';
 import { summaryOfRuling } from '../../../shared/render/text/approval/ruling-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
-import { type ChangeType, changeTypes } from '../../../shared/render/text/planned-changes.ts';
+import { plannedText } from '../../../shared/render/text/run/outcome.ts';
 import { selectionTexts } from '../../../shared/render/text/run/selection.ts';
-import { readIn } from '../../../shared/render/text/shown-report.ts';
+import { type ReadReport, readIn } from '../../../shared/render/text/shown-report.ts';
 import { isToolLine } from '../../../shared/render/text/values-hint.ts';
+import { howToDecide } from '../../../shared/render/view/decide.ts';
 import { plainRows } from '../../../shared/render/view/plain-view.ts';
-import type { SectionName } from '../../../shared/render/view/section.ts';
 import type { Rows } from '../../../shared/render/view/shorten.ts';
 import { whyEnded } from '../../../shared/reporting/status/waits.ts';
-import { laterRunOf } from '../../../shared/store/approvals/closed-request.ts';
+import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
+import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
-import { capitalize } from '../../../shared/text/quoted.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
+import { approvalsOf } from '../../queries/approval-list.ts';
 import { diffPlans, showPlan } from '../../queries/plans.ts';
 import { readerOf, type View } from '../../queries/reader.ts';
 import { plainScreen } from '../../queries/result.ts';
 import { loadRunReport } from '../../queries/run-report.ts';
-import type { ApprovalView, Badge, ChangeView, FieldView, Pair } from '../model/views.ts';
-import { objectionsTo, warningsOf } from './approval-warnings.ts';
-import { changeTone, fieldView, kindText, pairsOf, placeOf, placeOfRun, runBadge, runSummary } from './display.ts';
+import { withButtons } from '../buttons/offer.ts';
+import { type RunOffer, runButtons } from '../buttons/run-buttons.ts';
+import { decisionRefusals, isAwaited } from '../buttons/user.ts';
+import type { ApprovalView, Badge, Pair } from '../model/views.ts';
+import { contextOf, effectsOf, objectionsTo, unknownsOf, warningsOf } from './approval-warnings.ts';
+import { changesOf, migrationsOf, onlyDiffering } from './changes.ts';
+import { commitsOf } from './commits.ts';
+import { kindText, pairsOf, placeOf, placeOfRun, runBadge } from './display.ts';
+import { describedName, type Page } from './page.ts';
+import { previewBadge, starterOf, summarizeRun } from './run-list.ts';
 
-/** @throws LockkeeperError as {@link findPlan} does. */
-export async function approvalView(view: View, wanted: string): Promise<ApprovalView> {
-  const { store, repository, flags } = view;
-  const plan = await findPlan(store, repository.id, wanted);
-  const { digest, document, approvalRequests } = plan;
+/** Where a plan's latest request stands. */
+interface RequestState {
+  readonly request: ApprovalRequest | undefined;
+  readonly run: Run | undefined;
+  /** The digest of the plan that its run has made since. */
+  readonly replacedBy: string | undefined;
+  /** The run, while the request takes decisions. */
+  readonly asking: RunWithRequest | undefined;
+  /** Why it takes none although its run has not closed it. */
+  readonly lapse?: 'expired' | 'pull-request-closed';
+}
+
+async function requestStateOf(
+  { store, project }: Page,
+  { digest, approvalRequests }: PlanWithRequests,
+): Promise<RequestState> {
   const request = approvalRequests.findLast(({ state }) => state === 'open') ?? approvalRequests.at(-1);
   const run = request && (await readRun(store.table, request.run));
-  const decisions = request ? await readDecisions(store.table, request) : [];
   const replacedBy = run?.approval.request?.digest === digest ? undefined : run?.approval.request?.digest;
+  const closed = { request, run, replacedBy, asking: undefined };
+  if (request?.state !== 'open' || !run || !hasRequest(run) || replacedBy !== undefined) return closed;
+  const { review } = run.approval;
+  if (review ? request.takenBy !== undefined : run.phase !== 'awaiting') return closed;
+  if (review && (await project?.isOpen?.(review.pullRequest)) === false)
+    return { ...closed, lapse: 'pull-request-closed' };
+  const hasExpired =
+    run.approval.request.expiresAt <= store.clock.now() && !(await findActiveFreeze(store, run))?.window;
+  return hasExpired ? { ...closed, lapse: 'expired' } : { ...closed, asking: run };
+}
+
+function badgeOf({ run, replacedBy, asking, lapse }: RequestState): Badge {
+  if (lapse === 'expired') return { text: 'expired', tone: 'neutral' };
+  if (run && !replacedBy && !run.approval.review) return runBadge(run);
+  return asking ? previewBadge : { text: replacedBy ? 'out of date' : 'closed', tone: 'neutral' };
+}
+
+/** @throws LockkeeperError as {@link findPlan} does. */
+export async function approvalView(given: Page, wanted: string): Promise<ApprovalView> {
+  const { store, repository } = given;
+  const plan = await findPlan(store, repository.id, wanted);
+  const { digest, document } = plan;
+  const state = await requestStateOf(given, plan);
+  const { request, run, asking } = state;
   const isPreview = run?.approval.review !== undefined;
-  const isAsking = isPreview ? request?.takenBy === undefined : run?.phase === 'awaiting';
-  const isOpen = request?.state === 'open' && run !== undefined && isAsking && replacedBy === undefined;
-  const hasStopped = run !== undefined && !isPreview && !replacedBy && hasEnded(run) && run.outcome !== 'complete';
-  const [ending, later] = hasStopped ? await Promise.all([whyEnded(store, run), laterRunOf(store.table, run)]) : [];
-  const stored = isOpen ? await loadRunReport(store, run) : plan.shown;
-  const report = stored && readIn('console', { ...stored, reader: readerOf(flags, stored) });
-  const pending = isOpen ? report?.approvalRequest : undefined;
+  const offered = await buttonsOf(given, state);
+  const page = withButtons(given, offered.buttons);
+  const stored = asking ? await loadRunReport(store, asking) : plan.shown;
+  const report = stored && readIn('console', { ...stored, reader: readerOf(page.flags, stored) });
+  const pending = asking && report?.approvalRequest;
   const changes = changesOf(plan);
-  const rows = report ? plainRows(isOpen ? report : { ...report, status: 'complete' }) : [];
-  const rowsOf = (name: SectionName): readonly Rows[] => rows.filter(({ section }) => section.name === name);
-  const [commits] = rowsOf('commits');
-  const [rules] = rowsOf('rules');
+  const rows = report ? plainRows(asking ? report : { ...report, status: 'complete' }) : [];
+  const from = run && purposeIf(run, 'rollback')?.from.commit;
   return {
     ...(run ? placeOfRun(run) : placeOf({ ...document, plan: document.plan.name })),
+    ...offered,
+    ...(await onwardOf(page, state)),
+    ...(asking && report && (await decidingOf(page, asking, report))),
     digest,
     kind: run && !isPreview ? kindText(run) : (document.kind ?? 'apply'),
     commit: document.commit,
+    release: run ? (await summarizeRun(page, run)).release : await describedName(page, document.commit),
+    from: from === undefined ? undefined : await describedName(page, from, run?.settings.commits?.[from]),
+    by: run && starterOf(run),
+    askedAt: request?.askedAt,
     run: run?.id,
-    badge:
-      run && !replacedBy && !isPreview
-        ? runBadge(run)
-        : isOpen
-          ? previewBadge
-          : { text: replacedBy ? 'out of date' : 'closed', tone: 'neutral' },
+    badge: badgeOf(state),
     isPreview,
-    expiresAt: isOpen ? isoTime(request.expiresAt) : undefined,
+    expiresAt: asking && request && isoTime(request.expiresAt),
     q: request?.q,
-    replacedBy: replacedBy ?? (later && isAwaitingApproval(later) ? later.approval.request?.digest : undefined),
-    ending: ending && {
-      text: say(readerOf(flags), ending.text, ...(later ? [] : (ending.advice ?? []))),
-      laterRun: later?.id,
-    },
-    previous: report && (await previousPlan(view, digest, report)),
+    summary: report && plannedText(report),
+    commits: run && (await commitsOf(page, run, asking !== undefined)),
+    previous: report && (await previousPlan(page, digest, report)),
     details: [
       ...pairsOf({
-        'Started by': run && runSummary(run).by,
-        Approvers: pending && (flags.installation === undefined ? 'You, as the local user' : approversText(pending)),
         Approvals: pending && approvalsText(pending),
-        Commits: commits && `${commits.section.title}: ${commits.rows.join('; ')}`,
+        Approvers: pending && (page.flags.installation === undefined ? 'You, as the local user' : approversOf(pending)),
       }),
-      ...(rules && report?.ruling ? [{ name: 'Rules', value: capitalize(summaryOfRuling(report.ruling)) }] : []),
-      ...(rules?.rows ?? []).slice(0, maxVerdicts).map((value, at) => ({ name: `Review ${at + 1}`, value })),
-      ...decisions.map(decisionPair),
+      ...(request ? await readDecisions(store.table, request) : []).map(decisionPair),
     ],
-    objections: isOpen && report ? await objectionsTo(view, run, rows) : [],
-    warnings: report
-      ? [...warningsOf(rows), ...(isOpen ? [] : report.warnings.map(({ message }) => message))]
-      : [...selectionTexts(document.selection), ...(document.warnings ?? [])],
+    context: report ? contextOf(asking ? report : { ...report, lines: [] }) : [],
+    unknowns: unknownsOf(plan, await migrationsOf(page, plan)),
+    effects: asking && report ? effectsOf(asking, report) : [],
+    objections: asking && report ? await objectionsTo(page, asking, rows) : [],
+    warnings: [
+      ...(state.lapse === 'pull-request-closed'
+        ? [`Pull request #${run?.approval.review?.pullRequest} is closed or merged.`]
+        : []),
+      ...(report?.promotion?.verifies === undefined ? selectionTexts(document.selection) : []),
+      ...(report ? [...reviewTexts(report, rows), ...warningsOf(rows)] : (document.warnings ?? [])),
+      ...(report && !asking ? report.warnings.map(({ message }) => message) : []),
+    ],
     notes: notesOf(plan),
     changes,
     difference: differenceView(plan, pending?.difference),
@@ -106,7 +149,57 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   };
 }
 
-export const previewBadge: Badge = { text: 'can be approved before the merge', tone: 'warn' };
+/** While people still have to decide, rejecting is the way to stop the run. */
+async function buttonsOf(page: Page, { run, replacedBy, asking }: RequestState): Promise<RunOffer> {
+  if (!run || replacedBy || run.approval.review) return { buttons: [], hotfix: undefined };
+  const { buttons, hotfix, refusal } = await runButtons(page, run);
+  const isUndecided = asking !== undefined && !approvalsOf(asking).approved;
+  return {
+    buttons: buttons.filter(({ action }) => action !== 'confirm' && (action !== 'cancel' || (asking && !isUndecided))),
+    hotfix,
+    refusal: asking ? undefined : refusal,
+  };
+}
+
+/** Why its run did not apply all of it, and what has followed. */
+async function onwardOf(
+  page: Page,
+  { run, replacedBy, lapse }: RequestState,
+): Promise<Pick<ApprovalView, 'replacedBy' | 'ending'>> {
+  if (lapse === 'expired') return { replacedBy, ending: { text: 'The request has expired.', laterRun: undefined } };
+  if (!run || replacedBy || run.approval.review || !hasEnded(run) || run.outcome === 'complete') return { replacedBy };
+  const [{ text, advice = [] }, later] = await Promise.all([whyEnded(page.store, run), replacementOf(page.store, run)]);
+  return {
+    replacedBy: later && isAwaitingApproval(later) ? later.approval.request.digest : undefined,
+    ending: { text: say(readerOf(page.flags), text, ...(later ? [] : advice)), laterRun: later?.id },
+  };
+}
+
+async function decidingOf(
+  page: Page,
+  run: RunWithRequest,
+  report: ReadReport,
+): Promise<Pick<ApprovalView, 'refusals' | 'elsewhere'>> {
+  const { user } = page;
+  if (!user) return {};
+  const refusals = await decisionRefusals({ ...page, user }, run);
+  const { digest, channels: through, barred = [] } = report.approvalRequest ?? {};
+  // With AWS credentials, the console cannot ask GitHub who wrote the commit. The request recorded that.
+  if (user.person.through === 'aws' && among(barred, user.person.name))
+    return { refusals: { approve: 'You wrote the commit or started the run, and may not approve it.', ...refusals } };
+  if (!refusals.approve || !(await isAwaited({ ...page, user }, run))) return { refusals };
+  const decisions = verdicts.map((verb) => ({ verb, digest, through }));
+  return { refusals, elsewhere: howToDecide(decisions, { ...report.reader, hasConsole: false }) };
+}
+
+/** The page's own buttons tell the channel. */
+const approversOf = ({ channels: _channels, ...request }: ReportedApprovalRequest): string => approversText(request);
+
+/** The rules that ask for this review. */
+function reviewTexts({ ruling }: RunReport, view: readonly Rows[]): string[] {
+  const rows = view.find(({ section }) => section.name === 'rules')?.rows ?? [];
+  return ruling && rows.length > 0 ? [`Rules: ${summaryOfRuling(ruling)}.`, ...rows.slice(0, maxVerdicts)] : [];
+}
 
 const maxVerdicts = 10;
 
@@ -118,52 +211,11 @@ export async function toolDiffs(view: View, digest: string): Promise<Pair[]> {
 
 function differenceView(plan: PlanWithRequests, from: ApprovedDifference | undefined): ApprovalView['difference'] {
   if (!from) return undefined;
-  const lines = plan.document.lines.flatMap((line) => {
-    const differing = from.lines.find(({ id }) => id === line.id);
-    const effects = line.effects.filter((effect) => differing?.resources?.includes(resourceOf(effect)) ?? true);
-    return differing ? [{ ...line, effects }] : [];
-  });
   return {
-    changes: changesOf({ ...plan, document: { ...plan.document, lines } }),
+    changes: changesOf(onlyDiffering(plan, from)),
     texts: [`Only the difference from the approved ${placeText(from)} is shown.`, ...from.reasons],
   };
 }
-
-/** Lists the effects that the digest covers. The report only supplies their labels and values. */
-function changesOf(plan: PlanWithRequests): ChangeView[] {
-  const reported = new Map(plan.shown?.lines.map((line) => [line.id, line]));
-  const changes = inPlanOrder(plan).flatMap((line) => {
-    const shown = new Map(reported.get(line.id)?.changes.map((change) => [change.key, change]));
-    const writes = line.effects.filter(isWrite);
-    // Running a stack's tool is listed only while its resources are not known yet.
-    const listed =
-      isToolLine(line) && writes.length > 1
-        ? writes.filter((effect) => effect.action !== 'run' || shown.has(resourceOf(effect)))
-        : writes;
-    return listed.map((effect) => {
-      const change = shown.get(resourceOf(effect));
-      // An import or move can also replace its resource.
-      const type =
-        effect.action !== 'delete' && actionsOf(effect).includes('delete') ? 'replace' : (effect.action as ChangeType);
-      return {
-        rank: changeTypes.indexOf(type),
-        line: line.id,
-        label: change?.label ?? reported.get(line.id)?.manual?.title ?? resourceOf(effect),
-        badge: { text: effect.does?.join(', then ') ?? effectStyle(effect).word, tone: changeTone(type) },
-        fields: isToolLine(line) && change ? change.fields.map(fieldView) : fieldsOf(effect, change),
-      };
-    });
-  });
-  return changes.sort((a, b) => a.rank - b.rank).map(({ rank: _rank, ...change }) => change);
-}
-
-const fieldsOf = ({ paths }: Effect, change: ShownChange | undefined): FieldView[] =>
-  paths.map((effect) => {
-    const field = change?.fields.find(({ path }) => path === effect.path);
-    return field
-      ? fieldView(field)
-      : { path: effect.path, before: '(not shown)', after: `(${pathText(effect, undefined)})` };
-  });
 
 function notesOf({ document, shown }: PlanWithRequests): Pair[] {
   const { label } = resourceLabelsOf(shown);

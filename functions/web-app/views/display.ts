@@ -2,19 +2,22 @@
 
 import { anyReader, type Reader } from '../../../shared/advice/reader.ts';
 import { hintOf } from '../../../shared/advice/sentences.ts';
+import { detailsOf } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { ShownField } from '../../../shared/model/op/resource.ts';
 import { isIdle, phaseLabels } from '../../../shared/model/phase/phase.ts';
-import { dashboardRequestOf, hasPurpose } from '../../../shared/model/run/purpose/purpose.ts';
+import { isHeldBack } from '../../../shared/model/promotion/promotion.ts';
+import { hasPurpose } from '../../../shared/model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
 import type { RunStatus } from '../../../shared/model/run/report.ts';
 import { type Run, runAddress } from '../../../shared/model/run/run.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
-import { summaryText } from '../../../shared/render/text/commit-text.ts';
+import { resourceType } from '../../../shared/render/text/group-changes.ts';
 import { type ChangeType, isDestructive } from '../../../shared/render/text/planned-changes.ts';
 import { shownValueText } from '../../../shared/render/text/shown-value.ts';
+import { isToolLine } from '../../../shared/render/text/values-hint.ts';
 import { approvalsOf, runKindOf } from '../../queries/approval-list.ts';
-import type { Badge, FieldView, Pair, ProblemView, RunSummary, ScopeView, Tone } from '../model/views.ts';
+import type { Badge, FieldView, Pair, ProblemView, ScopeView, Tone } from '../model/views.ts';
 
 export const problemView = (problem: Problem, reader: Reader = anyReader): ProblemView => ({
   code: problem.code,
@@ -54,6 +57,9 @@ export function leaseWaitOf({ timers: { leaseWait }, round, phase }: Run): Run['
 
 export function runBadge(run: Run): Badge {
   if (leaseWaitOf(run)) return { text: 'queued', tone: 'info' };
+  const { upstream, stopped } = detailsOf(run.progress.problem, 'PROMOTION_PENDING');
+  if (isHeldBack(run) && upstream)
+    return { text: `${stopped ? 'did not pass' : 'held back for'} ${upstream}`, tone: 'neutral' };
   if (run.phase === 'done' && run.outcome) return statusBadge(run.outcome);
   const { approved } = run.phase === 'awaiting' ? approvalsOf(run) : {};
   if (approved) return { text: approved.length > 0 ? 'approved, not applied yet' : 'waiting to start', tone: 'warn' };
@@ -64,26 +70,9 @@ export const isRunning = (run: Run): boolean => !isIdle(run) && run.phase !== 'a
 
 /** A release has no kind until it has asked GitHub whether its pull request is open. */
 export function kindText(run: Run): string {
-  if (hasPurpose(run, 'dashboard-repair')) return 'repair';
+  if (hasPurpose(run, 'dashboard-repair') || Array.isArray(run.request.options.reconcile)) return 'repair';
   return run.kind === undefined ? traitsOf(run).word : runKindOf(run);
 }
-
-function releaseText({ commit, settings }: Run): string | undefined {
-  const summary = settings.commits?.[commit];
-  return summary && summaryText(summary);
-}
-
-export const runSummary = (run: Run): RunSummary => ({
-  ...placeOfRun(run),
-  run: run.id,
-  kind: kindText(run),
-  commit: run.commit,
-  release: releaseText(run),
-  startedAt: run.request.startedAt,
-  by: dashboardRequestOf(run)?.by ?? run.request.triggeredBy ?? run.request.options.localUser,
-  badge: runBadge(run),
-  digest: run.approval.request?.digest,
-});
 
 export const changeTone = (type: ChangeType): Tone =>
   isDestructive(type) ? 'bad' : type === 'create' ? 'good' : 'warn';
@@ -95,6 +84,22 @@ export const fieldView = ({ path, before, after, forcesReplacement }: ShownField
   after: shownValueText(after, before, Number.POSITIVE_INFINITY),
   ...(forcesReplacement && { forcesReplacement }),
 });
+
+/** A change's attributes for a page. Of a command's files it says only what happened to each, because nobody can read a hash. */
+export function fieldViews(fields: readonly ShownField[], isCommand: boolean): FieldView[] {
+  return fields.flatMap((field): FieldView[] => {
+    const { path, before, after } = field;
+    if (isCommand && path === 'all files') return [];
+    if (!isCommand || !path.startsWith('file '))
+      return [{ ...fieldView(field), ...(before.state === 'kept' && { isUnchanged: true }) }];
+    const remark = before.state === 'absent' ? 'new file' : after.state === 'absent' ? 'removed file' : 'changed file';
+    return [{ path: path.slice('file '.length), before: '', after: '', remark }];
+  });
+}
+
+/** Only a stack has many resources of one type. */
+export const typeOf = (line: { readonly adapter: string }, label: string): string | undefined =>
+  isToolLine(line) ? resourceType(label) : undefined;
 
 /** Omits undefined values. Null stands for a sensitive output. */
 export const pairsOf = (values: Readonly<Record<string, string | number | boolean | null | undefined>>): Pair[] =>

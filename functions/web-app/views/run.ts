@@ -3,25 +3,37 @@ import { hintOf, say } from '../../../shared/advice/sentences.ts';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { hasEnded, isRollingBack } from '../../../shared/model/phase/phase.ts';
+import { replacementOf } from '../../../shared/intake/console/button-gate.ts';
+import { hasEnded, isAwaitingApproval, isRollingBack } from '../../../shared/model/phase/phase.ts';
+import { isHeldBack } from '../../../shared/model/promotion/promotion.ts';
 import { checkWaitOf } from '../../../shared/model/run/check-wait.ts';
 import { type RunLine, runningLine, storedToolOutput } from '../../../shared/model/run/lines/run-line.ts';
-import { isRemoval, type RunKind, selectionOf } from '../../../shared/model/run/purpose/purpose.ts';
+import { hasPurpose, isRemoval, type RunKind, selectionOf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { LineReport, RunReport } from '../../../shared/model/run/report.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
+import { type Run, runAddress } from '../../../shared/model/run/run.ts';
+import { factsOfHold } from '../../../shared/model/run/status/release-hold.ts';
 import { isLinkable } from '../../../shared/plan/preview-address.ts';
 import { shortDigest } from '../../../shared/render/text/approval/approval-text.ts';
 import { checkWaitText } from '../../../shared/render/text/approval/check-wait.ts';
+import { releaseName } from '../../../shared/render/text/commit-text.ts';
 import { lineStyle, type StatusStyle, statusStyles } from '../../../shared/render/text/labels.ts';
 import { lineChanges } from '../../../shared/render/text/planned-changes.ts';
-import { isProblemOf, outcomeOf } from '../../../shared/render/text/run/outcome.ts';
+import {
+  acceptsConfirmation,
+  isProblemOf,
+  outcomeOf,
+  waitsForManualStep,
+} from '../../../shared/render/text/run/outcome.ts';
 import { rollbackOffer } from '../../../shared/render/text/run/rollback-offer.ts';
 import { selectionTexts } from '../../../shared/render/text/run/selection.ts';
 import { isUnmanaged, unmanagedText } from '../../../shared/render/text/run/unmanaged.ts';
 import { type ReadReport, readIn } from '../../../shared/render/text/shown-report.ts';
 import { plainRows } from '../../../shared/render/view/plain-view.ts';
 import type { SectionName } from '../../../shared/render/view/section.ts';
+import type { Rows } from '../../../shared/render/view/shorten.ts';
 import { findTakeover, takeoverText } from '../../../shared/reporting/status/taken-over.ts';
+import { readActiveHolds } from '../../../shared/store/holds/holds.ts';
+import { findRollbackEnds } from '../../../shared/store/receipts/new-rollback.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../shared/store/runs/run-log.ts';
 import { readLinesOfRound } from '../../../shared/store/runs/run-store.ts';
@@ -29,37 +41,54 @@ import { isoTime } from '../../../shared/time/timestamps.ts';
 import { Interrupted, interruptedProblem } from '../../queries/interrupted.ts';
 import { readerOf, readerOfRun, type View } from '../../queries/reader.ts';
 import { loadRunReport } from '../../queries/run-report.ts';
+import { rollbackButton } from '../buttons/environment-buttons.ts';
+import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
+import { runButtons } from '../buttons/run-buttons.ts';
 import type { Badge, LineView, RunView } from '../model/views.ts';
-import { sentencesOfView } from './approval-warnings.ts';
-import { changeTone, fieldView, isRunning, leaseWaitOf, pairsOf, problemView, runSummary } from './display.ts';
+import { contextOf, sentencesOfView } from './approval-warnings.ts';
+import { changeTone, fieldViews, isRunning, kindText, leaseWaitOf, pairsOf, problemView, typeOf } from './display.ts';
+import { namedRelease } from './environments.ts';
+import { type Page, policyFor } from './page.ts';
+import { summarizeRun } from './run-list.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
-export async function runView(
-  { store, repository, flags }: View,
-  wanted: string,
-  lacksWorkers?: () => Promise<boolean>,
-): Promise<RunView> {
+export async function runView(given: Page, wanted: string): Promise<RunView> {
+  const { store, repository, project } = given;
   // Checked on both sides of the read, because a command may start or finish meanwhile.
-  const lackedWorkers = await lacksWorkers?.();
+  const lackedWorkers = await project?.lacksWorkers?.();
   const run = await findRun(store, repository.id, wanted);
-  const isInterrupted = lackedWorkers && isRunning(run) && (await lacksWorkers?.());
-  const [lines, events, report] = await Promise.all([
+  const isInterrupted = (lackedWorkers && isRunning(run) && (await project?.lacksWorkers?.())) ?? false;
+  const [lines, events, stored, offered, summary] = await Promise.all([
     readLinesOfRound(store.table, run),
     readLog(store, run.id),
-    isRunning(run) || run.progress.report === undefined
-      ? undefined
-      : loadRunReport(store, run).then((stored) => readIn('console', { ...stored, reader: readerOf(flags, stored) })),
+    isRunning(run) || run.progress.report === undefined ? undefined : loadRunReport(store, run),
+    runButtons(given, run, isInterrupted),
+    summarizeRun(given, run),
   ]);
+  const back = await offer(given, stored && hasEnded(run) ? await rollbackOf(given, run, stored) : []);
+  const buttons = [...offered.buttons, ...back.buttons];
+  const { flags } = withButtons(given, buttons);
+  const report = stored && readIn('console', { ...stored, reader: readerOf(flags, stored) });
+  const view = report ? plainRows(report) : [];
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const checkWait = checkWaitOf(run);
-  const takeover = await findTakeover(store.table, run);
+  const [takeover, later] = await Promise.all([findTakeover(store.table, run), replacementOf(store, run)]);
   const problem = takeover ? undefined : report ? report.problem : run.progress.problem;
   return {
-    ...runSummary(run),
+    ...summary,
+    ...(report && waitsForManualStep(report) && !hasEnded(run) && { badge: manualBadge }),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
+    isScan: hasPurpose(run, 'scan'),
     summary: report && outcomeOf(report).title,
-    other: takeover ? { run: takeover.id, text: takeoverText(takeover) } : runAhead(run),
-    rollback: report && rollbackOffer(report),
+    other: takeover
+      ? otherRun(takeover, takeoverText(takeover))
+      : later && !isHeldBack(run)
+        ? laterRun(later)
+        : runAhead(run),
+    buttons,
+    refusal: isRunning(run) || isAwaitingApproval(run) ? undefined : offered.refusal,
+    hotfix: offered.hotfix,
+    rollback: back.buttons[0],
     links: (report?.previews ?? []).map(({ url }) => url).filter(isLinkable),
     unmanaged: unmanagedView(report?.drift.filter(isUnmanaged) ?? []),
     lines: report
@@ -71,8 +100,9 @@ export async function runView(
             problemView(each, report ? readerOfRunProblem(report, report.reader) : readerOfRun(flags, run)),
           )
         : [],
+    next: later ? [] : sentencesOfView(view.filter(({ section }) => section.name === 'next')),
     notes: report
-      ? notesOf(report)
+      ? notesOf(report, view)
       : [...selectionTexts(selectionOf(run)), ...(checkWait ? [checkWaitText(checkWait)] : [])],
     events: [
       { at: run.request.startedAt, event: 'created', round: 1 } as const,
@@ -81,6 +111,27 @@ export async function runView(
     ...(isInterrupted && interruption(run, flags)),
   };
 }
+
+const manualBadge: Badge = { text: 'waiting for a manual step', tone: 'warn' };
+
+/** Empty once the environment has changed since the run. */
+async function rollbackOf(page: Page, run: Run, report: RunReport): Promise<Candidate[]> {
+  const label = page.user && rollbackOffer(report)?.label;
+  const ends = label && (await findRollbackEnds(page.store.objects, runAddress(run), run.id));
+  if (!ends) return [];
+  const [from, to] = await Promise.all([namedRelease(page, report), namedRelease(page, ends.to)]);
+  const releaseHolds = (await readActiveHolds(page.store.table, runAddress(run))).map(factsOfHold);
+  return [rollbackButton(await policyFor(page), { ...runAddress(run), releaseHolds }, { from, to }, label)];
+}
+
+const otherRun = (other: Run, text: string): RunView['other'] => ({
+  run: other.id,
+  digest: isAwaitingApproval(other) ? other.approval.request.digest : undefined,
+  text,
+});
+
+const laterRun = (later: Run): RunView['other'] =>
+  otherRun(later, `A later ${kindText(later)}, of commit ${releaseName(later)}, has taken the place of this run.`);
 
 function runAhead(run: Run): RunView['other'] {
   const holder = leaseWaitOf(run)?.holder;
@@ -93,9 +144,9 @@ const unmanagedView = (found: RunReport['drift']): RunView['unmanaged'] =>
     ? undefined
     : { summary: unmanagedText(found), names: found.map(({ resource }) => resource.label ?? resource.key) };
 
-const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' | 'notes'> => ({
+const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' | 'next'> => ({
   badge: { text: 'interrupted', tone: 'warn' },
-  notes: [
+  next: [
     `No process is working on this run. ${hintOf(interruptedProblem(new Interrupted(id), flags.sharing !== undefined), readerOf(flags))}`,
   ],
 });
@@ -146,11 +197,10 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
 function reportedLine(line: LineReport, report: ReadReport, stored: RunLine | undefined): LineView {
   const { id, adapter, op, outputs, notes = {}, manual, problem } = line;
   const reader = { ...report.reader, line: id };
-  const waiting = {
-    'Waiting for': line.waitingFor ?? line.waitingOn,
-    'Manual step': manual?.instructions,
-    'Next step': manual?.confirm && say(reader, { verb: 'confirm', when: 'When it is done' }),
-  };
+  const isDue = manual !== undefined && acceptsConfirmation(report);
+  const waiting = isDue
+    ? {}
+    : { 'Waiting for': line.waitingFor ?? line.waitingOn, 'Manual step': manual?.instructions };
   return {
     line: id,
     type: `${adapter}.${op}`,
@@ -159,13 +209,21 @@ function reportedLine(line: LineReport, report: ReadReport, stored: RunLine | un
     changes: lineChanges(line).map(({ type, label, fields }) => ({
       line: id,
       label,
+      type: typeOf(line, label),
       badge: { text: type, tone: changeTone(type) },
-      fields: fields.map(fieldView),
+      fields: fieldViews(fields, adapter === 'command'),
     })),
     details: [waiting, notes].flatMap(pairsOf),
     outputs: pairsOf(outputs),
     problem: problem && problemView(hasToolOutput(stored) ? withoutOutputStep(problem) : problem, reader),
     hasToolOutput: hasToolOutput(stored),
+    manual: isDue
+      ? {
+          title: manual.title,
+          instructions: manual.instructions,
+          text: say(reader, { verb: 'confirm', when: 'When it is done' }),
+        }
+      : undefined,
   };
 }
 
@@ -175,6 +233,10 @@ const withoutOutputStep = (problem: Problem): Problem =>
 
 /** The page has a place of its own for each of these. */
 const laidOut: ReadonlySet<SectionName> = new Set([
+  'release',
+  'next',
+  'request',
+  'commits',
   'previews',
   'problems',
   'manual',
@@ -185,8 +247,11 @@ const laidOut: ReadonlySet<SectionName> = new Set([
   'unmanaged',
 ]);
 
-const notesOf = (report: ReadReport): string[] =>
-  sentencesOfView(plainRows(report).filter(({ section }) => !laidOut.has(section.name)));
+const notesOf = (report: ReadReport, view: readonly Rows[]): string[] => [
+  ...contextOf(report),
+  ...(report.promotion?.verifies === undefined ? selectionTexts(report.selection) : []),
+  ...sentencesOfView(view.filter(({ section }) => !laidOut.has(section.name))),
+];
 
 /** Labels for the stored event names that do not explain themselves. */
 const eventBadges: Partial<Record<RunEvent['event'], Badge>> = {

@@ -38,6 +38,7 @@ import { rollbackStartedTexts, startRollback } from '../requests/start-rollback.
 import { submitChannelDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
 import { answerConsoleRequest } from './console-answer.ts';
+import { pressRunButton } from './run-buttons.ts';
 
 /**
  * Authorizes and performs what a user asked for in the console, and stores the answer (P6). The console vouches only for the login.
@@ -87,6 +88,7 @@ async function perform(
     const run = await recordHotfix(ports, policy, waiting, { person, reason: action.reason, at, start });
     return { texts: ['The hotfix was recorded. It skips no approval.'], run };
   }
+  if ('run' in action) return pressRunButton(ports, { repository, policy, person, start, at }, action);
   const { environment } = action;
   const place = { repository, policy, environment };
   switch (action.verb) {
@@ -99,8 +101,9 @@ async function perform(
       return { texts: answerOf(vote, reader).texts };
     }
     case 'rollback': {
-      const { id, run } = await startRollback(ports, place, { person, start }, { plan: action.plan, of: action.of });
-      return { texts: rollbackStartedTexts(place, action.plan, run.commit), run: id };
+      const { plan, of, to } = action;
+      const { id, run } = await startRollback(ports, place, { person, start }, { plan, of, to });
+      return { texts: rollbackStartedTexts(place, plan, run.commit), run: id };
     }
   }
 }

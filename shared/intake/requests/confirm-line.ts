@@ -101,13 +101,23 @@ export async function confirmStep(
     } as const;
     await writeOverride(ports, scope, start, override);
   }
-  await noteEvent(ports, scope, `confirmed ${line.spec.id} ${start}`);
+  await resumeConfirmed(ports, scope, run, line.spec.id, start);
+  ports.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
+}
+
+/** The steps that follow a stored confirmation. Safe to repeat. */
+export async function resumeConfirmed(
+  ports: BasePorts,
+  scope: string,
+  run: Run,
+  line: string,
+  start: string,
+): Promise<void> {
+  await noteEvent(ports, scope, `confirmed ${line} ${start}`);
   await resumeById(ports, run.id);
   // A partial run can wait for the same step as the whole release.
   for (const id of (await readHead(ports.table, scope))?.openRuns ?? [])
-    if (id !== run.id && (await readRunLine(ports.table, id, line.spec.id))?.result?.manual)
-      await resumeById(ports, id);
-  ports.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
+    if (id !== run.id && (await readRunLine(ports.table, id, line))?.result?.manual) await resumeById(ports, id);
 }
 
 /**

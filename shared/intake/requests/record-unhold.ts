@@ -71,6 +71,17 @@ export async function recordUnhold(ports: HoldCommandPorts, place: HeldPlace, vo
   return { holds: counted, texts: texts.length > 0 ? texts : [[`${name} is not held. Nothing changed.`]] };
 }
 
+/** Why the person's vote on the hold would not count. Writes nothing. */
+export async function findVoteRefusal(
+  ports: HoldCommandPorts,
+  place: HeldPlace,
+  hold: Hold,
+  person: Person,
+): Promise<Problem | undefined> {
+  const authors = await authorsNow(ports, place, hold, searchAuthors(ports, place.repository));
+  return voteRefusal(person, await loadVoters(ports, place, [person]), authors);
+}
+
 const isSameVoter = (one: Person, other: Person): boolean =>
   one.through === other.through && one.name.toLowerCase() === other.name.toLowerCase();
 

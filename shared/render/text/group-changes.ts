@@ -48,7 +48,7 @@ const groupsOf = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] =>
   [...Map.groupBy(items, (item) => JSON.stringify(keyOf(item))).values()].sort((a, b) => a.length - b.length);
 
 /** A URN or a dotted address without the resource's name and any instance keys. */
-function resourceType(label: string): string {
+export function resourceType(label: string): string {
   if (label.startsWith('urn:')) return label.split('::', 3).join('::');
   const address = label.replaceAll(/\[(?:"(?:[^"\\]|\\.)*"|\d+)\]| \(.*/g, '');
   return address.split('.').at(-2) ?? '';

@@ -22,6 +22,8 @@ export interface StatusRow {
   readonly summary?: CommitSummary;
   readonly run?: string;
   readonly digest?: string;
+  /** The id of the hold that it is about. */
+  readonly hold?: string;
   /** Plain text. Escape it for Markdown. */
   readonly text: string;
   /** Shows the details. */
@@ -49,8 +51,9 @@ export function statusRows({
     ...differingRows(current.differs ?? [], partial),
     ...holds.map(({ reason, text }): StatusRow => ({ label: 'Held', kind: waitKinds[reason], text })),
     ...releaseHolds.map(
-      ({ commit, run, live, text }): StatusRow => ({
+      ({ id, commit, run, live, text }): StatusRow => ({
         label: 'Blocked',
+        hold: id,
         kind: 'stopped',
         ...definedFields({ commit: live || commit === released ? undefined : commit, run }),
         text,

@@ -1,7 +1,7 @@
 /** Chooses the release that a rollback returns to. Every way to ask for one comes here, after authorizing its user. */
 
 import { together } from '../../async/together.ts';
-import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
+import { codedError, hasCode, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { planFileKey } from '../../model/approval/plan-document.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
@@ -11,6 +11,7 @@ import type { RollbackRequest } from '../../model/run/purpose/rollback.ts';
 import { type Run, runScope } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
+import type { Objects } from '../../ports/objects.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { quoted } from '../../text/quoted.ts';
@@ -31,6 +32,12 @@ export interface RollbackCommand extends Pick<RollbackRequest, 'include' | 'excl
   readonly of?: string;
   readonly options: RunOptions;
   readonly triggeredBy?: string;
+}
+
+/** What decides a rollback's target. */
+interface TargetChoice extends Pick<RollbackCommand, 'environment' | 'to' | 'of' | 'include'> {
+  readonly plan: Pick<PlanSource, 'name'>;
+  readonly options: Pick<RunOptions, 'reconcile'>;
 }
 
 /**
@@ -94,6 +101,26 @@ export async function newRollback(
   };
 }
 
+/**
+ * The two releases that a rollback button names: the scope's newest, and the one to return to. Unlike the command, it
+ * looks past releases that changed nothing. Undefined if there is nowhere to go.
+ * @param of the run on whose page the button is. Default: the newest.
+ */
+export async function findRollbackEnds(
+  objects: Objects,
+  at: ScopeAddress,
+  of?: string,
+): Promise<{ readonly from: Receipt; readonly to: Receipt } | undefined> {
+  const command = { environment: at.environment, plan: { name: at.plan }, options: {}, ...definedFields({ of }) };
+  try {
+    const { newest, target } = await findTarget(releasesOf(objects, at), command);
+    return newest.run === target.run ? undefined : { from: newest, to: target };
+  } catch (error) {
+    if (hasCode(error, 'ROLLBACK_REFUSED')) return undefined;
+    throw error;
+  }
+}
+
 /** The last rollback, if the command is another try of it. One that has written nothing is not among the releases. */
 async function continuedAttempt(
   { objects, table }: Pick<Ports, 'objects' | 'table'>,
@@ -132,7 +159,7 @@ function namedLines(
   });
 }
 
-const refusal = ({ environment, plan }: RollbackCommand, message: string): LockkeeperError =>
+const refusal = ({ environment, plan }: TargetChoice, message: string): LockkeeperError =>
   codedError('ROLLBACK_REFUSED', message, {
     verb: 'status',
     flags: { history: true },
@@ -144,7 +171,7 @@ const refusal = ({ environment, plan }: RollbackCommand, message: string): Lockk
 /** `skipped` is the last commit that changed something, if the default target lies before it only because later ones did not. */
 async function findTarget(
   releases: AsyncGenerator<PastRelease>,
-  command: RollbackCommand,
+  command: TargetChoice,
 ): Promise<{
   readonly newest: Receipt;
   readonly target: Receipt;
@@ -190,7 +217,7 @@ const isNamed = ({ commit, run }: Receipt, start: string): boolean =>
 /** @param read the releases so far, newest first. Undefined if the target is older than these. */
 function targetAmong(
   read: readonly PastRelease[],
-  command: RollbackCommand,
+  command: TargetChoice,
 ): { readonly target: Receipt; readonly skipped?: string } | undefined {
   const own = command.of === undefined ? 0 : read.findIndex(({ receipt }) => receipt.run === command.of);
   const since = read.slice(0, own === -1 ? undefined : own);
@@ -218,7 +245,7 @@ function targetAmong(
 /** A command that follows an unfinished rollback, or adds lines to one, means the same commit. */
 function impliedCommit(
   { receipt, isComplete }: PastRelease,
-  { of, include, options }: RollbackCommand,
+  { of, include, options }: TargetChoice,
 ): string | undefined {
   if (!receipt.rollback) return undefined;
   if (!isComplete || include?.length || options.reconcile) return receipt.commit;

@@ -169,7 +169,7 @@ async function browse(view: View, names: readonly string[], params: Record<strin
   const routes = createRoutes({
     read: (use) => use(view),
     decide: () => expect.fail('a query decides nothing'),
-    rollBack: () => expect.fail('a query rolls nothing back'),
+    press: () => expect.fail('a query presses nothing'),
     flags: view.flags,
   });
   for (const name of names)

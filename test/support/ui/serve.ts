@@ -6,10 +6,13 @@ import { recordOrFindDecision } from '../../../functions/cli/commands/approval/d
 import { startUiServer } from '../../../functions/cli/ui/server.ts';
 import { createRoutes } from '../../../functions/web-app/routes.ts';
 import { bundleUi } from '../../../infra/bundle-ui.ts';
+import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { newRollback } from '../../../shared/store/receipts/new-rollback.ts';
+import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';
+import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { localUser } from '../harness/approvals.ts';
 import { type Harness, repository as usual } from '../harness/harness.ts';
 import { type UiClient, uiClient } from './client.ts';
@@ -40,12 +43,31 @@ export async function serveUi(
       await harness.quiet();
       return harness.report(run.id);
     },
-    async rollBack({ id: of, plan, environment }) {
+    async press(button) {
       const ports = harness.world();
-      const run = await newRollback(ports, { repository, plan, environment, of, options: { busy: 'wait' } });
-      const id = await createRun(ports, ports.ids.fresh(), run);
+      if (!('of' in button) && !('round' in button)) throw new Error(`this console cannot ${button.verb}`);
+      const start = ports.ids.fresh();
+      const id =
+        'round' in button
+          ? await retryRun(ports, await findRun(ports, repository.id, button.run), start, localUser.name)
+          : await createRun(
+              ports,
+              start,
+              await newRollback(ports, {
+                environment: button.environment,
+                of: button.of,
+                ...(button.to && { to: button.to }),
+                repository,
+                plan: { name: button.plan, path: 'release.plan.yaml' },
+                options: { busy: 'wait' },
+              }),
+            );
       await harness.quiet();
       return harness.report(id);
+    },
+    async user() {
+      const ports = harness.world();
+      return { ...ports, person: localUser, policy: () => loadPolicy(ports, repository) };
     },
     flags: { sim: true, local: false, stateDir: '.lockkeeper' },
   });

@@ -78,7 +78,7 @@ function requireLogin(caller: Caller): MappedCaller {
 }
 
 /** GetCallerIdentity needs no IAM permission. */
-async function fetchCallerArn(environment: Environment): Promise<string> {
+export async function fetchCallerArn(environment: Environment): Promise<string> {
   const client = new STSClient(awsClientSettings(environment));
   try {
     const { Arn } = await client.send(new GetCallerIdentityCommand({}));

@@ -13,7 +13,8 @@ import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { commitOf, type Harness, repository } from '../../../../test/support/harness/harness.ts';
 import { chainPolicy, createChain, linesOf } from '../../../../test/support/harness/promotion.ts';
-import { listReleases } from '../../../web-app/views/overview.ts';
+import { listReleases } from '../../../web-app/views/environments.ts';
+import { createSummaryCache } from '../../../web-app/views/summary-cache.ts';
 import { localProject, planOf } from '../../backends/local/project.fixture.ts';
 import { status } from './status.ts';
 
@@ -23,7 +24,11 @@ async function shown(harness: Harness) {
   const view = { store, repository, flags: { sim: false, local: false, stateDir: '.lockkeeper' } };
   const result = await status(view, policy);
   const terminal = result.text({ paint: painter(false), colour: false, width: 100 });
-  return { terminal, json: result.document, console: await listReleases(view, policy) };
+  return {
+    terminal,
+    json: result.document,
+    console: await listReleases({ ...view, project: { policy: async () => policy } }, createSummaryCache()),
+  };
 }
 
 it('[SEC-369] shows a provider’s error without its secret, markup or control characters', async () => {

@@ -1,10 +1,16 @@
 import { once } from 'node:events';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { problemSentences } from '../../../../shared/advice/sentences.ts';
+import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
+import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { Interrupted, interruptedProblem } from '../../../queries/interrupted.ts';
 import type { CommandResult } from '../../../queries/result.ts';
+import type { ButtonRequest } from '../../../web-app/buttons/user.ts';
 import { createRoutes } from '../../../web-app/routes.ts';
+import { siteOf } from '../../../web-app/views/page.ts';
 import { checkTarget } from '../../backends/check-target.ts';
 import { currentPlansIn } from '../../backends/current-plans.ts';
 import { isFolderHeld } from '../../backends/local/lock/lock-file.ts';
@@ -12,18 +18,24 @@ import { findStateFolder } from '../../backends/local/state/state-folder.ts';
 import { localGit } from '../../checkout/git/local-git.ts';
 import { knownPolicy } from '../../checkout/project/known-policy.ts';
 import { declaredEnvironments } from '../../checkout/project/plan-file.ts';
+import { repositoryRoot } from '../../checkout/project/project-folder.ts';
 import { commitSources } from '../../checkout/pull-requests/commit-summaries.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import { sharingOf } from '../../ci/shared-job.ts';
-import type { Input } from '../../model/input.ts';
+import type { Input, Selector } from '../../model/input.ts';
 import { loadPlugins } from '../../plugins/load.ts';
 import { hiddenEnvironments, hiddenNotes } from '../../queries/hidden-environments.ts';
 import { withoutSelectors } from '../../selectors/resolve.ts';
+import { consoleUser } from '../../ui/console-user.ts';
 import { openDriftInput } from '../../ui/drift-input.ts';
 import { startUiServer } from '../../ui/server.ts';
 import { decideCommand } from '../approval/decide.ts';
+import { holdCommand } from '../approval/hold.ts';
+import { hotfixCommand } from '../approval/hotfix.ts';
 import type { CommandContext, CommandHandler } from '../command.ts';
 import { rollbackCommand } from '../release/rollback.ts';
+import { applyLineCommand } from '../release/run.ts';
+import { runActionCommand } from '../release/run-action.ts';
 
 /** Serves the web console until the context's signal aborts. @throws LockkeeperError if the state, the drift file or the port cannot be opened. */
 export async function uiCommand(
@@ -37,17 +49,18 @@ export async function uiCommand(
   const hidden = file === undefined ? await backend.read((state) => hiddenEnvironments(state, cwd)) : [];
   const routes = createRoutes({
     read: backend.read,
-    decide: (verdict, digest) => perform(verdict, decideCommand(verdict), { ...target, digest }, context),
-    rollBack({ id, environment, plan }) {
-      return perform('rollback', rollbackCommand, { ...target, env: environment, plan: plan.name, of: id }, context);
-    },
+    decide: async (verdict, digest) =>
+      reportOf(await perform(verdict, decideCommand(verdict), { ...target, digest }, context)),
+    press: (button) => press(button, target, context),
+    user: consoleUser(input, context),
+    history: async (commit, since) => gitCodeHost(cwd).history?.(commit, since),
     ...commitSources(context),
     async lacksWorkers() {
       const isInFolder = input.installation === undefined && stateUrlOf(input, context.environment) === undefined;
       const folder = isInFolder ? findStateFolder(cwd, input.stateDir, input.sim) : undefined;
       return folder !== undefined && !(await isFolderHeld(folder));
     },
-    remote: (await localGit(cwd))?.remote,
+    site: siteOf((await localGit(cwd))?.remote),
     policy: (repository) => knownPolicy(cwd, repository),
     plans: (repository) => currentPlansIn(cwd, repository, input),
     flags: input,
@@ -61,10 +74,55 @@ export async function uiCommand(
     exit: 0,
     document: { url },
     text: () =>
-      `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans and roll back as you.\n`,
+      `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans and start runs as you.\n`,
     stopped: (signal.aborted ? Promise.resolve() : once(signal, 'abort')).then(server.close),
   };
 }
+
+const reportOf = ({ document }: CommandResult): RunReport => document['receipt'] as RunReport;
+
+/** Runs the command that a button stands for. */
+async function press(button: ButtonRequest, target: Input, context: CommandContext): Promise<RunReport | string> {
+  switch (button.verb) {
+    case 'hold':
+    case 'unhold': {
+      const input = { ...target, env: button.environment, ...('reason' in button && { reason: button.reason }) };
+      const { document } = await perform(button.verb, holdCommand(button.verb), input, context);
+      return (document['notes'] as string[]).join(' ');
+    }
+    case 'rollback': {
+      const { environment: env, plan, of, to } = button;
+      const input = { ...target, env, plan, of, ...definedFields({ to }) };
+      return reportOf(await perform('rollback', rollbackCommand, input, context));
+    }
+    case 'hotfix':
+      return reportOf(
+        await perform('hotfix', hotfixCommand, { ...target, run: button.run, reason: button.reason }, context),
+      );
+    case 'retry':
+    case 'cancel':
+      return reportOf(
+        await perform(button.verb, runActionCommand(button.verb), { ...target, run: button.run }, context),
+      );
+    case 'confirm':
+    case 'repair': {
+      const verb = button.verb === 'repair' ? 'reconcile' : button.verb;
+      const run = await context.backend.read(({ store, repository }) => findRun(store, repository.id, button.run));
+      const sha = button.verb === 'repair' ? button.commit : run.commit;
+      const input = { ...target, ...scopeFlags(run, context.cwd), sha, line: button.line };
+      return reportOf(await perform(verb, applyLineCommand(verb), input, context));
+    }
+  }
+}
+
+/** Selects the run's scope, whatever is checked out. */
+const scopeFlags = ({ plan, environment, branch, pullRequest }: Run, cwd: string): Selector => ({
+  plan: relative(cwd, join(repositoryRoot(cwd), plan.path)),
+  planGiven: true,
+  env: environment,
+  branch,
+  ...(pullRequest === undefined ? { noPullRequest: true } : { pr: pullRequest }),
+});
 
 /** Runs a command that writes, with the checks that it gets on the command line. */
 async function perform<I extends Input>(
@@ -72,11 +130,11 @@ async function perform<I extends Input>(
   handler: CommandHandler<I>,
   input: I,
   context: CommandContext,
-): Promise<RunReport> {
+): Promise<CommandResult> {
   await checkTarget(input, context.cwd, 'write');
   await loadPlugins({ command, input, access: 'write', backend: context.backend }, context);
   try {
-    return (await handler(input, context)).document['receipt'] as RunReport;
+    return await handler(input, context);
   } catch (error) {
     // Ctrl-C also disconnects the browser, so only the terminal can say that a run is unfinished.
     if (error instanceof Interrupted) {

@@ -23,6 +23,12 @@ export function Confirmation({ title, action, reason, onConfirm, onClose, childr
     dialog.current?.close();
     onConfirm(text);
   }
+  function confirmOnEnter(event: KeyboardEvent): void {
+    if (event.key !== 'Enter' || event.isComposing) return;
+    // Otherwise the key also presses the button that gets the focus back.
+    event.preventDefault();
+    confirm();
+  }
   return (
     <dialog ref={dialog} class="panel" aria-labelledby={id} onClose={onClose}>
       <div class="stack">
@@ -31,12 +37,18 @@ export function Confirmation({ title, action, reason, onConfirm, onClose, childr
         {reason && (
           <label class="field">
             {reason === 'required' ? 'Reason' : 'Reason (optional)'}
-            <input ref={field} type="text" maxLength={500} required={reason === 'required'} />
+            <input
+              ref={field}
+              type="text"
+              maxLength={500}
+              required={reason === 'required'}
+              onKeyDown={confirmOnEnter}
+            />
           </label>
         )}
         <div class="inline end">
           <button type="button" onClick={() => dialog.current?.close()}>
-            Cancel
+            Close
           </button>
           <button type="button" class="primary" onClick={confirm}>
             {action}

@@ -61,9 +61,11 @@ export const Loaded = <T,>({ result: { data, problem }, title, children }: Loade
             Sign in
           </a>
         ) : (
-          <button type="button" onClick={reloadQueries}>
-            Try again
-          </button>
+          !problem.isRefusal && (
+            <button type="button" onClick={reloadQueries}>
+              Try again
+            </button>
+          )
         )}
       </Problem>
     )}

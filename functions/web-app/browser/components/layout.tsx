@@ -1,6 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
-import { useLayoutEffect } from 'preact/hooks';
+import { useContext, useLayoutEffect, useState } from 'preact/hooks';
 import type { Badge } from '../../model/views.ts';
+import { Session } from '../lib/session.ts';
 import { Status } from './text.tsx';
 
 interface SectionProps {
@@ -9,16 +10,30 @@ interface SectionProps {
   readonly children?: ComponentChildren;
 }
 
-export function PageHeader({ title, badge, action, children }: SectionProps & { badge?: Badge }): VNode {
+interface HeaderProps extends SectionProps {
+  /** What kind of page it is, if the title is a commit's subject. */
+  readonly lead?: string;
+  readonly badge?: Badge | undefined;
+}
+
+export function PageHeader({ title, lead, badge, action, children }: HeaderProps): VNode {
+  const { repository } = useContext(Session);
   useLayoutEffect(() => {
-    document.title = `${title} · Lockkeeper`;
-  }, [title]);
+    document.title = [title, lead, repository, 'Lockkeeper'].filter(Boolean).join(' · ');
+  }, [title, lead, repository]);
+  const status = <span aria-live="polite">{badge && <Status badge={badge} />}</span>;
   return (
     <div class="page-header">
-      <div>
+      <div class="grow">
+        {lead && (
+          <div class="inline lead">
+            {lead}
+            {status}
+          </div>
+        )}
         <div class="inline">
           <h1>{title}</h1>
-          <span aria-live="polite">{badge && <Status badge={badge} />}</span>
+          {!lead && status}
         </div>
         <div class="meta">{children}</div>
       </div>
@@ -26,6 +41,17 @@ export function PageHeader({ title, badge, action, children }: SectionProps & { 
     </div>
   );
 }
+
+export const Folded = ({ summary, children }: { summary: ComponentChildren; children: ComponentChildren }): VNode => {
+  // What is folded away may be large, or need a request of its own.
+  const [wasOpened, setOpened] = useState(false);
+  return (
+    <details class="folded" onToggle={() => setOpened(true)}>
+      <summary>{summary}</summary>
+      {wasOpened && children}
+    </details>
+  );
+};
 
 export const Panel = ({ title, action, children }: SectionProps): VNode => (
   <section class="panel" aria-label={title}>

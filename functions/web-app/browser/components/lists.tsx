@@ -36,19 +36,22 @@ export function Paged<T>({ items, size = 50, children }: ListProps<T>): VNode {
 
 interface FilterProps<T> extends ListProps<T> {
   readonly noun: string;
-  readonly textOf: (item: T) => string;
+  /** Says what the filter searches. */
+  readonly hint?: string;
+  /** Absent if the server has already applied the text filter. */
+  readonly textOf?: (item: T) => string;
   readonly badgesOf?: (item: T) => readonly Badge[];
 }
 
 /** A paged list with a text filter and one toggle per status. Both are kept in the address, so a page has at most one. */
-export function Filtered<T>({ items, noun, textOf, badgesOf = () => [], ...list }: FilterProps<T>): VNode {
+export function Filtered<T>({ items, noun, hint, textOf, badgesOf = () => [], ...list }: FilterProps<T>): VNode {
   const [search, setSearch] = useParam('q');
   const [wanted, setStatus] = useParam('status');
   const groups = Map.groupBy(items.flatMap(badgesOf), ({ text }) => text);
   const status = groups.has(wanted) ? wanted : '';
   const matches = items.filter(
     (item) =>
-      textOf(item).toLowerCase().includes(search.trim().toLowerCase()) &&
+      (textOf?.(item).toLowerCase().includes(search.trim().toLowerCase()) ?? true) &&
       (!status || badgesOf(item).some(({ text }) => text === status)),
   );
   return (
@@ -56,8 +59,8 @@ export function Filtered<T>({ items, noun, textOf, badgesOf = () => [], ...list 
       <div class="filters">
         <input
           type="search"
-          aria-label={`Filter ${noun}`}
-          placeholder={`Filter ${noun}`}
+          aria-label={hint ?? `Filter ${noun}`}
+          placeholder={hint ?? `Filter ${noun}`}
           title="Shortcut: /"
           value={search}
           onInput={(event) => setSearch(event.currentTarget.value)}

@@ -1,21 +1,24 @@
 import type { VNode } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import type { DriftBlockView, DriftRecordView, DriftView, ScanSummary } from '../../model/views.ts';
-import { Fields } from '../components/diff.tsx';
+import { DriftedLines, DriftFields } from '../components/drifted-lines.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { Age, count, placeText, Status } from '../components/text.tsx';
+import { Age, Badges, count, placeText, Status } from '../components/text.tsx';
 import { post, type Result, useQuery } from '../lib/api.ts';
 import { useParam } from '../lib/router.ts';
 import { Session } from '../lib/session.ts';
 
-/** `id` is a scan's run, `file` for the file named on the command line, or empty for that file or else the newest scan. */
+/** `id` is a scan's run, `file` for the file named on the command line, or empty for that file or else the newest scan that found drift. */
 export function DriftPage({ id }: { id: string }): VNode {
   const { file, user } = useContext(Session);
   const scans = useQuery('scans', {}, () => 10_000);
   const [opened, setOpened] = useState<Result<DriftView>>();
-  const current = opened ? undefined : id || (file ? 'file' : scans.data?.[0]?.run);
+  const current = opened
+    ? undefined
+    : id || (file ? 'file' : (scans.data?.find(({ hasDrift }) => hasDrift) ?? scans.data?.[0])?.run);
+  const scan = scans.data?.find(({ run }) => run === current);
   async function open(input: HTMLInputElement): Promise<void> {
     const chosen = input.files?.[0];
     if (!chosen) return;
@@ -37,7 +40,7 @@ export function DriftPage({ id }: { id: string }): VNode {
   return (
     <>
       <PageHeader
-        title="Drift"
+        title={scan ? `Drift scan of ${placeText(scan)}` : 'Drift'}
         action={
           !user && (
             <label class="button">
@@ -47,17 +50,27 @@ export function DriftPage({ id }: { id: string }): VNode {
           )
         }
       >
-        Differences between what was applied and what is live
+        {scan ? (
+          <>
+            <Badges badges={scan.badges} />
+            <span>
+              Scanned <Age at={scan.at} />
+            </span>
+          </>
+        ) : (
+          'Differences between what was applied and what is live'
+        )}
+        {current && current !== 'file' && <a href={`#/runs/${current}?details=1`}>The scan’s run</a>}
       </PageHeader>
       <nav class="inline" aria-label="Scans">
         {file && tab('file', file)}
-        {scans.data?.map((scan) =>
+        {scans.data?.map((other) =>
           tab(
-            scan.run,
+            other.run,
             <>
-              {placeText(scan)}{' '}
+              {placeText(other)} {other.hasDrift && <span class="badge bad">drift</span>}{' '}
               <span class="muted">
-                <Age at={scan.at} />
+                <Age at={other.at} />
               </span>
             </>,
           ),
@@ -96,11 +109,12 @@ function StoredDrift({ source }: { source: string }): VNode {
 const recordText = ({ address, read, fields }: DriftRecordView): string =>
   [address, read, ...fields.map(({ path }) => path)].join(' ');
 
-const Drift = ({ title, at, warnings, blocks }: DriftView): VNode => (
+const Drift = ({ title, at, warnings, drifted, blocks }: DriftView): VNode => (
   <>
     <Warnings texts={warnings} />
+    {drifted && <DriftedLines lines={drifted} />}
     <Panel
-      title={title}
+      title={drifted ? `Everything read in ${title}` : title}
       action={
         at && (
           <span class="muted">
@@ -145,8 +159,8 @@ function Legend({ blocks }: Pick<DriftView, 'blocks'>): VNode {
         ))}
       </ul>
       <p>
-        Filled cards come from a read of live resources, dashed cards from stored state or an ownership check. Values
-        read expected → live. A stack’s values appear only if <code>drift.show</code> or <code>--show</code> lists them.
+        Filled cards come from a read of live resources, dashed cards from stored state or an ownership check. A stack’s
+        values appear only if <code>drift.show</code> or <code>--show</code> lists them.
       </p>
     </div>
   );
@@ -186,7 +200,7 @@ function Card({ name, badge, read, records }: DriftBlockView): VNode {
                     {note}
                   </p>
                 ))}
-                <Fields fields={record.fields} />
+                <DriftFields fields={record.fields} />
               </li>
             ))}
           </ul>

@@ -1,27 +1,31 @@
 import type { VNode } from 'preact';
 import type { HistoryView, PastReleaseView } from '../../model/views.ts';
+import { Buttons } from '../components/buttons.tsx';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Paged } from '../components/lists.tsx';
-import { Age, Commit, RunLink, Status } from '../components/text.tsx';
+import { Age, Badges, Prose, Source } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 import { useParam, withParam } from '../lib/router.ts';
 
 export function HistoryPage(): VNode {
-  const [all] = useParam('all');
+  const [[all], [only]] = [useParam('all'), useParam('environment')];
   return (
     <>
       <PageHeader title="History">
-        The releases of the default branch. To take the latest one back, open its run.
+        <span>The releases of the default branch</span>
+        {only && <a href={withParam('environment', '')}>Show all environments</a>}
       </PageHeader>
       <Loaded result={useQuery('history', { all })}>
         {({ environments, notes }) => (
           <>
             <Warnings texts={notes} />
             {environments.length === 0 && <Empty title="The default branch is not released to any environment" />}
-            {environments.map((environment) => (
-              <Environment key={environment.title} {...environment} />
-            ))}
+            {environments
+              .filter(({ name }) => !only || name === only)
+              .map((environment) => (
+                <Environment key={environment.title} {...environment} />
+              ))}
           </>
         )}
       </Loaded>
@@ -29,14 +33,14 @@ export function HistoryPage(): VNode {
   );
 }
 
-const Environment = ({ title, releases, more }: HistoryView['environments'][number]): VNode => (
+const Environment = ({ title, releases, more, refusal }: HistoryView['environments'][number]): VNode => (
   <Panel title={title} action={more && <a href={withParam('all', '1')}>Show older releases</a>}>
     {releases.length === 0 ? (
       <Empty title="No releases" />
     ) : (
       <Paged items={releases} size={25}>
         {(page) => (
-          <Table columns={['Commit', 'Release', 'State', 'When', 'Run']}>
+          <Table columns={['Release', 'State', 'When', 'Rollback']}>
             {page.map((release) => (
               <Row key={release.run} {...release} />
             ))}
@@ -44,44 +48,25 @@ const Environment = ({ title, releases, more }: HistoryView['environments'][numb
         )}
       </Paged>
     )}
+    {refusal && <Prose class="padded muted" text={refusal} />}
   </Panel>
 );
 
-const Row = ({ commit, subject, author, pullRequest, details, badges, at, run }: PastReleaseView): VNode => (
+const Row = ({ details, badges, at, run, rollback, ...release }: PastReleaseView): VNode => (
   <tr>
-    <td>
-      <Commit sha={commit} />
-    </td>
     <td class="sentence">
-      <p>
-        <strong>{subject}</strong> {pullRequest && <PullRequest {...pullRequest} />}
-        {author && ` by ${author}`}
-      </p>
+      <a href={`#/runs/${run}`}>
+        <strong>{release.subject}</strong>
+      </a>
+      <div class="meta">
+        <Source release={release} />
+      </div>
       <p class="muted">{details}</p>
     </td>
-    <td>
-      {badges.length > 0 && (
-        <div class="inline">
-          {badges.map((badge) => (
-            <Status key={badge.text} badge={badge} />
-          ))}
-        </div>
-      )}
-    </td>
+    <td>{badges.length > 0 && <Badges badges={badges} />}</td>
     <td>
       <Age at={at} />
     </td>
-    <td>
-      <RunLink run={run} />
-    </td>
+    <td>{rollback && <Buttons buttons={[rollback]} />}</td>
   </tr>
 );
-
-const PullRequest = ({ number, url }: NonNullable<PastReleaseView['pullRequest']>): VNode =>
-  url ? (
-    <a href={url} target="_blank" rel="noreferrer">
-      #{number}
-    </a>
-  ) : (
-    <span>#{number}</span>
-  );

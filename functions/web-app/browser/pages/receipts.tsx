@@ -147,7 +147,7 @@ function HistoryEntry({ event, receipt }: { event: ResourceEvent; receipt: Recei
       <div class="meta">
         <Timestamp at={receipt.at} />
         <span>
-          Commit <Commit sha={receipt.commit} />
+          Commit <Commit commit={receipt.commit} url={undefined} />
         </span>
         <span>
           Run <RunLink run={receipt.run} />

@@ -1,11 +1,12 @@
 import type { VNode } from 'preact';
 import type { RepositoryView } from '../../model/hosted.ts';
-import type { Badge } from '../../model/views.ts';
+import type { ReleaseView } from '../../model/views.ts';
+import { badgesOf, byEnvironment } from '../components/environment-cards.tsx';
 import { Empty, Loaded } from '../components/feedback.tsx';
 import { PageHeader, Panel } from '../components/layout.tsx';
 import { Filtered } from '../components/lists.tsx';
-import { isPending, PendingApproval } from '../components/pending-approval.tsx';
-import { count, Status } from '../components/text.tsx';
+import { PendingApproval } from '../components/pending-approval.tsx';
+import { Age, Badges, Status, subjectOf } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 
 /** The first page of an installation's console. */
@@ -14,33 +15,76 @@ export const RepositoriesPage = (): VNode => (
     {(repositories) => (
       <>
         <PageHeader title="Your repositories" />
-        <Waiting repositories={repositories} />
-        <Panel title="Repositories">
-          <Filtered items={repositories} noun="repositories" textOf={({ name }) => name}>
-            {(page) => (
-              <ul class="rows">
-                {page.map((repository) => (
-                  <li key={repository.id} class="inline">
-                    <a class="grow" href={`/r/${repository.id}/`}>
-                      <strong>{repository.name}</strong>
-                    </a>
-                    <Status badge={badgeOf(repository)} />
-                  </li>
-                ))}
-              </ul>
-            )}
-          </Filtered>
-        </Panel>
+        <div class="columns">
+          <Panel title="Repositories">
+            <Filtered items={repositories} noun="repositories" textOf={({ name }) => name}>
+              {(page) => (
+                <ul class="rows">
+                  {page.map((repository) => (
+                    <Repository key={repository.id} {...repository} />
+                  ))}
+                </ul>
+              )}
+            </Filtered>
+          </Panel>
+          <Waiting repositories={repositories} />
+        </div>
       </>
     )}
   </Loaded>
 );
 
-function badgeOf({ problem, approvals, isUsed }: RepositoryView): Badge {
-  if (problem) return { text: 'cannot be read', tone: 'bad', meaning: problem };
-  const pending = approvals.filter(isPending).length;
-  if (pending > 0) return { text: count(pending, 'pending approval'), tone: 'warn' };
-  return { text: isUsed ? 'no pending approvals' : 'no runs yet', tone: 'neutral' };
+const Repository = ({ id, name, releases, problem, isUsed }: RepositoryView): VNode => (
+  <li class="stack tight">
+    <div class="inline">
+      <a class="grow" href={`/r/${id}/`}>
+        <strong>{name}</strong>
+      </a>
+      {problem && <Status badge={{ text: 'cannot be read', tone: 'bad', meaning: problem }} />}
+      {!isUsed && <Status badge={{ text: 'no runs yet', tone: 'neutral' }} />}
+    </div>
+    {isUsed &&
+      byEnvironment(releases).map(([environment, plans]) => (
+        <Glance key={environment} name={environment} plans={plans} href={`/r/${id}/`} />
+      ))}
+  </li>
+);
+
+/** An environment's card in a few lines: what is live, and what else is going on. */
+function Glance({ name, plans, href }: { name: string; plans: readonly ReleaseView[]; href: string }): VNode {
+  const badges = badgesOf(plans);
+  return (
+    <div class={`glance ${badges[0]?.tone}`}>
+      <strong>{name}</strong>
+      <div>
+        {plans.flatMap(({ plan, rows }) =>
+          rows.map(({ kind, badge, release, text, at }, index) => (
+            <p key={`${plan} ${index}`}>
+              <span class="muted">
+                {plans.length > 1 && `${plan} · `}
+                {kind === 'live' ? release && 'Live: ' : `${badge.text}: `}
+              </span>
+              {release && kind !== 'hold' ? subjectOf(release) : text.split(/(?<=\.) /, 1)}
+              {at && (
+                <span class="muted">
+                  {' · '}
+                  <Age at={at} />
+                </span>
+              )}
+            </p>
+          )),
+        )}
+      </div>
+      <div class="inline">
+        <Badges badges={badges} />
+        {badges[0]?.tone === 'bad' && (
+          <a class="button" href={href}>
+            Open {name}
+          </a>
+        )}
+      </div>
+    </div>
+  );
 }
 
 function Waiting({ repositories }: { repositories: readonly RepositoryView[] }): VNode {

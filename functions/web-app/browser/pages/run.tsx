@@ -1,16 +1,26 @@
 import type { VNode } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { LineView, RunView } from '../../model/views.ts';
+import { Buttons, OpenRun } from '../components/buttons.tsx';
 import { DependencyGraph } from '../components/dependency-graph.tsx';
-import { Changes } from '../components/diff.tsx';
-import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
-import { HotfixButton } from '../components/hotfix-button.tsx';
-import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
-import { endedBadly, LineOutput } from '../components/line-output.tsx';
+import { Empty, Loaded, Problem } from '../components/feedback.tsx';
+import { Folded, PageHeader, Panel } from '../components/layout.tsx';
+import { LineDetails } from '../components/line-details.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { RollbackButton } from '../components/rollback-button.tsx';
+import { Sentences } from '../components/risks.tsx';
 import { RunMap } from '../components/run-map.tsx';
 import { RunningLines } from '../components/running-lines.tsx';
-import { Age, Commit, capitalize, ExternalLinks, placeText, Status, short } from '../components/text.tsx';
+import {
+  Age,
+  capitalize,
+  ExternalLinks,
+  Prose,
+  purposeText,
+  Source,
+  Status,
+  short,
+  subjectOf,
+} from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 import { useParam, withParam } from '../lib/router.ts';
 
@@ -21,195 +31,163 @@ const refreshMs = ({ activity, lines }: RunView): number | undefined =>
 /** About as many lines as the graph shows without scrolling. */
 const maxLinesWithoutMap = 12;
 
-const focusDetails = (): void => document.getElementById('line-details')?.focus();
+export function RunPage({ id }: { id: string }): VNode {
+  const result = useQuery('run', { run: id }, refreshMs);
+  const [[line], [details]] = [useParam('line'), useParam('details')];
+  // Drift alerts link to their scan's run.
+  const scan = result.data?.isScan && result.data.activity === 'ended' && !line && !details && result.data.run;
+  useLayoutEffect(() => void (scan && location.replace(`#/drift/${scan}`)), [scan]);
+  return (
+    <Loaded result={scan ? {} : result} title="Run">
+      {(run) => <Run {...run} />}
+    </Loaded>
+  );
+}
 
-export const RunPage = ({ id }: { id: string }): VNode => (
-  <Loaded result={useQuery('run', { run: id }, refreshMs)} title="Run">
-    {(run) => <Run {...run} />}
-  </Loaded>
-);
+/** A line that is only blocked by another has no error of its own. */
+const hasFailed = ({ badge, problem, hasToolOutput }: LineView): boolean =>
+  problem?.code !== 'DEPENDENCY_BLOCKED' && (badge.tone === 'bad' || (hasToolOutput && problem !== undefined));
+
+/** The line to show, unless the address names one. It stays when it ends, until another line needs the reader. */
+function useLineThatMatters(lines: readonly LineView[]): LineView | undefined {
+  const last = useRef<string | undefined>(undefined);
+  const shown = lines.find(({ line }) => line === last.current);
+  const needs = [hasFailed, ({ manual }: LineView) => manual, ({ progress }: LineView) => progress];
+  const urgent = needs.map((need) => (shown && need(shown) ? shown : lines.find(need))).find(Boolean);
+  last.current = urgent?.line ?? last.current;
+  return urgent ?? shown ?? lines.find(({ badge }) => badge.tone !== 'neutral') ?? lines[0];
+}
 
 function Run(view: RunView): VNode {
-  const { run, lines, digest, activity } = view;
-  const [wanted] = useParam('line');
-  const failed = lines.filter(({ badge }) => badge.tone === 'bad');
+  const { lines, activity, other } = view;
+  const [wanted, select] = useParam('line');
+  const mattering = useLineThatMatters(lines);
+  const selected = lines.find(({ line }) => line === wanted) ?? mattering;
   const running = lines.filter(({ progress }) => progress);
-  const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? running[0] ?? lines[0];
-  // The output of the requested, failed or running line is shown above the graph.
-  const featured =
-    lines.find(({ line, hasToolOutput }) => hasToolOutput && line === wanted) ?? lines.find(endedBadly) ?? running[0];
-  const planLink = digest && (
-    <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
-      {activity === 'paused' ? 'Review plan' : 'View plan'}
-    </a>
-  );
-  const action = (
-    <>
-      {planLink}
-      {view.hotfix && <HotfixButton run={run} skips={view.hotfix} />}
-      {view.rollback && <RollbackButton run={run} {...view.rollback} />}
-    </>
-  );
+  const next = [...view.next, ...(view.refusal ? [view.refusal] : [])];
   return (
     <>
-      <PageHeader title={`${capitalize(view.kind)} ${placeText(view)}`} badge={view.badge} action={action}>
-        <span>
-          Run <code>{short(run)}</code>
-        </span>
-        <span>
-          Commit <Commit sha={view.commit} />
-        </span>
-        <span>
-          Started <Age at={view.startedAt} />
-          {view.by && ` by ${view.by}`}
-        </span>
-        <span>{view.summary}</span>
-      </PageHeader>
-      {view.other && (
-        <div class="notice">
-          <p>{view.other.text}</p>
-          <a class="button" href={`#/runs/${view.other.run}`}>
-            Open that run
-          </a>
+      <Heading {...view} />
+      {other && (
+        <div class="notice info">
+          <p>{other.text}</p>
+          <OpenRun {...other} noun={activity === 'ended' ? 'newer' : 'other'} />
         </div>
-      )}
-      {view.links.length > 0 && (
-        <Panel title="Preview">
-          <div class="padded">
-            <ExternalLinks links={view.links} />
-          </div>
-        </Panel>
       )}
       {view.problems.map((problem, at) => (
         <Problem key={at} problem={problem} />
       ))}
-      <Paged items={failed} size={3}>
-        {(page) =>
-          page.map(
-            ({ line, problem }) =>
-              problem && (
-                <Problem key={line} problem={problem}>
-                  <a class="button" href={withParam('line', line)} onClick={focusDetails}>
-                    Go to {line}
-                  </a>
-                </Problem>
-              ),
-          )
-        }
-      </Paged>
-      {running.length > 0 && <RunningLines lines={running} />}
-      {featured && (
-        <Panel title={`Output of ${featured.line}`}>
-          <LineOutput run={run} line={featured} />
-        </Panel>
+      {next.length > 0 && (
+        <div class="notice listing info">
+          <Sentences texts={next} />
+        </div>
       )}
-      <Warnings texts={view.notes} />
-      {selected ? (
-        <>
-          {lines.length > maxLinesWithoutMap && <RunMap lines={lines} selected={selected.line} />}
-          <DependencyGraph lines={lines} selected={selected.line} />
-          <div class="columns list-first">
-            <Lines lines={lines} selected={selected} />
-            <div id="line-details" tabIndex={-1}>
-              <LineDetails key={selected.line} view={view} line={selected} isFeatured={selected === featured} />
-            </div>
-          </div>
-        </>
-      ) : (
-        <Panel title="Lines">
-          <Empty
-            title={
-              view.withheld ??
-              (activity === 'running' ? 'The run has not loaded its plan yet' : 'This run has no lines')
-            }
-          />
-        </Panel>
+      {view.links.length > 0 && (
+        <div class="notice good compact">
+          <ExternalLinks links={view.links} />
+        </div>
       )}
+      <div class="columns">
+        <div class="stack snug">
+          {selected ? (
+            <LineDetails key={selected.line} view={view} line={selected} onRead={() => select(selected.line)} />
+          ) : (
+            <Panel title="Lines">
+              <Empty
+                title={
+                  view.withheld ??
+                  (activity === 'running' ? 'The run has not loaded its plan yet' : 'This run has no lines')
+                }
+              />
+            </Panel>
+          )}
+        </div>
+        <div class="stack snug">
+          {running.length > 0 && <RunningLines lines={running} />}
+          {selected && lines.length > 1 && <Lines lines={lines} selected={selected} />}
+          {view.notes.length > 0 && (
+            <Panel title="Notes">
+              <div class="padded">
+                <Paged items={view.notes} size={5}>
+                  {(page) => <Sentences texts={page} />}
+                </Paged>
+              </div>
+            </Panel>
+          )}
+        </div>
+      </div>
+      {selected && lines.length > maxLinesWithoutMap && <RunMap lines={lines} selected={selected.line} />}
+      {selected && lines.length > 1 && <DependencyGraph lines={lines} selected={selected.line} />}
       {view.unmanaged && (
-        <details class="unmanaged">
-          <summary>{view.unmanaged.summary}</summary>
-          <ul>
-            {view.unmanaged.names.map((name) => (
-              <li key={name}>{name}</li>
-            ))}
-          </ul>
-        </details>
+        <Folded summary={view.unmanaged.summary}>
+          <Sentences texts={view.unmanaged.names} />
+        </Folded>
       )}
       <Timeline {...view} />
     </>
   );
 }
 
-const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: LineView }): VNode => (
-  <Panel title="Lines">
-    <Filtered
-      items={lines}
-      noun="lines"
-      textOf={({ line, type }) => `${line} ${type}`}
-      badgesOf={({ badge }) => [badge]}
-    >
-      {(page) => (
-        <ul class="choices">
-          {page.map(({ line, badge }) => (
-            <li key={line}>
-              <a href={withParam('line', line)} aria-current={line === selected.line}>
-                <span class="grow">{line}</span>
-                <Status badge={badge} />
-              </a>
-            </li>
-          ))}
-        </ul>
+function Heading(view: RunView): VNode {
+  const { run, digest, release, summary, badge } = view;
+  const isAsking = badge.text === 'waiting for approval';
+  const action = (
+    <>
+      {digest && (
+        <a class={isAsking ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
+          {isAsking ? 'Review plan' : 'View plan'}
+        </a>
       )}
-    </Filtered>
-  </Panel>
-);
-
-type DetailsProps = { view: RunView; line: LineView; isFeatured: boolean };
-
-function LineDetails({ view, line: selected, isFeatured }: DetailsProps): VNode {
-  const { line, type, needs, badge, problem, changes, details, outputs, hasToolOutput } = selected;
-  const dependents = view.lines.filter((other) => other.needs.includes(line)).map((other) => other.line);
+      <Buttons buttons={view.buttons.filter(({ action: name }) => name !== 'confirm')} primary="retry" />
+    </>
+  );
   return (
-    <Panel title={`Line ${line}`} action={<Status badge={badge} />}>
-      <Pairs
-        pairs={[
-          { name: 'Type', value: type },
-          { name: 'Depends on', value: needs.length > 0 ? <LineLinks lines={needs} /> : 'Nothing' },
-          ...(dependents.length > 0 ? [{ name: 'Needed by', value: <LineLinks lines={dependents} /> }] : []),
-          ...(problem ? [{ name: problem.code, value: problem.message }] : []),
-          ...outputs,
-          ...details,
-        ]}
-      />
-      {view.activity === 'running' && <Empty title="Changes and outputs appear when the run pauses or finishes" />}
-      <Paged items={changes} size={20}>
-        {(page) => <Changes changes={page} />}
-      </Paged>
-      {hasToolOutput && !isFeatured && (
-        <>
-          <header>
-            <h3>Tool output</h3>
-          </header>
-          <LineOutput run={view.run} line={selected} />
-        </>
+    <>
+      <PageHeader lead={purposeText(view)} title={subjectOf(release)} badge={badge} action={action}>
+        <Source release={release} />
+        <span>
+          Started <Age at={view.startedAt} />
+          {view.by && ` by ${view.by}`}
+        </span>
+        <span>
+          Run <code>{short(run)}</code>
+        </span>
+      </PageHeader>
+      {summary && <Prose text={`${summary}.`} />}
+    </>
+  );
+}
+
+function Lines({ lines, selected }: { lines: readonly LineView[]; selected: LineView }): VNode {
+  const list = (page: readonly LineView[]): VNode => (
+    <ul class="choices">
+      {page.map(({ line, badge }) => (
+        <li key={line}>
+          <a href={withParam('line', line)} aria-current={line === selected.line}>
+            <span class="grow">{line}</span>
+            <Status badge={badge} />
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+  return (
+    <Panel title="Lines">
+      {lines.length <= maxLinesWithoutMap ? (
+        list(lines)
+      ) : (
+        <Filtered
+          items={lines}
+          noun="lines"
+          textOf={({ line, type }) => `${line} ${type}`}
+          badgesOf={({ badge }) => [badge]}
+        >
+          {list}
+        </Filtered>
       )}
     </Panel>
   );
 }
-
-const LineLinks = ({ lines }: { lines: readonly string[] }): VNode => (
-  <Paged items={lines} size={20}>
-    {(page) => (
-      <div class="inline">
-        {page.map((line) => (
-          <a key={line} href={withParam('line', line)}>
-            {line}
-          </a>
-        ))}
-      </div>
-    )}
-  </Paged>
-);
 
 function elapsed(from: string, to: string): string {
   const seconds = Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
@@ -227,7 +205,7 @@ const Timeline = ({ events, startedAt }: RunView): VNode => (
           <span class="muted">
             Round {round} · +{elapsed(startedAt, at)} ·{' '}
             <time dateTime={at} title={at}>
-              {new Date(at).toLocaleTimeString()}
+              {at.slice(11, 19)} UTC
             </time>
           </span>
         </li>

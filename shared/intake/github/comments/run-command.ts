@@ -1,17 +1,14 @@
 import type { RunComment } from '../../../../events/comments/comment-commands.ts';
-import { authorizeActor } from '../../../approvals/decisions/authorize.ts';
 import { givenBefore, withdrawDecisionByDigest } from '../../../approvals/decisions/submit-decision.ts';
-import { authorizeHold } from '../../../approvals/holds/hold-voters.ts';
 import { codedError } from '../../../errors/error.ts';
-import { affectedEnvironments, cancelRun } from '../../../lifecycle/control/cancel.ts';
+import { cancelRun } from '../../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../../lifecycle/control/retry.ts';
-import { hasPurpose } from '../../../model/run/purpose/purpose.ts';
-import { followsBranch } from '../../../model/run/run.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { loadPolicy } from '../../../store/repositories/load-policy.ts';
 import { findRun } from '../../../store/runs/find-run.ts';
 import { logEvent } from '../../../store/runs/run-log.ts';
 import { undoRun } from '../../../store/runs/undo.ts';
+import { authorizeRunAction } from '../../requests/authorize-run-action.ts';
 import { attempt, type CommentRequest, commenterOf, refusal } from './request.ts';
 
 /** Handles the comment `withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
@@ -33,7 +30,6 @@ async function withdraw(ports: Ports, { event, repository, posted }: CommentRequ
   await logEvent(ports, run, 'withdrawn', { detail: `by ${by.name}` });
 }
 
-/** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
 async function actOnRun(
   ports: Ports,
   { event, repository }: CommentRequest,
@@ -43,11 +39,7 @@ async function actOnRun(
   const { id, sender, comment } = event;
   const run = await findRun(ports, repository.id, of);
   const policy = await loadPolicy(ports, repository);
-  // Like "Re-run" on its check, retrying an event's run needs only write access.
-  const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
-  await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
-  if (verb === 'retry' && hasPurpose(run, 'rollback'))
-    await authorizeHold(ports, { repository, policy, environment: run.environment }, commenterOf(event));
+  await authorizeRunAction(ports, { repository, policy }, commenterOf(event), verb, run);
   if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
   if (verb === 'undo') {
     const undo = { start: id, restore: comment.runCommand?.restore, triggeredBy: sender.login };

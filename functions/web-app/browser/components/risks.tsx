@@ -1,0 +1,68 @@
+/** What an approver must not miss. The page and its confirmation both show it. */
+import type { VNode } from 'preact';
+import type { ApprovalView, ChangeView } from '../../model/views.ts';
+import { Paged } from './lists.tsx';
+import { count, Prose, Status } from './text.tsx';
+
+const maxListed = 4;
+
+export function Losses({ changes, unknowns }: Pick<ApprovalView, 'changes' | 'unknowns'>): VNode {
+  const lost = changes.filter(({ badge }) => badge.tone === 'bad');
+  if (lost.length + unknowns.length === 0) return <p class="notice good compact">Nothing is deleted or replaced.</p>;
+  return (
+    <div class={`notice listing ${lost.length > 0 ? 'bad' : 'warn'}`}>
+      <strong>{lost.length > 0 ? `Destroys ${count(lost.length, 'resource')}` : 'Check what may be lost'}</strong>
+      <Paged items={lost} size={maxListed}>
+        {(page) => page.map((change) => <Loss key={`${change.line} ${change.label}`} {...change} />)}
+      </Paged>
+      {unknowns.map((text) => (
+        <Prose key={text} text={text} />
+      ))}
+    </div>
+  );
+}
+
+function Loss({ badge, label, fields }: ChangeView): VNode {
+  const forcing = fields.filter(({ forcesReplacement }) => forcesReplacement).map(({ path }) => path);
+  return (
+    <p class="inline">
+      <Status badge={badge} />
+      <code>{label}</code>
+      {forcing.length > 0 && (
+        <span class="muted">
+          because {forcing.join(', ')} {forcing.length === 1 ? 'changes' : 'change'}. The old one is deleted, with any
+          data in it.
+        </span>
+      )}
+    </p>
+  );
+}
+
+/** Objections come first, and are never folded away. */
+export function Care({
+  objections,
+  warnings = [],
+}: {
+  objections: readonly string[];
+  warnings?: readonly string[];
+}): VNode | null {
+  if (objections.length + warnings.length === 0) return null;
+  return (
+    <div class={`notice listing ${objections.length > 0 ? 'bad' : 'warn'}`}>
+      <strong>Needs care</strong>
+      <Paged items={[...objections, ...warnings]} size={Math.max(maxListed, objections.length)}>
+        {(page) => <Sentences texts={page} />}
+      </Paged>
+    </div>
+  );
+}
+
+export const Sentences = ({ texts }: { texts: readonly string[] }): VNode => (
+  <ul class="sentences">
+    {texts.map((text) => (
+      <li key={text}>
+        <Prose text={text} />
+      </li>
+    ))}
+  </ul>
+);

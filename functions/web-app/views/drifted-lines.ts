@@ -1,0 +1,114 @@
+/** What a scan found wrong, by line, and the way to repair each. */
+
+import { say } from '../../../shared/advice/sentences.ts';
+import { resourceAddress } from '../../../shared/drift/format/address.ts';
+import type { Attribute, DriftRecord } from '../../../shared/drift/format/record.ts';
+import type { Advice } from '../../../shared/errors/advice.ts';
+import { commitToRepair, isAsScanned, isRepairable } from '../../../shared/intake/console/button-gate.ts';
+import { isAbsorbable } from '../../../shared/model/op/resource.ts';
+import { hasEnded, isAwaitingApproval } from '../../../shared/model/phase/phase.ts';
+import { type Run, reconciles, runScope } from '../../../shared/model/run/run.ts';
+import type { KnownResource } from '../../../shared/model/scan/scanned-line.ts';
+import { isProtected } from '../../../shared/policy/policy.ts';
+import { driftedText, partsAdvice, staysAdvice } from '../../../shared/render/dashboard/row-text.ts';
+import { stepsToKeep } from '../../../shared/render/drift-advice.ts';
+import { readLedgerLine } from '../../../shared/store/ledger/ledger-line.ts';
+import { recentRuns } from '../../../shared/store/runs/latest-runs.ts';
+import type { Findings, LineFinding } from '../../../shared/store/scans/findings.ts';
+import { inBatches } from '../../../shared/table/write.ts';
+import { readerOfRun } from '../../queries/reader.ts';
+import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
+import type { DriftedLine, FieldView } from '../model/views.ts';
+import { describedName, type Page, policyFor, visibleStatuses } from './page.ts';
+
+export async function driftedLines(
+  page: Page,
+  scan: Run,
+  findings: Findings,
+  records: readonly DriftRecord[],
+): Promise<DriftedLine[]> {
+  const lines = findings.lines.filter(({ resources }) => resources.some(({ drifted }) => drifted));
+  if (lines.length === 0) return [];
+  const { table } = page.store;
+  const runs = (await recentRuns(table, page.repository.id)).filter((run) => runScope(run) === runScope(scan));
+  const byAddress = new Map(records.map((record) => [JSON.stringify([record.member, record.address]), record]));
+  return inBatches(lines, async (finding) => {
+    const { id: line, stack } = finding;
+    const drifted = finding.resources.filter((resource) => resource.drifted);
+    const isOutdated = !isAsScanned(finding, await readLedgerLine(table, runScope(scan), line));
+    const repair = runs.find((run) => !hasEnded(run) && reconciles(run, line));
+    const isOpen = !isOutdated && !repair;
+    const offered = await offer(
+      page,
+      isOpen && isRepairable(finding) ? await repairButton(page, scan, line, runs) : [],
+    );
+    const reader = readerOfRun(withButtons(page, offered.buttons).flags, scan);
+    const recordOf = ({ key, label }: KnownResource): DriftRecord | undefined =>
+      byAddress.get(JSON.stringify(stack ? [line, label] : [findings.plan, resourceAddress(line, key)]));
+    return {
+      ...offered,
+      line,
+      isOutdated,
+      repair: repair && {
+        run: repair.id,
+        digest: isAwaitingApproval(repair) ? repair.approval.request.digest : undefined,
+      },
+      resources: drifted.map((resource) => resourceView(resource, recordOf(resource))),
+      advice: isOpen ? say(reader, ...adviceOf(finding, drifted)) : '',
+    };
+  });
+}
+
+function resourceView(resource: KnownResource, record: DriftRecord | undefined): DriftedLine['resources'][number] {
+  const { label, drifted = 'changed', cause, firstSeen, hasParts, stays } = resource;
+  return {
+    label,
+    badge: { text: driftedText(drifted === 'missing' ? 'gone' : drifted, cause), tone: 'bad' },
+    fields: (record?.attributes ?? []).map(attributeView),
+    since: firstSeen,
+    notes: hasParts ? [partsAdvice] : stays ? [staysAdvice] : [],
+  };
+}
+
+export function attributeView({ path, before, after, sensitive }: Attribute): FieldView {
+  const text = (value: unknown): string => (sensitive ? '(sensitive)' : (JSON.stringify(value) ?? '(not shown)'));
+  return { path, before: text(before), after: text(after) };
+}
+
+function adviceOf(finding: LineFinding, drifted: readonly KnownResource[]): Advice {
+  if (!isRepairable(finding)) return [];
+  const { id: line, stack } = finding;
+  const advised = drifted.map(({ drifted: how, change }) => ({
+    ...{ line, isStack: stack !== undefined, isMissing: how === 'missing', remedy: 'reconcile' as const },
+    ...{ hasParts: false, stays: false, absorbs: change?.fields.some(isAbsorbable) ?? false },
+  }));
+  return [{ verb: 'reconcile', line, to: 'restore what was released' }, ...stepsToKeep(advised)];
+}
+
+async function repairButton(page: Page, scan: Run, line: string, runs: readonly Run[]): Promise<Candidate[]> {
+  const commit = await commitToRepair(page.store, scan);
+  if (commit === undefined) return [];
+  const stored = runs.map(({ settings }) => settings.commits?.[commit]).find(Boolean);
+  const policy = await policyFor(page);
+  const { current } =
+    (await visibleStatuses(page, policy)).find(
+      ({ plan, environment }) => plan === scan.plan.name && environment === scan.environment,
+    ) ?? {};
+  const sentences = [
+    'This overwrites what was changed by hand in this line.',
+    current?.state === 'released' && current.commit === commit
+      ? 'It releases no newer commit.'
+      : 'The release of this commit did not finish, so the repair also applies the rest of it.',
+    isProtected(policy, scan.environment) && 'Nothing changes until its plan is approved.',
+  ];
+  return [
+    {
+      request: { verb: 'repair', run: scan.id, line, commit },
+      label: 'Repair',
+      title: `Repair line ${line} in ${scan.environment}?`,
+      releases: [{ role: 'Applies again', release: await describedName(page, commit, stored) }],
+      text: sentences.filter(Boolean).join(' '),
+      confirm: 'Start repair',
+    },
+  ];
+}
