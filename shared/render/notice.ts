@@ -73,6 +73,8 @@ function itemRows(parts: Parts): string {
 function viewRows(report: ReadReport, total: number): string[] {
   const all = plainItems(report).flatMap(({ section, items }) => {
     if (section.kind === 'manual') return { section, rows: items.map(([, ...advice]) => itemRows(advice)) };
+    // As one item, so that the way to decide does not wait for every other section to get a row.
+    if (section.kind === 'request') return { section, rows: [items.map(itemRows).join('\n')] };
     return section.hasValues ? [] : { section, rows: items.map(itemRows) };
   });
   const shown = shortenView(all, { total, cost: (item) => item.split('\n').length, most: () => maxListed });
