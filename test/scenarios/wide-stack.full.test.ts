@@ -60,7 +60,7 @@ it('two wide stacks are approved, rechecked and destroyed, and no summary hides 
         expect: {
           status: 'awaiting',
           check: { title: '1 to delete, 1 to replace, 400 to update', says: summary },
-          card: [...summary, 'update 400'],
+          card: [...summary.slice(0, 3), '(line `net`): `value`', '(line `app`): `value`'],
         },
       },
       // The last resource is in no summary, and not in the item.

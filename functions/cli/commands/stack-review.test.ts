@@ -167,7 +167,7 @@ describe('the complete diff', () => {
     expect(await full(self, await harness.run(id))).toContain('infra/net');
   });
 
-  test('is named beside the policy key on every channel, each in Terraform’s notation', async () => {
+  test('is named beside the policy key on every channel that has room, each in Terraform’s notation', async () => {
     const self = createStackHarness();
     const run = await awaiting(self);
     const { digest } = approvalRequestOf(run);
@@ -176,7 +176,6 @@ describe('the complete diff', () => {
     const remote = [
       renderComment(report).body,
       renderCheck(report).text,
-      JSON.stringify(card),
       await cli(self, run, 'show', digest, '--installation', 'Prod'),
     ];
     for (const text of [...remote, renderTerminal(report, { colour: false, width: 100 })])
@@ -188,6 +187,9 @@ describe('the complete diff', () => {
         `lockkeeper show ${digest.slice(0, 12)} --full`,
       ])
         expect(text).toContain(part);
+    // The card leaves the hints to the plan that it links to.
+    for (const part of ['-/+', '# forces replacement', 'Not shown here: some values.'])
+      expect(JSON.stringify(card)).toContain(part);
     for (const text of remote) expect(text).toContain('--full --installation Prod');
   });
 });

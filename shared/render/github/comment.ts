@@ -12,6 +12,7 @@ import { shorten } from '../text/shorten.ts';
 import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { detailsSection } from './lines-table.ts';
 import { markdownBlocks, type SectionBlock } from './markdown-view.ts';
+import { requestText } from './request-comment.ts';
 
 /** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
 export const MAX_COMMENT_LENGTH = 60_000;
@@ -39,7 +40,21 @@ export interface Comment {
 export function renderComment(shown: ShownReport, options: CommentOptions = {}): Comment {
   const report = readIn('comment', shown);
   const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
-  const view = markdownBlocks(report);
+  // The sweep replaces this note, so it has a fixed place.
+  const state = previewNote(report.previewState, report.reader);
+  const [above, below] = isWithheld(report.previewState) ? [state, ''] : ['', state];
+  const head = `${marker}\n${headline(shown)}\n${above}${options.note ? `\n${options.note}\n` : ''}`;
+  const foot = `${below}\n${footer(report)}\n`;
+  const room =
+    (options.longest ?? MAX_COMMENT_LENGTH) -
+    head.length -
+    foot.length -
+    OMISSION_NOTE_LENGTH -
+    pageLink(consolePage(report, report.run)).length;
+  if (report.status === 'awaiting' && report.approvalRequest && !report.review) {
+    const { text, left } = requestText(report, footer({ ...report, consoleUrl: undefined }), room);
+    return { marker, body: head + text + omissionNote(left, report) + below };
+  }
   // Decisions on a preview update only its check, so a comment's count would go stale.
   const isStale = ({ name }: SectionBlock): boolean =>
     report.reader.channel === 'comment' &&
@@ -47,25 +62,10 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     report.approvalRequest !== undefined &&
     (name === 'review' || name === 'request');
   const blocks = [
-    ...view.filter((block) => block.name !== 'preview-state' && !isStale(block)),
+    ...markdownBlocks(report).filter((block) => block.name !== 'preview-state' && !isStale(block)),
     detailsSection(onlyDifference(report)),
   ];
-  // The sweep replaces this note, so it has a fixed place.
-  const state = previewNote(report.previewState, report.reader);
-  const [above, below] = isWithheld(report.previewState) ? [state, ''] : ['', state];
-  const [head, foot] = [
-    `${marker}\n${headline(shown)}\n${above}${options.note ? `\n${options.note}\n` : ''}`,
-    `${below}\n${footer(report)}\n`,
-  ];
-  const { text, left } = shorten(
-    blocks,
-    (options.longest ?? MAX_COMMENT_LENGTH) -
-      head.length -
-      foot.length -
-      OMISSION_NOTE_LENGTH -
-      pageLink(consolePage(report, report.run)).length,
-    (part) => part.length,
-  );
+  const { text, left } = shorten(blocks, room, (part) => part.length);
   return { marker, body: head + text + omissionNote(left, report) + foot };
 }
 

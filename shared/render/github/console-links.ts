@@ -8,5 +8,7 @@ export const linkedCheck = (check: CheckRun, page: ConsolePage | undefined): Che
 /** Ends a comment that has no link to the console yet with one: to the run, or else to the repository. */
 export function linkedComment(body: string, at: InConsole, run?: string): string {
   const page = consolePage(at, run);
-  return !page || body.includes(`](${page.url}`) ? body : `${body.trimEnd()}\n\n<sub>${pageLink(page)}</sub>\n`;
+  return !page || body.includes(`](${consolePage(at)?.url}`)
+    ? body
+    : `${body.trimEnd()}\n\n<sub>${pageLink(page)}</sub>\n`;
 }

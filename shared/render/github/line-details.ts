@@ -2,6 +2,8 @@ import { leadingItems } from '../../json/leading-items.ts';
 import type { ShownField } from '../../model/op/resource.ts';
 import type { ShownValue } from '../../model/op/value.ts';
 import type { LineReport } from '../../model/run/report.ts';
+import type { RowMarkup } from '../text/change-rows.ts';
+import { fileChangeOf, readableFields } from '../text/command-fields.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { changeLabel, count, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
@@ -16,17 +18,18 @@ export const changeText = (change: LineReport['changes'][number]): string =>
 
 /** @param room the bytes that a wide stack's rows may take. Other lines are shown whole or not at all. */
 export function lineDetails(line: LineReport, room: number): string {
-  const changes = groupedChanges(line);
+  const changes = groupedChanges(line).map((change) => ({ ...change, fields: readableFields(change.fields) }));
   // Use a list instead of a table when there are no attributes, as with deletions.
   const isBare = changes.every(({ fields }) => fields.length === 0);
   const entries = changes.map((change) => {
     const resource = `${changeText(change)} ${code(change.label)}`;
     if (isBare) return [`- ${resource}`];
     if (change.fields.length === 0) return [`| ${resource} | | | |`];
-    return change.fields.map(
-      (field, at) =>
-        `| ${at === 0 ? resource : ''} | ${code(fieldName(field))} | ${valueCells(field)}${forcesText(field)} |`,
-    );
+    return change.fields.map((field, at) => {
+      const file = change.as === 'run' && fileChangeOf(field);
+      const cells = file ? `${code(file.path)} | | ${file.what}` : `${code(fieldName(field))} | ${valueCells(field)}`;
+      return `| ${at === 0 ? resource : ''} | ${cells}${forcesText(field)} |`;
+    });
   });
   const end = isWide(line) ? leadingItems(entries, room, bytesOfRows).length : entries.length;
   const rows = entries.slice(0, end).flat();
@@ -48,9 +51,15 @@ function notes(line: LineReport): string[] {
 const valueCells = ({ before, after }: ShownField): string =>
   isHiddenPair(before, after)
     ? ` | changed ${valueCell(after, before)}`
-    : `${valueCell(before, after)} | ${valueCell(after, before)}`;
+    : `${before.state === 'kept' ? '' : valueCell(before, after)} | ${valueCell(after, before)}`;
 
 /** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
-function valueCell(one: ShownValue, other: ShownValue): string {
-  return shownValueMarkup(one, other, { code, mark: (text) => `*${prose(text)}*`, longest: 200 });
-}
+export const markdownRows: RowMarkup = {
+  code,
+  mark: (text) => `*${prose(text)}*`,
+  strong: (text) => `**${text}**`,
+  indent: '  \n&emsp;&emsp;',
+};
+
+const valueCell = (one: ShownValue, other: ShownValue): string =>
+  shownValueMarkup(one, other, { ...markdownRows, longest: 200 });

@@ -5,6 +5,7 @@ import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { PreviewAddress } from '../../model/run/report.ts';
 import { isLinkable } from '../../plan/preview-address.ts';
+import { blockingFreeze, needsNobody } from '../text/approval/approval-text.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
 import { effectText, type VerdictRow } from '../text/approval/ruling-text.ts';
 import { consolePage, pageLink, requestPage } from '../text/console-page.ts';
@@ -12,6 +13,7 @@ import { code, message, preformatted, prose } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';
 import type { Block } from '../text/shorten.ts';
 import type { ReadReport } from '../text/shown-report.ts';
+import { listsChanges } from '../view/brief-view.ts';
 import { howToDecide } from '../view/decide.ts';
 import { viewOf } from '../view/run-view.ts';
 import {
@@ -30,7 +32,7 @@ import { linesTable } from './lines-table.ts';
 /** Advice can hold three commands with their flags. */
 const maxMessageLength = 2000;
 
-const markdown: Markup = {
+export const markdown: Markup = {
   name: (text) => code(text),
   message: (text) => message(text, maxMessageLength),
   prose: (text) => prose(text),
@@ -49,9 +51,12 @@ const ownRanks: { readonly [Name in SectionName]?: number } = { request: 0, prev
 const shareOf = ({ kind }: Section): number =>
   kind === 'lines' || kind === 'request' ? 1 : kind === 'problems' || kind === 'manual' ? 1 / 2 : 1 / 5;
 
-export function markdownBlocks(report: ReadReport): SectionBlock[] {
+export function markdownBlocks(
+  report: ReadReport,
+  view: readonly Section[] = viewOf(report, markdown),
+): SectionBlock[] {
   const { reader } = report;
-  return viewOf(report, markdown).map((section) => {
+  return view.map((section) => {
     const bullets = (rows: readonly string[]): Frame => ({
       head: heading(section),
       items: rows.map((row) => `- ${row}`),
@@ -66,6 +71,8 @@ export function markdownBlocks(report: ReadReport): SectionBlock[] {
             tail: '\n\n</details>',
           };
         if (list.title !== undefined) return bullets(rows);
+        // A change starts with its emoji, and ends with a hard line break.
+        if (listsChanges(list)) return { head: '\n', items: rows.map((row) => `${row}  `) };
         // Without a heading, bullets would join the list above.
         return { head: '', items: rows.map((row) => `\n${list.glyph ? `${list.glyph} ` : ''}${row}`) };
       },
@@ -100,7 +107,7 @@ const heading = ({ glyph, title }: Section): string =>
 
 function requestFrame(section: SectionOf<'request'>, report: ReadReport): Frame {
   const decide = howToDecide(section.decisions, report.reader);
-  const ifStale = section.decisions.length > 0 ? 'stops and requests a new approval' : 'plans again';
+  const ifStale = blockingFreeze(report) || needsNobody(report) ? 'plans again' : 'stops and requests a new approval';
   const promise = report.review
     ? ''
     : ` If the plan becomes out of date, the run ${ifStale}. Resources outside the plan are not checked.`;

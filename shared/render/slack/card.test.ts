@@ -66,26 +66,21 @@ describe('an open approval card', () => {
     expect(rows(open(plan({ lines })))).toContain('Line `web`, setup: `npx cdktf synth`');
   });
 
-  it('shows the environment, requester, destructive changes, other changes and expiry in order', () => {
+  it('shows the environment, requester, destructive changes, the way to decide and other changes in order', () => {
     expect(rows(open(mixed, { mention: 'S0RELEASERS' }))).toBe(
       [
         '⏳ *Approval required in production* <!subteam^S0RELEASERS>',
         'acme/storefront, pull request #42, commit `6dcb09b`, requested by mona',
-        '*delete and create 1*, update 1, create 1',
         '♻️ *delete and create* `branch:main` (-/+)',
-        '✏️ update `NAME`',
-        '      `value`: `old` → `new`',
-        '➕ create `STRIPE`',
-        '      `value`: _(none)_ → _(secret)_',
-        '*Approvers:* robin, alex, except the commit author and the user who started the run.',
-        '*Expires:* <!date^1772443800^{date_short_pretty} {time}|2026-03-02 09:30 UTC>. Without approval, the run ends and nothing is applied.',
-        'Plan `3f2a9c81e4d0` · run `5d41402abc4b` · <https://github.com/acme/storefront/runs/77|check run>',
+        '*<https://github.com/acme/storefront/runs/77|Review the plan>* · Approvers: robin, alex, except the commit author and the user who started the run · Expires: <!date^1772443800^{date_short_pretty} {time}|2026-03-02 09:30 UTC>',
         'Approve',
         'Delete 1 resource?',
         'Deletes and recreates without data: branch:main. This cannot be undone.',
         'Approve',
         'Cancel',
         'Reject',
+        '✏️ update `NAME` · `value`: `old` → `new`',
+        '➕ create `STRIPE` · `value`: _(secret)_',
       ].join('\n'),
     );
   });
@@ -133,11 +128,11 @@ describe('an open approval card', () => {
       lines: [lineOf('db', { status: 'delete', changes: [{ ...changeOf('branch:main'), kind: 'delete' }] })],
     });
     expect(rows(open(removal))).toMatch(
-      /^🗑️ \*Approval required to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*nothing is deleted/,
+      /^🗑️ \*Approval required to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*Deletes branch:main\. This cannot be undone/,
     );
   });
 
-  it('shows ten rows, destructive first, and links to the rest', () => {
+  it('shows the destructive changes and ten others, and counts the rest', () => {
     const many = Array.from({ length: 30 }, (_, at) =>
       lineOf(`line-${at}`, {
         status: 'create',
@@ -145,9 +140,49 @@ describe('an open approval card', () => {
       }),
     );
     const text = rows(open(plan({ lines: many })));
-    expect(new Set(text.match(/ `key-\d+`/g)).size).toBe(10);
+    expect(new Set(text.match(/ `key-\d+`/g)).size).toBe(11);
     expect(text.indexOf('key-29')).toBeLessThan(text.indexOf('key-0'));
-    expect(text).toContain('…and 20 more. See <https://github.com/acme/storefront/runs/77|the check run>.');
+    expect(text).toContain('\n*delete and create 1*, create 29\n');
+    expect(text).toContain('…and 19 more. See the plan.');
+  });
+
+  it('shows a command and its files, however many other changes there are', () => {
+    const [kept, absent] = [{ state: 'kept' }, { state: 'absent' }] as const;
+    const fields = [
+      { path: 'run', before: { state: 'unshown' } as const, after: literal('./migrate --with a-long-flag') },
+      { path: 'setup', before: kept, after: literal('npm ci') },
+      { path: 'env.MODE', before: kept, after: literal('fast') },
+      { path: 'file 3.sql', before: absent, after: literal('4f30661') },
+      { path: 'file 2.sql', before: literal('1111111'), after: literal('2222222') },
+      { path: 'file 1.sql', before: literal('3333333'), after: absent },
+      { path: 'all files', before: literal('4444444'), after: literal('5555555') },
+    ];
+    const command = changeOf('command ./migrate…', { as: 'run', fields });
+    const others = Array.from({ length: 30 }, (_, at) => changeOf(`key-${at}`));
+    const lines = [
+      lineOf('vars', { status: 'create', changes: others }),
+      lineOf('migrate', { adapter: 'command', status: 'run', changes: [command] }),
+    ];
+    expect(rows(open(plan({ lines })))).toContain(
+      [
+        '▶️ run `command ./migrate…`',
+        '`run`: now `./migrate --with a-long-flag`',
+        '`setup`: `npm ci`',
+        'new file `3.sql`',
+        'changed file `2.sql`',
+        'removed file `1.sql`',
+        '`env.MODE`: `fast`\n➕',
+      ].join('\n      '),
+    );
+  });
+
+  it('abbreviates commits only while they still differ', () => {
+    const promoting = (before: string, after: string): string => {
+      const fields = [{ path: 'commit', before: literal(before), after: literal(after) }];
+      return rows(open(plan({ lines: [lineOf('web', { changes: [changeOf('site', { kind: 'update', fields })] })] })));
+    };
+    expect(promoting('a'.repeat(40), 'b'.repeat(40))).toContain('`aaaaaaa` → `bbbbbbb`');
+    expect(promoting('a'.repeat(40), `${'a'.repeat(39)}b`)).toContain(`${'a'.repeat(39)}b`);
   });
 
   it('explains an active freeze', () => {
@@ -174,7 +209,7 @@ describe('an open approval card', () => {
     const text = rows(
       open(plan({ approvalRequest: { ...approvalRequest, required: 2, approvedBy: ['robin'] }, stops: [stop] })),
     );
-    expect(text).toContain('*Approved:* 1 of 2 (robin)');
+    expect(text).toContain('Approved: 1 of 2 (robin)');
     expect(text).toContain(
       '*Stopped because the approved plan was out of date*\n• The ledger changed after plan aaaaaaaaaaaa was approved.',
     );
@@ -198,7 +233,7 @@ describe('a closed approval card', () => {
     const text = rows(approvedCard(mixed, { ...facts, approvedBy: ['robin'] }));
     for (const part of [
       '♻️ *delete and create* `branch:main`',
-      '✏️ update `NAME`\n      `value`: `old` → `new`',
+      '✏️ update `NAME` · `value`: `old` → `new`',
       '➕ create `STRIPE`',
     ])
       expect(text).toContain(part);
@@ -259,7 +294,7 @@ it('the confirmation dialog lists whole names and counts the rest', () => {
   const [title, text = ''] = textOf([approve?.['confirm']]).split('\n');
   expect(title).toBe('Delete 12 resources?');
   const named = text.match(/NUMBER_\d+ \(production\)/g)?.length ?? 0;
-  expect(text).toMatch(new RegExp(` and ${12 - named} more \\(see the check run\\)\\. This cannot be undone\\.$`));
+  expect(text).toMatch(new RegExp(` and ${12 - named} more \\(see the plan\\)\\. This cannot be undone\\.$`));
   expect([named > 2, text.includes('…')]).toEqual([true, false]);
 });
 
@@ -315,7 +350,7 @@ describe('untrusted text', () => {
           expect(validateBlocks(message.blocks)).toEqual([]);
           expect(message.text.length).toBeLessThan(4000);
           const own =
-            /<!date\^\d+\^\{date_short_pretty\} \{time\}\|[\d: -]+UTC>|<https:\/\/github\.com\/acme\/storefront\/runs\/77\|(the )?check run>/g;
+            /<!date\^\d+\^\{date_short_pretty\} \{time\}\|[\d: -]+UTC>|<https:\/\/github\.com\/acme\/storefront\/runs\/77\|((the )?check run|Review the plan)>/g;
           const foreign = [message.text, JSON.stringify(verbatims(message.blocks))].join('\n').replace(own, '');
           expect(foreign).not.toMatch(/<(?=[@!#a-z])/i);
         }

@@ -3,19 +3,21 @@ import { mainScope } from '../../plan/scope.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import { blockingFreeze, offersChannel, windowTitle } from '../text/approval/approval-text.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
-import { requestPage } from '../text/console-page.ts';
+import { countsOf, isHidden } from '../text/change-rows.ts';
+import { planUrl } from '../text/console-page.ts';
 import { plain } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count } from '../text/labels.ts';
 import { isDestructive, listedChanges, type PlannedChange } from '../text/planned-changes.ts';
 import { removalOf } from '../text/run/outcome.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
-import { actions, type Button, button, context, limits, section } from './block-kit.ts';
-import { slackPageLink } from './console-links.ts';
+import { briefView, maxChanges } from '../view/brief-view.ts';
+import type { Rows } from '../view/shorten.ts';
+import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
 import { holdButton } from './hold-notice.ts';
-import { mentionGroup, mrkdwn } from './mrkdwn.ts';
-import { countsOf, rowsOf } from './rows.ts';
-import { type CardContext, fallback, footer, nameOf, sourceLine, viewBlocks } from './slack-view.ts';
+import { clipEscaped, link, mentionGroup, mrkdwn } from './mrkdwn.ts';
+import { slackRows } from './rows.ts';
+import { type CardContext, fallback, nameOf, slack, sourceLine, viewRows } from './slack-view.ts';
 
 const maxNameLength = 120;
 
@@ -36,7 +38,7 @@ function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'
   for (const { label, line, needsLine } of destructive) {
     named.push(`${plain(label, maxNameLength)}${needsLine ? ` (line ${plain(line, 40)})` : ''}`);
     const left = countOf(destructive.slice(named.length));
-    const next = `${verb} ${named.join(', ')}${left > 0 ? ` and ${left} more (see the check run)` : ''}.${end}`;
+    const next = `${verb} ${named.join(', ')}${left > 0 ? ` and ${left} more (see the plan)` : ''}.${end}`;
     if (text !== '' && next.length >= limits.confirmText) break;
     text = next;
   }
@@ -59,24 +61,50 @@ export interface OpenCard extends CardContext {
 
 export const buttonIds = { approve: 'lockkeeper-approve', reject: 'lockkeeper-reject' } as const;
 
-/** Renders an open approval request: the changes, expiry, approvers and buttons. Deterministic. */
+/** Renders an open approval request: what is at stake, the link to the plan with the buttons, and then the other changes. Deterministic. */
 export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
-  const report = readIn('slack', whole);
+  const report = readIn('slack', { ...whole, checkUrl: card.checkUrl });
   const planned = listedChanges(onlyDifference(whole));
-  const changes = { rows: rowsOf(planned), counts: planned.map((change) => change.count ?? 1) };
-  const counts = countsOf(listedChanges(whole));
+  // The plan has the hints on values, and an unmanaged resource is no part of the decision.
+  const view = briefView(report, slack, slackRows).filter(({ name }) => name !== 'values' && name !== 'unmanaged');
+  const { shown, omitted } = viewRows(report, view, 'See the plan.');
+  const at = shown.findIndex(({ section }) => section.name === 'request');
+  const packed = (parts: readonly Rows[]): ChatBlock[] => sections(parts.flatMap(({ rows }) => rows));
+  const url = planUrl(report);
+  const decision = [...(url ? [`*${link(url, 'Review the plan')}*`] : []), ...(shown[at]?.rows ?? [])].join(' · ');
+  const left = [...(planned.some(({ fields }) => fields.some(isHidden)) ? ['some values'] : []), ...omitted];
+  const counts = countsOf(listedChanges(whole), slackRows);
+  const isComplete = planned.length <= maxChanges && !report.approvalRequest?.difference;
+  const glyph = blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳';
+  const mention = card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`;
   return {
     text: fallback(`${cardTitle(report, report.environment)} (${nameOf(report)}): ${counts.replaceAll('*', '')}.`),
     blocks: [
       section(
-        `${blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${cardTitle(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`}\n${sourceLine(report, card)}\n${counts}${slackPageLink(requestPage(report), '\n')}`,
+        `${glyph} *${cardTitle(report, mrkdwn(report.environment, 60))}*${mention}\n${originLine(report, card)}${isComplete && planned.length > 0 ? '' : `\n${counts}`}`,
         card.id,
       ),
-      ...viewBlocks(report, changes, card),
-      context(footer(report, card)),
+      ...packed(shown.slice(0, Math.max(at, 0))),
+      ...(decision === '' ? [] : [section(clipEscaped(decision, limits.sectionText))]),
       ...(offersChannel(report, 'slack') ? [buttons(report, planned, card)] : []),
+      ...packed(shown.slice(at + 1)),
+      ...(left.length > 0 ? [context(`Not shown here: ${left.join(', ')}.`)] : []),
     ],
   };
+}
+
+/** Says only what the view's row about the release does not. */
+function originLine(report: RunReport, card: OpenCard): string {
+  const { commit, commits, rollback } = report;
+  const { asker, repositoryUrl } = card;
+  const named = commits?.[commit];
+  if (!named) return sourceLine(report, card);
+  const pull = report.pullRequest ?? (rollback ? undefined : named.pullRequest);
+  const [path, suffix] = pull === undefined ? [`commit/${commit}`, ''] : [`pull/${pull}`, ` #${pull}`];
+  const name = link(`${repositoryUrl}/${path}`, `${plain(nameOf(report), 200)}${suffix}`);
+  return asker === undefined || (asker === named.author && !rollback)
+    ? name
+    : `${name}, requested by ${mrkdwn(asker, 60)}`;
 }
 
 /** A release that waits for a window or freeze may go out while nobody watches, so its card also offers a hold. */

@@ -20,10 +20,11 @@ import { outcomeOf, removalOf } from '../text/run/outcome.ts';
 import { rollbackOffer } from '../text/run/rollback-offer.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
+import { viewOf } from '../view/run-view.ts';
 import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';
 import { code, link, mrkdwn } from './mrkdwn.ts';
 import { rowsOf } from './rows.ts';
-import { type CardContext, fallback, footer, nameOf, problemText, sourceLine, viewBlocks } from './slack-view.ts';
+import { type CardContext, fallback, footer, nameOf, problemText, slack, sourceLine, viewRows } from './slack-view.ts';
 
 /** The card shown while an approved plan is applied. */
 export function approvedCard(
@@ -113,11 +114,14 @@ function closed(
   rows: readonly string[],
 ): ChatMessage {
   const report = readIn('slack', given);
+  const rest = `See ${link(card.checkUrl ?? '', 'the check run')}.`;
+  const { shown, omitted } = viewRows(report, viewOf(report, slack), rest, rows);
   return {
     text: fallback(`${report.environment} of ${nameOf(report)}: ${title}.`),
     blocks: [
       section(`${glyph} *${mrkdwn(report.environment, 60)}: ${mrkdwn(title)}*\n${sourceLine(report, card)}`, card.id),
-      ...viewBlocks(report, { rows }, card),
+      ...shown.flatMap((part) => sections(part.rows)),
+      ...(omitted.length > 0 ? [context(`Not shown here: ${omitted.join(', ')}. ${rest}`)] : []),
       context(footer(report, card)),
     ],
   };

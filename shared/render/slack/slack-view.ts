@@ -4,20 +4,18 @@ import type { Reader } from '../../advice/reader.ts';
 import { hintOf } from '../../advice/sentences.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { ChatBlock } from '../../ports/chat.ts';
 import { offersChannel, shortDigest } from '../text/approval/approval-text.ts';
 import { verdictText } from '../text/approval/ruling-text.ts';
 import { consolePage } from '../text/console-page.ts';
 import type { ReadReport, ShownReport } from '../text/shown-report.ts';
+import { listsChanges, maxChanges } from '../view/brief-view.ts';
 import { howToDecide } from '../view/decide.ts';
-import { viewOf } from '../view/run-view.ts';
 import { itemText, layOut, type Markup, type ProblemItem, type Section } from '../view/section.ts';
 import { countFrom, leftOutText, type Rows, shortenView } from '../view/shorten.ts';
-import { context, sections } from './block-kit.ts';
 import { slackPageLink } from './console-links.ts';
 import { clipEscaped, code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
 
-const slack: Markup = {
+export const slack: Markup = {
   name: (text) => code(text, 100),
   message: (text) => message(text, 1000),
   prose: (text) => mrkdwn(text, 700),
@@ -26,60 +24,48 @@ const slack: Markup = {
 
 /** Slack accepts about 13,000 characters in a message. The rest is for headings, the header and the footer. */
 const room = 9000;
-const [maxItems, maxChanges] = [5, 10];
+const maxItems = 5;
 const maxRowLength = 2900;
 const maxInstructionLength = 600;
 
-/** The rows of the changes, and how many resources each stands for. */
-interface ChangeRows {
-  readonly rows: readonly string[];
-  readonly counts?: readonly number[];
-}
-
-/** Every important section, what fits of the normal ones, and a line on what is left out. */
-export function viewBlocks(report: ReadReport, changes: ChangeRows, { checkUrl }: CardContext): ChatBlock[] {
-  const all = viewOf(report, slack)
-    // A complete list of the changes says the same.
-    .filter(({ name }) => changes.rows.length > maxChanges || (name !== 'deletes' && name !== 'replaces'))
-    .toSorted((a, b) => Number(a.name === 'request') - Number(b.name === 'request'))
-    .map((section): Rows => ({ section, rows: rowsOf(section, report, changes) }));
+/**
+ * Every important section and what fits of the normal ones, each as its rows, and the counts of what is left out.
+ * @param rest says where the rest is.
+ * @param changes the rows of a section of lines.
+ */
+export function viewRows(
+  report: ReadReport,
+  view: readonly Section[],
+  rest: string,
+  changes: readonly string[] = [],
+): { shown: Rows[]; omitted: string[] } {
+  const all = view.map((section): Rows => ({ section, rows: rowsOf(section, report, changes) }));
   const important = all.filter(({ section }) => section.importance === 'important');
   const isCrowded = important.reduce((sum, { rows }) => sum + (rows[0]?.length ?? 0) + 3, 0) > room;
   // Each important section must get a row.
   const longest = Math.min(maxRowLength, isCrowded ? Math.floor(room / important.length) - 3 : room);
   const clipped = all.map(({ section, rows }) => ({ section, rows: rows.map((row) => clipEscaped(row, longest)) }));
-  const shown = shortenView(clipped, {
+  const fitting = shortenView(clipped, {
     total: room,
     cost: (row) => row.length + 3,
-    most: ({ kind }) => (kind === 'lines' ? maxChanges : maxItems),
+    most: (section) => (listsChanges(section) ? maxChanges : maxItems),
   });
-  const rest = `See ${link(checkUrl ?? '', 'the check run')}.`;
   const omitted: string[] = [];
-  const blocks = shown.flatMap(({ section, rows }, at) => {
+  const shown = fitting.map(({ section, rows }, at): Rows => {
     const total = all[at]?.rows.length ?? 0;
-    const left =
-      rows.length === total
-        ? 0
-        : section.kind === 'lines'
-          ? changesFrom(changes, rows.length)
-          : countFrom(section, rows.length);
+    const left = section.kind === 'list' ? countFrom(section, rows.length) : total - rows.length;
     if (rows.length === 0 && left > 0) omitted.push(leftOutText(section, left));
-    if (rows.length === 0) return [];
+    if (rows.length === 0) return { section, rows };
     const { title, glyph, kind } = section;
     const mark = title === undefined ? (glyph ? `${glyph} ` : '') : kind === 'request' ? '' : '• ';
-    return sections([
-      ...(title === undefined || kind === 'request' ? [] : [`${glyph ? `${glyph} ` : ''}*${title}*`]),
-      ...rows.map((row) => `${mark}${row}`),
-      ...(left > 0 ? [`…and ${left} more. ${rest}`] : []),
-    ]);
+    const heading = title === undefined || kind === 'request' ? [] : [`${glyph ? `${glyph} ` : ''}*${title}*`];
+    const more = left > 0 ? [`…and ${left} more. ${rest}`] : [];
+    return { section, rows: [...heading, ...rows.map((row) => `${mark}${row}`), ...more] };
   });
-  return [...blocks, ...(omitted.length > 0 ? [context(`Not shown here: ${omitted.join(', ')}. ${rest}`)] : [])];
+  return { shown, omitted };
 }
 
-const changesFrom = ({ rows, counts = [] }: ChangeRows, first: number): number =>
-  rows.slice(first).reduce((sum, _, at) => sum + (counts[first + at] ?? 1), 0);
-
-function rowsOf(section: Section, report: ReadReport, changes: ChangeRows): readonly string[] {
+function rowsOf(section: Section, report: ReadReport, changes: readonly string[]): readonly string[] {
   const { reader } = report;
   return layOut<readonly string[]>(section, {
     list: ({ items }) => items.map((item) => `${itemText(item, reader, slack)}${slackPageLink(item.page, ' ')}`),
@@ -96,16 +82,14 @@ function rowsOf(section: Section, report: ReadReport, changes: ChangeRows): read
       ),
     ruling: ({ items }) => items.map((row) => message(verdictText(row), 400)),
     previews: ({ items }) => items.map(({ url }) => `Preview: ${link(url, url)}`),
-    // The card's buttons decide, if it has them. Its footer names the plan.
+    // The card's buttons decide, if it has them.
     request: ({ items, decisions }) => [
-      ...items
-        .filter(({ name }) => name !== 'Plan' && name !== 'Digest')
-        .map(({ name, text }) => `*${name}:* ${text}.`),
       ...(offersChannel(report, 'slack') || decisions.length === 0
         ? []
         : [slack.message(howToDecide(decisions, reader))]),
+      ...items.map(({ name, text }) => `${name}: ${text}`),
     ],
-    lines: () => changes.rows,
+    lines: () => changes,
   });
 }
 

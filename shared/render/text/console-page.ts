@@ -45,6 +45,9 @@ export function requestPage(report: ShownReport): ConsolePage | undefined {
   return request && approvalPage(report, request.digest, request.channels);
 }
 
+/** The one link of an open request's comment and card. */
+export const planUrl = (report: ShownReport): string | undefined => requestPage(report)?.url ?? report.checkUrl;
+
 /** Where the console has the values and resources that a report leaves out. */
 export const diffPage = (report: ShownReport): ConsolePage | undefined =>
   requestPage(report) ?? consolePage(report, report.run);

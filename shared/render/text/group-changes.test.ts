@@ -37,7 +37,7 @@ describe.each<[string, (report: RunReport) => string, number]>([
     const text = render(report);
     expect(text.length).toBeLessThan(limit);
     expect(text).not.toContain('Omitted for length');
-    const hint = name === 'an ended card' ? [] : ['lockkeeper run receipt'];
+    const hint = name.endsWith('card') ? [] : ['lockkeeper run receipt'];
     for (const part of [...parts, ...hint, 'aws_db_instance.main', 'aws_elasticache_cluster.main'])
       expect(text).toContain(part);
   }

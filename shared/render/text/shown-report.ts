@@ -12,7 +12,7 @@ export interface ShownReport extends RunReport {
   /** The installation name for advised commands. A local run has none. */
   readonly installation?: string;
   /** The address of the installation's console, if it has one now. Never stored. */
-  readonly consoleUrl?: string;
+  readonly consoleUrl?: string | undefined;
   /** The repository has other plans, on which a comment without `--plan` would act too. */
   readonly amongPlans?: true;
   /** Where the commit is in its chain now. JSON output has it under this name. */
@@ -21,6 +21,10 @@ export interface ShownReport extends RunReport {
   readonly started?: true;
   /** Lists every change and finding of a wide stack, instead of a summary. */
   readonly listsAll?: boolean | undefined;
+  /** Words an open request for a comment or a card, where its changes stand beside it. */
+  readonly isBrief?: true;
+  /** The address of its check run, to which an open request links if there is no console. */
+  readonly checkUrl?: string | undefined;
   /** The dashboard has a checkbox that approves its request. */
   readonly isOnDashboard?: true;
   /** Set by a command, which knows its user's flags. */

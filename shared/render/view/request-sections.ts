@@ -24,7 +24,7 @@ import {
 import { hotfixTexts } from '../text/approval/hotfix-text.ts';
 import { overwritesTitle, overwriteText } from '../text/approval/overwrite-text.ts';
 import { isRejectedPreview, liftTexts, objectionTexts, placeText, reviewTexts } from '../text/approval/review-text.ts';
-import { unreleasedText } from '../text/approval/unreleased-text.ts';
+import { earlierCommitsText, unreleasedText } from '../text/approval/unreleased-text.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count, formatUtc } from '../text/labels.ts';
 import { listedChanges } from '../text/planned-changes.ts';
@@ -54,7 +54,7 @@ export function requestSections(report: ReadReport, markup: Markup): Section[] {
     ),
     ...(request ? riskSections(report, request, markup) : []),
     ...((request ?? review) && approvalRequest ? [decisionSection(report, approvalRequest, markup)] : []),
-    ...(request ? [commitsSection(request, markup)] : []),
+    ...(request ? [commitsSection(report, markup)] : []),
   ];
 }
 
@@ -69,7 +69,7 @@ function riskSections(report: ReadReport, request: ReportedApprovalRequest, mark
       { name: 'shortage', importance, noun: 'note on the approvers', glyph: '⚠️' },
       modeOf(report.reader).countsApprovals && shortage !== '' ? [message(shortage)] : [],
     ),
-    listSection({ name: 'objections', importance, noun: 'objection' }, objections(request, markup)),
+    listSection({ name: 'objections', importance, noun: 'objection' }, objections(report, request, markup)),
     listSection(
       { name: 'lifts', importance, noun: 'note on what approving lifts' },
       liftTexts(request).map((text) => prose(text)),
@@ -106,17 +106,25 @@ function riskSections(report: ReadReport, request: ReportedApprovalRequest, mark
         title: `Changed since plan ${earlier}`,
         hasValues: true,
       },
-      changedValueTexts(request).map((text) => prose(text)),
+      changedValueTexts(report).map((text) => prose(text)),
     ),
   ];
 }
 
 /** What stands against the request, what it took over, and how it differs from an approved plan. */
-function objections(request: ReportedApprovalRequest, { message, prose }: Markup): (Item | string)[] {
+function objections(
+  { isBrief }: ReadReport,
+  request: ReportedApprovalRequest,
+  { message, prose }: Markup,
+): (Item | string)[] {
   const { difference, notes = [], digest } = request;
   const whole: Step = { verb: 'show', digest, to: 'see the whole plan, which your decision covers' };
+  const anew = isBrief
+    ? 'No earlier approval counts.'
+    : 'No earlier approval counts while a hold lasts. This plan needs approvals of its own.';
   return [
-    ...objectionTexts(request, 'release').map((text) => prose(text)),
+    ...objectionTexts(request).map((text) => prose(text)),
+    ...(request.heldBy ? [anew] : []),
     ...(unreleasedText(request)?.rejections ?? []).map((text) => `Rejected before: ${prose(text)}`),
     ...(difference
       ? [
@@ -180,18 +188,20 @@ function freezeAdvice(report: ReadReport, { channels: through, required, expires
 function decisionSection(report: ReadReport, request: ReportedApprovalRequest, markup: Markup): Section {
   const { name, prose, time } = markup;
   const { digest, expiresAt, channels: through, approvedBy = [] } = request;
+  const { channels: _channels, ...unlimited } = request;
+  const { isBrief, reader } = report;
   const blocked = blockingFreeze(report);
   const isDecided = blocked !== undefined || needsNobody(report) || isRejectedPreview(report);
   const approved = approvalsText(request) ?? (blocked && `by ${approvedBy.join(', ')}`);
   const facts: (Fact | false | undefined)[] = [
-    !isDecided && { name: 'Approvers', text: prose(whoDecides(request, report.reader)) },
+    !isDecided && { name: 'Approvers', text: prose(whoDecides(isBrief ? unlimited : request, reader)) },
     approved !== undefined && !needsNobody(report) && { name: 'Approved', text: prose(approved) },
     !blocked?.window?.opens && {
       name: 'Expires',
-      text: `${time(expiresAt)}${isDecided ? '' : `. ${endText(report)}`}`,
+      text: `${time(expiresAt)}${isDecided || isBrief ? '' : `. ${endText(report)}`}`,
     },
-    { name: 'Plan', text: name(shortDigest(digest)) },
-    { name: 'Digest', text: name(digest) },
+    !isBrief && { name: 'Plan', text: name(shortDigest(digest)) },
+    !isBrief && { name: 'Digest', text: name(digest) },
   ];
   return {
     name: 'request',
@@ -235,8 +245,9 @@ function requestTitle(report: ReadReport, { name }: Markup): string {
   return removal === undefined ? 'Approval required' : `Approval required to ${removal.toLowerCase()} these resources`;
 }
 
-function commitsSection(request: ReportedApprovalRequest, { prose }: Markup): Section {
-  const { summary = '', commits = [] } = unreleasedText(request) ?? {};
+function commitsSection(report: ReadReport, { prose }: Markup): Section {
+  const text = report.isBrief ? earlierCommitsText(report) : unreleasedText(report.approvalRequest);
+  const { summary = '', commits = [] } = text ?? {};
   return listSection(
     { name: 'commits', importance, noun: 'commit', title: prose(summary) },
     commits.map((text) => prose(text)),

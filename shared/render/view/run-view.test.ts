@@ -28,8 +28,17 @@ const request: RunReport = reportOf({
     expiresAt: at,
     approvers: ['bison'],
     barred: ['bison'],
-    heldBy: [{ id: 'h', environment: 'production', cause: 'person', text: 'Held for the camel.' }],
-    unreleased: { commits: [{ sha: commit, subject: 'dingo', authors: ['kim'] }], authors: ['kim'], changeAuthors: [] },
+    heldBy: [
+      { id: 'h', environment: 'production', cause: 'person', text: 'Held for the camel.', lift: { without: [] } },
+    ],
+    unreleased: {
+      commits: [
+        { sha: commit, subject: 'Add the aardvark', authors: ['kim'] },
+        { sha: 'd'.repeat(40), subject: 'dingo', authors: ['kim'] },
+      ],
+      authors: ['kim'],
+      changeAuthors: [],
+    },
   },
   overwrites: [
     { line: 'vars', key: 'K', label: 'egret', kind: 'changed', action: 'update', paths: [], fingerprints: [] },
@@ -53,6 +62,7 @@ const words: Partial<Record<SectionName, string>> = {
   release: 'aardvark',
   shortage: 'Nobody can approve',
   objections: 'camel',
+  lifts: 'also lifts the hold',
   commits: 'dingo',
   overwrites: 'egret',
   freeze: 'ferret',
@@ -82,7 +92,7 @@ describe('a channel that can approve', () => {
       'terminal',
       () => renderTerminal(request, { reader: readIn('terminal', request).reader, colour: false, width: 200 }),
     ],
-    ['comment', () => renderComment(request).body],
+    ['comment, without unfolding it', () => renderComment(request).body.replace(/<details>.*/s, '')],
     [
       'check',
       () =>

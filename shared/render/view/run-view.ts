@@ -26,5 +26,5 @@ export function viewOf(whole: ReadReport, markup: Markup): Section[] {
         ? listSection(section, [...section.items, { text: '', advice: [step] }])
         : section,
     )
-    .filter(({ items }) => items.length > 0);
+    .filter(({ kind, items }) => items.length > 0 || kind === 'request');
 }

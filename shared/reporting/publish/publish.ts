@@ -38,13 +38,14 @@ import {
   isPublished,
   noteOnFormerCheck,
   type ShownCheck,
+  shownInComment,
   showOnCheck,
   showReportOnCheck,
 } from './github/run-check.ts';
 import { formerPlans, showDeploymentResult } from './github/run-deployment.ts';
 import { originOfProgress, originOfQueue, originOfReport } from './outbox/origin.ts';
 import { type OutboxPorts, republishForMs } from './outbox/outbox.ts';
-import { logRefusal, tryPublish, withChainState, withInstallationName } from './outbox/published.ts';
+import { logRefusal, tryPublish, withChainState } from './outbox/published.ts';
 import { showResultOnCard } from './slack/slack-card.ts';
 import { postHotfixNotice } from './slack/slack-hotfix.ts';
 
@@ -123,7 +124,7 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
     // A plan that a pull request does not concern only corrects what it said before.
     const isUnconcerned = report.status === 'skipped' && isSkippedForPaths(report.previewState);
     if (isUnconcerned && !(await readSection(ports, placeOf(run, pullRequest, topic), run.plan.name))) return;
-    const section = renderPlanSection(topic, withInstallationName(ports, run, report));
+    const section = renderPlanSection(topic, await shownInComment(ports, run, report));
     const origin = originOfReport(run, report);
     const former = formerPlans(ports, run.repository);
     const isFormer = async (plan: string): Promise<boolean> =>

@@ -122,11 +122,12 @@ function published({ house }: ScenarioFixture, isNew: (key: string, text: string
     key: string,
     markup: string,
     pullOf: (run?: Run) => Shown['pull'] = () => undefined,
+    known?: string,
   ): void {
     if (!isNew(`${channel} ${key}`, markup)) return;
     const text = asRead(markup);
     // The footer names the run. A check names it first.
-    const id = /(?:[·;] (?:run|scan)|^run) `([0-9a-z]{12})/m.exec(text)?.[1];
+    const id = known ?? /(?:[·;] (?:run|scan)|^run) `([0-9a-z]{12})/m.exec(text)?.[1];
     const run =
       channel === 'dashboard' || id === undefined ? undefined : house.runs().find((one) => one.id.startsWith(id));
     found.push({ channel, text, run, pull: pullOf(run) });
@@ -153,7 +154,11 @@ function published({ house }: ScenarioFixture, isNew: (key: string, text: string
       if (author.endsWith('[bot]')) add('dashboard', `${repository} ${id}`, body);
   }
   for (const { ts, blocks } of slack.channels.flatMap(({ messages }) => messages))
-    add('Slack', ts, `${textOf(blocks)}${pressing(slackButtons(blocks), 'in Slack')}`);
+    add('Slack', ts, `${textOf(blocks)}${pressing(slackButtons(blocks), 'in Slack')}`, undefined, runOfCard(blocks));
   for (const [at, { text }] of slack.whispers.entries()) add('Slack', `whisper ${at}`, text);
   return found;
 }
+
+/** An open card names its run only in its id. */
+const runOfCard = (blocks: unknown): string | undefined =>
+  /"lockkeeper:(\w+):card"/.exec(JSON.stringify(blocks ?? []))?.[1];

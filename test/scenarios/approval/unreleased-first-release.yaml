@@ -15,6 +15,9 @@ steps:
   - main: { author: alex, message: Fix a typo }
     as: alex
     files: { README.md: by alex }
-    expect: { status: awaiting, card: [not released yet, plan change, started the release counts as an author] }
-  - { click: Approve, as: kim, expect: { writes: 0, card: "*Approved:* 1 of 2" } }
+    expect:
+      status: awaiting
+      card: [With 1 earlier commit, plan change, started the release counts as an author]
+      check: { says: not released yet }
+  - { click: Approve, as: kim, expect: { writes: 0, card: "Approved: 1 of 2" } }
   - { click: Approve, as: robin, expect: { status: complete, vercel: { MODE@production: one } } }

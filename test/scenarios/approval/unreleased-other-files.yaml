@@ -20,6 +20,6 @@ steps:
   - main: { author: alex }
     as: alex
     plan: [{ id: vars, adapter: vercel, op: env, values: { MODE: two } }]
-    expect: { status: awaiting, card: [2 commits since the last release, "!plan change"] }
+    expect: { status: awaiting, card: [With 1 earlier commit, Fix a typo (kim), "!plan change"] }
   - { click: Approve, as: alex, expect: { writes: 0, whisper: may not approve } }
   - { click: Approve, as: kim, expect: { status: complete, vercel: { MODE@production: two } } }

@@ -22,16 +22,22 @@ steps:
     expect:
       status: awaiting
       card:
-        - 2 commits since the last release
-        - "by alex, kim"
+        - With 1 earlier commit
         - robin rejected the release of
-        - Fix a typo (alex)
+        - "“Fix a typo” (alex,"
         - (kim; plan change)
       check:
-        says: [2 commits since the last release, "Rejected before:", robin rejected the release of, (kim; plan change)]
+        says:
+          [
+            2 commits since the last release,
+            "by alex, kim",
+            "Rejected before:",
+            robin rejected the release of,
+            (kim; plan change),
+          ]
   - click: Approve
     as: kim
-    expect: { writes: 0, vercel: { MODE@production: one }, card: "*Approved:* 1 of 2 (kim)" }
+    expect: { writes: 0, vercel: { MODE@production: one }, card: "Approved: 1 of 2 (kim)" }
   - click: Approve
     as: alex
     expect: { status: complete, vercel: { MODE@production: risky } }

@@ -12,7 +12,12 @@ plan: [{ id: db, adapter: neon, op: branch, name: "${ctx.env}" }]
 steps:
   - main: true
     expect:
-      { status: awaiting, cards: 1, card: ["Approval required in production", "create 1", Approve, Reject], writes: 0 }
+      {
+        status: awaiting,
+        cards: 1,
+        card: ["Approval required in production", "create `Neon branch production`", Approve, Reject],
+        writes: 0,
+      }
   - click: Approve
     as: stranger
     expect: { http: 200, whisper: "slack: U0STRANGER", cards: 1, card: Approve, writes: 0 }

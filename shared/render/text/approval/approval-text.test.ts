@@ -132,11 +132,14 @@ Waiting for approval: 1 to create. 0 resources managed;`);
       }),
     ];
     const report = asks({ kind, lines, ...more });
-    for (const text of [renderComment(report).body, renderCheck(report).summary]) {
+    for (const [text, deletions] of [
+      [renderComment(report).body, '🗑️ **delete** `Vercel variable A`  \n🗑️ **delete** `Vercel variable B`  \n'],
+      [renderCheck(report).summary, '🗑️ **Deletes 2 resources**\n\n- `Vercel variable A`\n- `Vercel variable B`\n'],
+    ] as const) {
       expect(text).toContain(asks_);
-      expect(text).toContain('🗑️ **Deletes 2 resources**\n\n- `Vercel variable A`\n- `Vercel variable B`\n');
+      expect(text).toContain(deletions);
       expect(text.indexOf('Vercel variable B')).toBeLessThan(text.indexOf(digest.slice(0, 12)));
-      expect(text).not.toMatch(/<details>|env:production/);
+      expect(text).not.toMatch(/<summary><code>|env:production/);
     }
     expect(renderCheck(report).title).toBe(title);
     expect(renderCheck({ ...report, status: 'rejected' }).title).toBe(
@@ -160,6 +163,19 @@ Waiting for approval: 1 to create. 0 resources managed;`);
     });
     expect(body).toContain('**No longer in the plan, kept until pruned**\n\n- `Clerk redirect x`');
     expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --installation releases\``);
+  });
+
+  it('keeps every command and adoption in sight in the comment, and counts the changes that it folds', () => {
+    const command = (at: number) =>
+      lineOf(`c${at}`, { adapter: 'command', status: 'run', changes: [changeOf(`command ./c${at}`, { as: 'run' })] });
+    const changes = [changeOf('a'), changeOf('b'), changeOf('zone', { kind: 'update', adopts: true })];
+    const lines = [
+      lineOf('vars', { status: 'create', changes }),
+      ...Array.from({ length: 12 }, (_, at) => command(at)),
+    ];
+    const [inSight] = renderComment(asks({ lines })).body.split('<details>');
+    for (const part of ['`command ./c11`', 'adopt `zone`', '…and 2 more, under Details'])
+      expect(inSight).toContain(part);
   });
 
   it('keeps the approval section in a truncated comment', () => {

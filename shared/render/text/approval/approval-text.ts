@@ -17,6 +17,7 @@ import {
 } from '../../../model/run/status/possible-approvers.ts';
 import { capitalize } from '../../../text/quoted.ts';
 import { formatUtc } from '../labels.ts';
+import type { ShownReport } from '../shown-report.ts';
 import { shownValueText } from '../shown-value.ts';
 import { hotfixTexts } from './hotfix-text.ts';
 import { placeText } from './review-text.ts';
@@ -154,11 +155,14 @@ export function expirySteps({ status, decisions, problem, dashboardRequest }: Ru
 }
 
 /** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
-export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[] =>
-  (earlier?.literals ?? []).map(
-    ({ line, label, path, before, after }) =>
-      `${line}, ${label}, ${path}: ${shownValueText(before, after)}, now ${shownValueText(after, before)}`,
-  );
+export const changedValueTexts = ({ approvalRequest, commit, isBrief }: ShownReport): string[] =>
+  (approvalRequest?.earlier?.literals ?? [])
+    // A brief request has named its own commit twice already.
+    .filter(({ path, after }) => !(isBrief && path === 'commit' && after.state === 'literal' && after.value === commit))
+    .map(
+      ({ line, label, path, before, after }) =>
+        `${line}, ${label}, ${path}: ${shownValueText(before, after)}, now ${shownValueText(after, before)}`,
+    );
 
 const ciRoles: Readonly<Record<CiReport['role'], string>> = {
   reviewer: 'the job’s reviewer',

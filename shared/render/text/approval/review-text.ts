@@ -35,13 +35,10 @@ function holdTexts({ heldBy = [] }: Pick<ReportedApprovalRequest, 'heldBy'>): st
 }
 
 /** The holds and cautions of an open request. */
-export function objectionTexts(
-  request: Pick<ReportedApprovalRequest, 'heldBy' | 'cautions'>,
-  of: 'release' | 'preview',
-): string[] {
-  const anew = 'No earlier approval counts while a hold lasts. This plan needs approvals of its own.';
-  return [...holdTexts(request), ...(request.cautions ?? []), ...(request.heldBy && of === 'release' ? [anew] : [])];
-}
+export const objectionTexts = (request: Pick<ReportedApprovalRequest, 'heldBy' | 'cautions'>): string[] => [
+  ...holdTexts(request),
+  ...(request.cautions ?? []),
+];
 
 /** What an approval does to the holds that its request shows. */
 export function liftTexts({ heldBy = [], barred = [] }: Pick<ReportedApprovalRequest, 'heldBy' | 'barred'>): string[] {
@@ -71,7 +68,7 @@ export function reviewTexts(report: Pick<RunReport, 'review' | 'approvalRequest'
       `Rejected by ${review.rejectedBy.join(', ')}. A release with the same changes is rejected too. To ask the approvers again, push a commit or re-run the check. No rule will release this pull request.`,
     ];
   if (allowedBy) return ['Rules allow this plan, so it needs no approval. It can still be rejected.'];
-  const against = objectionTexts({ heldBy, cautions }, 'preview');
+  const against = objectionTexts({ heldBy, cautions });
   const outcome = heldBy.every(({ cause }) => cause === 'pull-request')
     ? 'If the merge plans the same changes and nothing is held then, they need no second approval.'
     : 'While the hold lasts, the release needs its own approval after the merge.';

@@ -14,6 +14,7 @@ import { commitName } from '../commit-text.ts';
 import { plain } from '../escape.ts';
 import { count } from '../labels.ts';
 import { isOutput } from '../planned-changes.ts';
+import type { ShownReport } from '../shown-report.ts';
 import { isToolLine } from '../values-hint.ts';
 
 const [maxLines, maxStays] = [10, 12];
@@ -60,13 +61,16 @@ function stayText(stay: StayingLine): string {
 }
 
 /** Empty for any other run. */
-export const rollbackAdvice = (report: RunReport): Advice[] => rollbackItems(report).map((item) => [item]);
+export const rollbackAdvice = (report: ShownReport): Advice[] => rollbackItems(report).map((item) => [item]);
 
-function rollbackItems(report: RunReport): Advice {
-  const { rollback, environment, lines, status } = report;
+function rollbackItems(report: ShownReport): Advice {
+  const { rollback, environment, lines, status, isBrief } = report;
   if (!rollback) return [];
   const { from, to, stays, include } = rollback;
-  const heading = `Rollback of ${environment} from ${commitName(from.commit, report.commits)} to ${commitName(to.commit, report.commits)}.`;
+  const [live, earlier] = [from, to].map(({ commit }) => commitName(commit, report.commits));
+  const heading = isBrief
+    ? `From ${live} back to ${earlier}.`
+    : `Rollback of ${environment} from ${live} to ${earlier}.`;
   if (lines.length === 0) return [heading];
   const done = lines.filter((line) => line.status === 'applied' || line.earlier);
   const isOpen = status === 'awaiting' || status === 'partial';
@@ -81,6 +85,8 @@ function rollbackItems(report: RunReport): Advice {
   for (const line of open)
     if (line.status === 'pending' && (isToolLine(line) || later.has(line.waitingOn ?? ''))) later.add(line.id);
   const due = open.filter(({ id }) => !later.has(id));
+  // The list of changes then says what goes back.
+  const isSimple = stays.length + done.length === 0 && open.every(({ status }) => status !== 'pending');
   const created = [...done, ...due]
     .filter((line) => isToolLine(line))
     .flatMap(({ changes }) => changes.filter((change) => change.kind === 'create' && !isOutput(change)))
@@ -89,7 +95,7 @@ function rollbackItems(report: RunReport): Advice {
     [
       heading,
       ...(done.length > 0 ? [`Went back: ${lineList(done.map(({ id }) => id))}.`] : []),
-      ...(due.length > 0 ? [`Goes back: ${lineList(due.map(({ id }) => id))}.`] : []),
+      ...(due.length > 0 && !(isBrief && isSimple) ? [`Goes back: ${lineList(due.map(({ id }) => id))}.`] : []),
       ...(later.size > 0 ? [`Planned after that, and may stay: ${lineList([...later])}.`] : []),
       ...(status === 'complete' && done.length === 0
         ? [stays.length > 0 ? 'Nothing changed.' : 'Nothing had to change. If the fault is older, go further back.']
@@ -102,7 +108,9 @@ function rollbackItems(report: RunReport): Advice {
     ...includeSteps(report, rollback),
     ...ranFirstSteps(report, rollback),
     ...(stays.some(({ reason }) => reason === 'accepted') ? [overwriteStep(report, rollback)] : []),
-    `The next release needs approval, because a rollback holds ${environment} and any protected environment after it.`,
+    isBrief
+      ? 'The next release is held until it is approved.'
+      : `The next release needs approval, because a rollback holds ${environment} and any protected environment after it.`,
   ];
 }
 

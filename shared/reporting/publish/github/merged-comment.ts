@@ -9,15 +9,10 @@ import { settledPosition } from '../../../render/text/run/promotion.ts';
 import { newerOpenRun } from '../../../store/runs/open-runs.ts';
 import { originOfReport } from '../outbox/origin.ts';
 import type { OutboxPorts } from '../outbox/outbox.ts';
-import {
-  logRefusal,
-  type PublishedIds,
-  readPublishedIds,
-  savePublishedIds,
-  withInstallationName,
-} from '../outbox/published.ts';
+import { logRefusal, type PublishedIds, readPublishedIds, savePublishedIds } from '../outbox/published.ts';
 import { hasFailed } from '../outbox/slack-failure.ts';
 import { showSection } from './plans-comment.ts';
+import { shownInComment } from './run-check.ts';
 
 /**
  * Reports a release on the pull request that merged its commit, if it requested approval, failed, left new orphans or was part of a later one. The number is never
@@ -66,7 +61,7 @@ async function comment(
   const url = ports.codeHost.channels?.repositoryUrl(run.repository) ?? '';
   const ancestry = successor && (await ports.codeHost.ancestry(run.repository, run.commit, successor.commit));
   const isRemoved = ancestry === 'ahead' || ancestry === 'diverged';
-  const shown = withInstallationName(ports, run, report);
+  const shown = await shownInComment(ports, run, report);
   const note = successor
     ? replacedNote(
         url,

@@ -5,8 +5,8 @@ import type { Run } from '../../../model/run/run.ts';
 import { partialCommentMarker, renderComment } from '../../../render/github/comment.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { postComment } from '../outbox/outbox-comment.ts';
-import { tryPublish, withInstallationName } from '../outbox/published.ts';
-import { isPublished } from './run-check.ts';
+import { tryPublish } from '../outbox/published.ts';
+import { isPublished, shownInComment } from './run-check.ts';
 
 /**
  * Reports a partial run, a rollback or a repair in a comment of its own, so the one with the result of the whole plan
@@ -16,7 +16,7 @@ export function showPartialComment(ports: Ports, run: Run, report: RunReport): P
   return tryPublish(ports, run, async () => {
     const pullRequest = await pullRequestOfOwnComment(ports, run);
     if (pullRequest === undefined) return;
-    const comment = renderComment(withInstallationName(ports, run, report), { marker: partialCommentMarker(run.id) });
+    const comment = renderComment(await shownInComment(ports, run, report), { marker: partialCommentMarker(run.id) });
     await postComment(ports, run.repository, pullRequest, comment, run.id);
   });
 }

@@ -10,6 +10,7 @@ import { linkedCheck } from '../../../render/github/console-links.ts';
 import { failedOutputSection } from '../../../render/github/failed-output.ts';
 import { consolePage, inConsole } from '../../../render/text/console-page.ts';
 import { waitsForManualStep } from '../../../render/text/run/outcome.ts';
+import type { ShownReport } from '../../../render/text/shown-report.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readShownOutputs } from '../../../store/runs/lines/shown-output.ts';
 import { checkOutboxKey } from '../../../table/outbox-keys.ts';
@@ -111,6 +112,14 @@ export async function checkUrlOf(ports: Pick<Ports, 'codeHost' | 'table'>, run: 
     | undefined;
   const id = item ? item.hostId : (await checkOfOlderVersion(ports, run))?.id;
   return id === undefined ? undefined : ports.codeHost.channels?.checkUrl(run.repository, id);
+}
+
+/** A report for a comment. Without a console, an open request links to its check, or to the commit's checks if that is not written yet. */
+export async function shownInComment(ports: OutboxPorts, run: Run, report: RunReport): Promise<ShownReport> {
+  const shown = withInstallationName(ports, run, report);
+  if (report.status !== 'awaiting' || ports.consoleUrl !== undefined || !hasCheck(ports, run)) return shown;
+  const checks = `${ports.codeHost.channels?.repositoryUrl(run.repository)}/commit/${run.commit}/checks`;
+  return { ...shown, checkUrl: (await checkUrlOf(ports, run)) ?? checks };
 }
 
 /** Older versions kept the id of a scope's latest check on the scope. */

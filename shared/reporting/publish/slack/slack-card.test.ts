@@ -179,7 +179,7 @@ describe('a click', () => {
     const run = await asked();
     await presses(harness, 'U0000ROBIN');
     expect((await now(run)).phase).toBe('awaiting');
-    expect(textOfCard()).toContain('*Approved:* 1 of 2 (robin)');
+    expect(textOfCard()).toContain('Approved: 1 of 2 (robin)');
     await presses(harness, 'U0000ALEX');
     expect((await now(run)).outcome).toBe('complete');
   });
@@ -195,7 +195,7 @@ describe('a click', () => {
     await wake(harness, run);
     await harness.quiet();
     expect((await now(run)).phase).toBe('awaiting');
-    expect(textOfCard()).toContain('*Approved:* 1 of 2 (robin)');
+    expect(textOfCard()).toContain('Approved: 1 of 2 (robin)');
   });
 
   test('made twice is one decision', async () => {
