@@ -82,8 +82,8 @@ function textOf(content: Scenario['plan']): string {
   return stringify(file, { lineWidth: 0 });
 }
 
-export function createFixture(cloud: ClockedCloud, scenario: Scenario): ScenarioFixture {
-  const house = createCloudHarness(cloud, { mode: scenario.host === 'machine' ? 'local' : 'installation' });
+export function createFixture(cloud: ClockedCloud, scenario: Scenario, consoleUrl?: string): ScenarioFixture {
+  const house = createCloudHarness(cloud, { mode: scenario.host === 'machine' ? 'local' : 'installation', consoleUrl });
   const { control } = house.sim;
   const fixture: ScenarioFixture = {
     scenario,

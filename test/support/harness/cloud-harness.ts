@@ -56,6 +56,7 @@ export interface CloudHarnessOptions {
   readonly state?: CloudState;
   /** Where jobs believe that the state is kept. */
   readonly stateDatabase?: () => Ports['stateDatabase'];
+  readonly consoleUrl?: string | undefined;
 }
 
 export interface CloudHarness
@@ -190,6 +191,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
       bus: { publish: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
       serves,
       stateDatabase: options.stateDatabase?.(),
+      ...(options.consoleUrl && { consoleUrl: options.consoleUrl }),
       ...(options.mode !== 'local' && { installation: 'lockkeeper' }),
     };
   }
