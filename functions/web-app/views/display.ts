@@ -12,6 +12,7 @@ import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
 import type { RunStatus } from '../../../shared/model/run/report.ts';
 import { type Run, runAddress } from '../../../shared/model/run/run.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
+import { fileChangeOf, readableFields } from '../../../shared/render/text/command-fields.ts';
 import { resourceType } from '../../../shared/render/text/group-changes.ts';
 import { type ChangeType, isDestructive } from '../../../shared/render/text/planned-changes.ts';
 import { shownValueText } from '../../../shared/render/text/shown-value.ts';
@@ -87,13 +88,10 @@ export const fieldView = ({ path, before, after, forcesReplacement }: ShownField
 
 /** A change's attributes for a page. Of a command's files it says only what happened to each, because nobody can read a hash. */
 export function fieldViews(fields: readonly ShownField[], isCommand: boolean): FieldView[] {
-  return fields.flatMap((field): FieldView[] => {
-    const { path, before, after } = field;
-    if (isCommand && path === 'all files') return [];
-    if (!isCommand || !path.startsWith('file '))
-      return [{ ...fieldView(field), ...(before.state === 'kept' && { isUnchanged: true }) }];
-    const remark = before.state === 'absent' ? 'new file' : after.state === 'absent' ? 'removed file' : 'changed file';
-    return [{ path: path.slice('file '.length), before: '', after: '', remark }];
+  return (isCommand ? readableFields(fields) : fields).map((field) => {
+    const file = isCommand ? fileChangeOf(field) : undefined;
+    if (file) return { path: file.path, before: '', after: '', remark: file.what };
+    return { ...fieldView(field), ...(field.before.state === 'kept' && { isUnchanged: true }) };
   });
 }
 
