@@ -1,4 +1,3 @@
-/** The buttons that act on an environment. */
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import type { ReleaseHold } from '../../../shared/model/run/status/release-hold.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';

@@ -29,7 +29,7 @@ export async function offer(visitor: Visitor, candidates: readonly Candidate[]):
   };
 }
 
-export function buttonOf({ request: { verb, ...fields }, ...button }: Candidate): ButtonView {
+function buttonOf({ request: { verb, ...fields }, ...button }: Candidate): ButtonView {
   // The reason is typed in the dialog, and the route of a rollback names its release `run`.
   const params = Object.entries(fields).flatMap(([name, value]) =>
     name === 'reason' ? [] : [[name === 'of' ? 'run' : name, String(value)]],

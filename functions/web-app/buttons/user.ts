@@ -1,19 +1,28 @@
 /** Whether the user may do something. The answer only spares them a refusal: the command or the controller decides again. */
-import type { ConsoleAction } from '../../../events/console-request.ts';
+
+import type { ActionOf, ConsoleAction } from '../../../events/console-request.ts';
 import { decidedRun, loadEligibleApprovers } from '../../../shared/approvals/decisions/eligible-approvers.ts';
 import { checkEligibility, type EligibleApprovers } from '../../../shared/approvals/decisions/evaluate-decisions.ts';
 import { hotfixEligibility } from '../../../shared/approvals/decisions/find-hotfix.ts';
 import { authorizeHold } from '../../../shared/approvals/holds/hold-voters.ts';
 import type { Code } from '../../../shared/errors/codes.ts';
-import { codedError, hasCode, LockkeeperError, type Problem, problemOf } from '../../../shared/errors/error.ts';
-import { checkRunButton } from '../../../shared/intake/console/button-gate.ts';
+import {
+  codedError,
+  hasCode,
+  LockkeeperError,
+  type Problem,
+  problemOf,
+  usageError,
+} from '../../../shared/errors/error.ts';
+import { checkRunButton, isRefusedRollback } from '../../../shared/intake/console/button-gate.ts';
 import { findVoteRefusal } from '../../../shared/intake/requests/record-unhold.ts';
 import type { Decision, Person } from '../../../shared/model/approval/decision.ts';
 import { isActive } from '../../../shared/model/approval/hold.ts';
 import type { RequiredReview } from '../../../shared/model/approval/ruling.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
+import { purposeIf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
+import { type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
 import { environmentPolicy } from '../../../shared/policy/policy.ts';
 import type { CodeHost } from '../../../shared/ports/code-host.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -21,6 +30,7 @@ import { accountOf, readDecisions } from '../../../shared/store/approvals/decisi
 import { findPlan } from '../../../shared/store/approvals/find-plan.ts';
 import { listHolds } from '../../../shared/store/holds/holds.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
+import { maxListedRuns, recentRuns } from '../../../shared/store/runs/latest-runs.ts';
 import type { State } from '../../queries/reader.ts';
 
 export interface ConsoleUser {
@@ -54,7 +64,25 @@ export async function checkAction(visit: Visit, action: ButtonRequest): Promise<
   } else if ('run' in action) await checkRunButton(ports, by, action, await findRun(ports, repository.id, action.run));
   else if (action.verb === 'unhold') await checkVote(visit, action.environment, action.hold.split(','));
   else await authorizeHold(ports, { ...by, environment: action.environment }, by.person);
+  if (action.verb === 'rollback') await checkNotRefusedBefore(visit, action);
   await user.check?.(action);
+}
+
+/** A user is made for each request, and one page asks about every row of a history. */
+const latestRunsOf = new WeakMap<ConsoleUser, Promise<Run[]>>();
+
+async function checkNotRefusedBefore(
+  { store, repository, user }: Visit,
+  { of, to }: ActionOf<'rollback'>,
+): Promise<void> {
+  const runs = latestRunsOf.get(user) ?? recentRuns(store.table, repository.id, maxListedRuns);
+  latestRunsOf.set(user, runs);
+  const refused = (await runs).filter(isRefusedRollback).find((run) => {
+    const request = purposeIf(run, 'rollback');
+    return request?.from.run === of && request.to.run === to && !request.include && !request.exclude;
+  });
+  if (refused)
+    throw usageError(`Run ${refused.id.slice(0, 12)} tried to roll back. ${refused.progress.problem?.message}`);
 }
 
 /** Only an installation's console can vote on one hold. A command's vote covers them all, so the page must have shown them all. */

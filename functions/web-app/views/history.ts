@@ -2,7 +2,7 @@ import { inBatches } from '../../../shared/table/write.ts';
 import { detailsOf, historyTitle, marksOf, missingCommitNotes, subjectOf } from '../../queries/history-text.ts';
 import { type ListedRelease, readHistories } from '../../queries/release-history.ts';
 import { type NamedRelease, rollbackButton } from '../buttons/environment-buttons.ts';
-import { buttonOf, offer } from '../buttons/offer.ts';
+import { offer } from '../buttons/offer.ts';
 import type { HistoryView, PastReleaseView } from '../model/views.ts';
 import { nameOf, type Page, policyFor, visibleStatuses } from './page.ts';
 import { tones } from './run.ts';
@@ -21,15 +21,17 @@ export async function historyView(page: Page, limit?: number): Promise<HistoryVi
         ? rollbackButton(policy, status, { from: named(newest), to: named(release) }, 'Roll back to this')
         : undefined,
     );
-    // The user may return to all of them or to none.
-    const { buttons, refusal } = await offer(page, candidates.filter((one) => one !== undefined).slice(0, 1));
+    const { buttons, refusal } = await offer(
+      page,
+      candidates.filter((one) => one !== undefined),
+    );
     return {
       name: environment,
       title: historyTitle(history, all),
-      releases: releases.map((release, at) => {
-        const candidate = buttons.length > 0 ? candidates[at] : undefined;
-        return { ...releaseView(page, release), rollback: candidate && buttonOf(candidate) };
-      }),
+      releases: releases.map((release) => ({
+        ...releaseView(page, release),
+        rollback: buttons.find(({ params }) => params['to'] === release.run),
+      })),
       more,
       refusal,
     };

@@ -90,10 +90,15 @@ async function checkCancel(run: Run): Promise<void> {
 
 const stopped: ReadonlySet<RunStatus | undefined> = new Set(['failed', 'rejected', 'expired', 'cancelled']);
 
+/** Only its plan shows that nothing can go back. Another try would end the same way. */
+export const isRefusedRollback = (run: Run): boolean =>
+  hasPurpose(run, 'rollback') && run.progress.problem?.code === 'ROLLBACK_REFUSED';
+
 /** Whether the run stopped short, and is of a kind that can be repeated. */
 export const isRepeatable = (run: Run): boolean =>
   hasEnded(run) &&
   stopped.has(run.outcome) &&
+  !isRefusedRollback(run) &&
   !isDashboardRun(run) &&
   !hasPurpose(run, 'exec', 'scan') &&
   !traitsOf(run).retires;

@@ -68,7 +68,7 @@ function ConfirmVerdict({ plan, verdict, onClose }: VerdictProps): VNode {
       onConfirm={decide}
       onClose={onClose}
     >
-      <Release release={plan.release} />
+      <Release release={plan.release} isRollback={plan.kind === 'rollback'} />
       <p>{consequences[verdict]}</p>
       {verdict === 'approve' && (
         <>

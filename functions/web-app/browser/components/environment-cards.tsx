@@ -91,7 +91,11 @@ function Row({ row, plan }: { row: ReleaseRow; plan: ReleaseView }): VNode {
     <li class={`state ${kind}`}>
       <Status badge={isLive && release ? { text: 'Live', tone: 'good' } : badge} />
       <div class="stack tight">
-        {release && kind !== 'hold' && <Release release={release}>{at && <Age at={at} />}</Release>}
+        {release && kind !== 'hold' && (
+          <Release release={release} isRollback={badge.text === 'Rollback'}>
+            {at && <Age at={at} />}
+          </Release>
+        )}
         <Prose class={isLive && release ? 'muted' : ''} text={text} />
         <div class="inline">
           <Opener {...row} />

@@ -6,9 +6,14 @@ import { count, Prose, Status } from './text.tsx';
 
 const maxListed = 4;
 
-export function Losses({ changes, unknowns }: Pick<ApprovalView, 'changes' | 'unknowns'>): VNode {
+type LossesProps = Pick<ApprovalView, 'changes' | 'unknowns'>;
+
+export const mayLose = ({ changes, unknowns }: LossesProps): boolean =>
+  unknowns.length > 0 || changes.some(({ badge }) => badge.tone === 'bad');
+
+export function Losses({ changes, unknowns }: LossesProps): VNode {
   const lost = changes.filter(({ badge }) => badge.tone === 'bad');
-  if (lost.length + unknowns.length === 0) return <p class="notice good compact">Nothing is deleted or replaced.</p>;
+  if (!mayLose({ changes, unknowns })) return <p class="notice good compact">Nothing is deleted or replaced.</p>;
   return (
     <div class={`notice listing ${lost.length > 0 ? 'bad' : 'warn'}`}>
       <strong>{lost.length > 0 ? `Destroys ${count(lost.length, 'resource')}` : 'Check what may be lost'}</strong>

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import type { RunSummary } from '../../model/views.ts';
 import { Empty } from './feedback.tsx';
 import { Table } from './layout.tsx';
-import { Age, purposeText, Source, Status, subjectOf } from './text.tsx';
+import { Age, purposeText, Source, Status, titleOf } from './text.tsx';
 
 export function RunTable({ runs, linkTo = 'run' }: { runs: readonly RunSummary[]; linkTo?: 'run' | 'plan' }): VNode {
   if (runs.length === 0) return <Empty title="No runs yet" command="apply" />;
@@ -12,7 +12,7 @@ export function RunTable({ runs, linkTo = 'run' }: { runs: readonly RunSummary[]
         <tr key={run.run}>
           <td class="sentence">
             <a href={linkTo === 'plan' ? `#/approvals/${run.digest}` : `#/runs/${run.run}`}>
-              <strong>{subjectOf(run.release)}</strong>
+              <strong>{titleOf(run.release, run.kind === 'rollback')}</strong>
             </a>
             <div class="meta">
               <Source release={run.release} />

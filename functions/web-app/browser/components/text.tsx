@@ -54,6 +54,10 @@ export const Commit = ({ commit, url }: Pick<ReleaseName, 'commit' | 'url'>): VN
 
 export const subjectOf = ({ subject, commit }: ReleaseName): string => subject ?? `Commit ${commit.slice(0, 7)}`;
 
+/** A rollback's commit is the one that it returns to. */
+export const titleOf = (release: ReleaseName, isRollback: boolean): string =>
+  isRollback ? `Back to “${subjectOf(release)}”` : subjectOf(release);
+
 /** Who wrote a release and where it came from, as the items of a `.meta` row. */
 export const Source = ({ release }: { release: ReleaseName }): VNode => (
   <>
@@ -67,9 +71,17 @@ export const Source = ({ release }: { release: ReleaseName }): VNode => (
 );
 
 /** `children` are further items of the row below the subject. */
-export const Release = ({ release, children }: { release: ReleaseName; children?: ComponentChildren }): VNode => (
+export const Release = ({
+  release,
+  isRollback = false,
+  children,
+}: {
+  release: ReleaseName;
+  isRollback?: boolean;
+  children?: ComponentChildren;
+}): VNode => (
   <div class="release">
-    <strong>{subjectOf(release)}</strong>
+    <strong>{titleOf(release, isRollback)}</strong>
     <div class="meta">
       <Source release={release} />
       {children}

@@ -9,7 +9,7 @@ import { ToolText } from '../components/diff.tsx';
 import { Empty, Loaded } from '../components/feedback.tsx';
 import { Folded, PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { Care, Losses, Sentences } from '../components/risks.tsx';
+import { Care, Losses, mayLose, Sentences } from '../components/risks.tsx';
 import {
   Age,
   count,
@@ -45,8 +45,9 @@ function Approval(plan: ApprovalView): VNode {
       <div class="columns">
         <div class="stack snug">
           <Onward {...plan} />
-          <Losses {...plan} />
+          {mayLose(plan) && <Losses {...plan} />}
           <Care objections={plan.objections} warnings={plan.warnings} />
+          {!mayLose(plan) && <Losses {...plan} />}
           {context.length > 0 && (
             <div class="notice listing neutral compact">
               <Sentences texts={context} />

@@ -62,7 +62,7 @@ function Glance({ name, plans, href }: { name: string; plans: readonly ReleaseVi
             <p key={`${plan} ${index}`}>
               <span class="muted">
                 {plans.length > 1 && `${plan} · `}
-                {kind === 'live' ? release && 'Live: ' : `${badge.text}: `}
+                {kind === 'live' ? release && 'Live: ' : kind !== 'hold' && `${badge.text}: `}
               </span>
               {release && kind !== 'hold' ? subjectOf(release) : text.split(/(?<=\.) /, 1)}
               {at && (

@@ -19,7 +19,7 @@ import {
   Source,
   Status,
   short,
-  subjectOf,
+  titleOf,
 } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 import { useParam, withParam } from '../lib/router.ts';
@@ -143,7 +143,12 @@ function Heading(view: RunView): VNode {
   );
   return (
     <>
-      <PageHeader lead={purposeText(view)} title={subjectOf(release)} badge={badge} action={action}>
+      <PageHeader
+        lead={purposeText(view)}
+        title={titleOf(release, view.kind === 'rollback')}
+        badge={badge}
+        action={action}
+      >
         <Source release={release} />
         <span>
           Started <Age at={view.startedAt} />
