@@ -327,7 +327,7 @@ async function deployed(harness: EmulatorHarness): Promise<void> {
 async function gated(harness: EmulatorHarness): Promise<void> {
   const live = (mode: string) =>
     planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
-  const policy = `version: 1\nenvironments: { staging: { approvers: [{ github: robin, aws: '${robin.principal}' }] } }\n`;
+  const policy = `version: 1\nenvironments: { preview: { commands: {} }, staging: { approvers: [{ github: robin, aws: '${robin.principal}' }] } }\n`;
   harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy } });
   const pull = openPull(harness, 'gated', live('first'));
   await deliverPull(harness, pull, 'opened');
@@ -335,7 +335,9 @@ async function gated(harness: EmulatorHarness): Promise<void> {
   await harness.emulator.invoke('schedule', {});
   await decideOn(harness, first, 'approve', robin);
   await harness.runOf(pull.sha);
-  const next = pushTo(harness, pull, live('second'));
+  // The request stores the text of a new migration.
+  const migrate = '  - { id: migrate, adapter: command, op: run, run: [migrate], migrations: sql }\n';
+  const next = pushTo(harness, pull, live('second') + migrate, { 'sql/1.sql': 'SELECT 1;' });
   await deliverPush(harness, next, pull.sha);
   const second = await harness.runOf(next.sha, asks);
   await decideOn(harness, second, 'reject');

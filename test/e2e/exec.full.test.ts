@@ -1,19 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { roleOf } from '../../functions/demo/actions/plans.ts';
-import { tag } from '../../infra/local/wire/xml.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import { hasPurpose } from '../../shared/model/run/purpose/purpose.ts';
-import { listenOnLoopback } from '../../shared/platform/loopback.ts';
-import { signedIn } from '../contract/signed-in.ts';
 import { visitor } from '../support/ui/visitor.ts';
 import { type Caller, caller, generousTiming } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { db, openAndRun, planOf } from './harness/actions.ts';
-import { describedStack } from './harness/cloudformation.ts';
+import { credentialsOfRobin } from './harness/cloudformation.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectNoSecretAnywhere } from './harness/invariants.ts';
 
@@ -58,22 +53,10 @@ it('passes arguments, signals and the exit code through, and leaves the state fo
   expect(await me.run(...withUrl, '--sim', '--env', 'production', '--', 'true')).toMatchObject({ exit: 2, stdout: '' });
 });
 
-/** A clone whose remote has the policy. A loopback server answers what the emulator lacks: the stack and the caller. */
+/** A clone whose remote has the policy. */
 async function developerOf(harness: EmulatorHarness, policy: string): Promise<Caller> {
-  const results = {
-    DescribeStacks: describedStack(harness.emulator),
-    GetCallerIdentity: tag('Arn', `${roleOf('robin').replace('iam', 'sts').replace('role/', 'assumed-role/')}/laptop`),
-  };
-  const server = await listenOnLoopback(
-    createServer(async (request, response) => {
-      const action = new URLSearchParams(await text(request)).get('Action') as keyof typeof results;
-      response.end(`<${action}Response><${action}Result>${results[action]}</${action}Result></${action}Response>`);
-    }),
-  );
-  onTestFinished(() => server.close());
   const me = newCaller();
-  const endpoints = { AWS_ENDPOINT_URL: server.url, AWS_ENDPOINT_URL_STS: server.url };
-  Object.assign(me.environment, await signedIn(harness, 'robin'), endpoints, { AWS_EC2_METADATA_DISABLED: 'true' });
+  Object.assign(me.environment, await credentialsOfRobin(harness));
   const commit = ['-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--allow-empty', '-m'];
   const origin = join(me.folder, '.git', demo.owner, `${demo.repository}.git`);
   writeFileSync(join(me.folder, 'lockkeeper.yaml'), policy);

@@ -23,6 +23,8 @@ export function rollbackButton(
   label = 'Roll back',
 ): Candidate {
   const asks = isProtected(policy, environment) || releaseHolds.some(({ cause }) => cause !== 'rollback');
+  const { subject, commit } = to.release;
+  const target = subject === undefined ? `commit ${commit.slice(0, 7)}` : `“${subject}”`;
   const sentences = [
     asks
       ? 'Nothing changes until its plan is approved. The plan shows what goes back and what stays.'
@@ -34,6 +36,7 @@ export function rollbackButton(
   return {
     request: { verb: 'rollback', environment, plan, of: from.run, to: to.run },
     label,
+    caption: `to ${target}, ${asks ? 'after an approval' : 'at once'}`,
     title: `Roll back ${environment}?`,
     releases: [
       { role: 'Takes back', release: from.release },

@@ -42,6 +42,8 @@ export interface ButtonView {
   readonly action: ButtonAction;
   readonly params: Readonly<Record<string, string>>;
   readonly label: string;
+  /** Stands beside the button, and says what to expect. */
+  readonly caption?: string | undefined;
   readonly title: string;
   readonly text: string;
   /** The releases that the dialog names, such as what is live and what comes back. */
@@ -376,7 +378,10 @@ export interface DriftedLine extends Offered {
     readonly since: string | undefined;
     readonly notes: readonly string[];
   })[];
+  /** How to revert the edit. */
   readonly advice: string;
+  /** How to keep it instead. */
+  readonly alternatives: readonly string[];
 }
 
 export interface DriftView {

@@ -111,7 +111,7 @@ export function effectsOf(run: Run, report: ReadReport): string[] {
     ...(frozen || missing < 1
       ? []
       : missing === 1 || !modeOf(report.reader).countsApprovals
-        ? ['Approving applies the changes at once.']
+        ? [`One ${request.approvedBy?.length ? 'more ' : ''}approval applies the changes at once.`]
         : [`Nothing is applied until ${missing} more people have approved.`]),
     ...liftTexts(request),
     ...(later.length > 0 ? [`Once released here, the commit can be promoted to ${later.join(' and ')}.`] : []),

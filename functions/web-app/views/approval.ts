@@ -48,6 +48,7 @@ import { commitsOf } from './commits.ts';
 import { kindText, pairsOf, placeOf, placeOfRun, runBadge } from './display.ts';
 import { describedName, type Page } from './page.ts';
 import { previewBadge, starterOf, summarizeRun } from './run-list.ts';
+import { withSubjects } from './subjects.ts';
 
 /** Where a plan's latest request stands. */
 interface RequestState {
@@ -131,7 +132,7 @@ export async function approvalView(given: Page, wanted: string): Promise<Approva
     context: report ? contextOf(asking ? report : { ...report, lines: [] }) : [],
     unknowns: unknownsOf(plan, await migrationsOf(page, plan)),
     effects: asking && report ? effectsOf(asking, report) : [],
-    objections: asking && report ? await objectionsTo(page, asking, rows) : [],
+    objections: asking && report ? await withSubjects(page, await objectionsTo(page, asking, rows)) : [],
     warnings: [
       ...(state.lapse === 'pull-request-closed'
         ? [`Pull request #${run?.approval.review?.pullRequest} is closed or merged.`]
@@ -223,7 +224,9 @@ function notesOf({ document, shown }: PlanWithRequests): Pair[] {
   return document.lines.flatMap((line) => {
     const { notes = {}, manual } = reported.get(line.id) ?? {};
     const texts = [
-      ...lineNotes(line, label, notes).map((text) => text.replace(/^[ =!]+/, '')),
+      ...lineNotes(line, label, notes).map((text) =>
+        text.replace(/^[ =!]+/, '').replace(/^Note \(because\):/, 'Reason:'),
+      ),
       ...(manual ? [manual.instructions] : []),
     ];
     return texts.length === 0 ? [] : [{ name: line.id, value: texts.join('\n') }];

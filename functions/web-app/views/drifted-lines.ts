@@ -43,6 +43,7 @@ export async function driftedLines(
       isOpen && isRepairable(finding) ? await repairButton(page, scan, line, runs) : [],
     );
     const reader = readerOfRun(withButtons(page, offered.buttons).flags, scan);
+    const [advice = '', ...alternatives] = isOpen ? adviceOf(finding, drifted).map((step) => say(reader, step)) : [];
     const recordOf = ({ key, label }: KnownResource): DriftRecord | undefined =>
       byAddress.get(JSON.stringify(stack ? [line, label] : [findings.plan, resourceAddress(line, key)]));
     return {
@@ -54,7 +55,8 @@ export async function driftedLines(
         digest: isAwaitingApproval(repair) ? repair.approval.request.digest : undefined,
       },
       resources: drifted.map((resource) => resourceView(resource, recordOf(resource))),
-      advice: isOpen ? say(reader, ...adviceOf(finding, drifted)) : '',
+      advice,
+      alternatives,
     };
   });
 }
@@ -94,17 +96,19 @@ async function repairButton(page: Page, scan: Run, line: string, runs: readonly 
     (await visibleStatuses(page, policy)).find(
       ({ plan, environment }) => plan === scan.plan.name && environment === scan.environment,
     ) ?? {};
+  const asks = isProtected(policy, scan.environment);
   const sentences = [
     'This overwrites what was changed by hand in this line.',
     current?.state === 'released' && current.commit === commit
       ? 'It releases no newer commit.'
       : 'The release of this commit did not finish, so the repair also applies the rest of it.',
-    isProtected(policy, scan.environment) && 'Nothing changes until its plan is approved.',
+    asks && 'Nothing changes until its plan is approved.',
   ];
   return [
     {
       request: { verb: 'repair', run: scan.id, line, commit },
       label: 'Repair',
+      caption: asks ? 'Needs an approval' : 'Applies at once',
       title: `Repair line ${line} in ${scan.environment}?`,
       releases: [{ role: 'Applies again', release: await describedName(page, commit, stored) }],
       text: sentences.filter(Boolean).join(' '),

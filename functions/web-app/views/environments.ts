@@ -1,4 +1,5 @@
 /** The status of each plan and environment, as the parts of an environment's card. */
+
 import { spellStatus } from '../../../shared/advice/status.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { hasEnded } from '../../../shared/model/phase/phase.ts';
@@ -25,6 +26,7 @@ import type { Badge, ButtonView, ReleaseRow, ReleaseView, Tone } from '../model/
 import { isRunning } from './display.ts';
 import { type OpenDrift, openDriftOf } from './drift.ts';
 import { describedName, describerOf, nameOf, type Page, policyFor, visibleStatuses } from './page.ts';
+import { withSubjects } from './subjects.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
 interface Cards {
@@ -56,8 +58,11 @@ async function releaseView(cards: Cards, status: EnvironmentStatus): Promise<Rel
   ]);
   const ofRows = new Map([...(await buttonsOfRuns(page, runs)), ...(await buttonsOfHolds(cards, status))]);
   const reader = readerOf(withButtons(page, [...own.buttons, ...[...ofRows.values()].flat()]).flags);
+  const spelled = await inBatches(rowsOf(spellStatus(withoutRepeats(status), reader)), async (row) =>
+    row.hold ? { ...row, text: (await withSubjects(page, [row.text])).join() } : row,
+  );
   const rows = [
-    ...rowsOf(spellStatus(withoutRepeats(status), reader)).map((row) => rowView(cards, status, row, ofRows)),
+    ...spelled.map((row) => rowView(cards, status, row, ofRows)),
     ...driftRows(cards.drift.get(scopeKey(at))),
   ];
   return { ...own, title: statusTitle(status, all), plan, environment, after, rows, badges: badgesOf(status, rows) };

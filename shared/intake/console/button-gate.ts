@@ -2,6 +2,7 @@
  * Whether a user may press a button on a run. The console asks before it shows the button, and the controller again when it is pressed.
  * Each check adds to its command's that the policy allows the user's channel, and that the page is still true. None writes.
  */
+
 import type { ActionOf } from '../../../events/console-request.ts';
 import { authorizeActor } from '../../approvals/decisions/authorize.ts';
 import { channelRefusal } from '../../approvals/decisions/channel-rules.ts';
@@ -13,6 +14,7 @@ import type { Person } from '../../model/approval/decision.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels, phaseTraits } from '../../model/phase/phase.ts';
+import { isHeldBack } from '../../model/promotion/promotion.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
 import { modeOf } from '../../model/run/mode.ts';
 import { hasPurpose, isReadOnly } from '../../model/run/purpose/purpose.ts';
@@ -123,7 +125,12 @@ export async function replacementOf({ table }: Pick<BasePorts, 'table'>, run: Ru
       (other) =>
         isAlike(other) && runScope(other) === runScope(run) && other.commit === run.commit && isNewer(other, run),
     );
-  const later = await laterRunOf(table, run);
+  let later = await laterRunOf(table, run);
+  // A commit that is still held back for another environment has replaced nothing yet.
+  if (later && isHeldBack(later) && !isHeldBack(run))
+    later = (await recentRuns(table, run.repository.id)).find(
+      (other) => isAlike(other) && runScope(other) === runScope(run) && isNewer(other, run) && !isHeldBack(other),
+    );
   return later && (!stopped.has(run.outcome) || !traitsOf(later).isPartial || isAlike(later)) ? later : undefined;
 }
 

@@ -325,7 +325,8 @@ describe('acting', () => {
     const statuses = async (name: 'tool-output' | 'run') =>
       Promise.all([robin, await as('kim')].map((one) => one.get(name, { run: release.id, line: 'net' })));
     expect((await statuses('tool-output')).map(({ status }) => status)).toEqual([200, 403]);
-    expect((await statuses('run')).map(({ body }) => 'rollback' in body)).toEqual([true, false]);
+    // The first release has none to return to.
+    expect((await statuses('run')).map(({ body }) => 'rollback' in body)).toEqual([false, false]);
     const twice = { environment: 'production', click: 'one click' };
     expect(await robin.post('hold', twice, 'errors are up')).toEqual(await robin.post('hold', twice, 'errors are up'));
     expect((await rae.get('holds')).body).toMatchObject([

@@ -1,8 +1,6 @@
 /** The web console in Chromium. */
 
-import { once } from 'node:events';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { localTiming } from '../../../infra/constructs/timing.ts';
@@ -13,9 +11,10 @@ import { reportingRun } from '../../support/harness/progress.ts';
 import { auditPage } from '../../support/ui/audit.ts';
 import { launchBrowser } from '../../support/ui/browser.ts';
 import { serveUi } from '../../support/ui/serve.ts';
-import { caller, type Running } from '../cli-caller.ts';
+import { caller } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
 import { ask, cloud, planOf, removeVariable, variables } from '../production.ts';
+import { addressOf } from './ways.ts';
 
 let browser: Browser;
 let page: Page;
@@ -44,11 +43,6 @@ const press = (role: 'button' | 'link', name: string): Promise<void> =>
 
 const audit = (text: string): Promise<void> => auditPage(page, text);
 
-async function addressOf({ child, ended }: Running): Promise<string> {
-  const [printed] = await Promise.race([once(child.stdout as Readable, 'data'), ended.then(({ stderr }) => [stderr])]);
-  return (JSON.parse(printed) as { url: string }).url;
-}
-
 test('the packaged CLI takes a release from approval to receipt and drift, by keyboard', async () => {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
@@ -68,8 +62,11 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   const { digest } = await ask(me);
   await page.keyboard.type('ga');
   await press('link', 'Review');
-  await audit(digest);
-  await page.getByText(/expires in (24 hours|1 day)/).waitFor();
+  await audit('Nothing is deleted or replaced');
+  await page.getByText(/in (24 hours|1 day)/).waitFor();
+  expect(await page.getByText(digest).isVisible()).toBe(false);
+  await page.getByText('Plan digest and run').press('Enter');
+  await see(digest);
   await press('button', 'Approve');
   await audit('You allow 4 changes');
   await press('button', 'Approve plan');
@@ -77,7 +74,7 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
   await audit('Result recorded');
   await page.keyboard.type('ga');
-  await page.getByRole('region', { name: 'Earlier plans' }).getByText(digest.slice(0, 12)).waitFor();
+  await page.getByRole('region', { name: 'Earlier plans' }).locator(`[href$="${digest}"]`).waitFor();
   await page.keyboard.type('ge');
   await audit('Verified the chain of 1 receipt');
 
@@ -97,7 +94,7 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   await see('The console is not responding');
 });
 
-test('the packaged CLI rolls a release back from the history, and refuses the button afterwards', async () => {
+test('the packaged CLI rolls a release back from the history, and offers the button no more', async () => {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
   me.git('checkout', '--quiet', '-B', 'main');
@@ -124,9 +121,11 @@ test('the packaged CLI rolls a release back from the history, and refuses the bu
   await see('Use the <b>faulty</b> mode');
   await page.keyboard.type('gh');
   await see('Use the <b>steady</b> mode');
-  await press('link', run);
-  await press('button', 'Roll back');
-  await audit('Roll back this release?');
+  await press('button', 'Roll back to this');
+  await audit('Roll back production?');
+  expect(await page.getByRole('dialog').innerText()).toMatch(
+    /Takes back\s+Use the <b>faulty.*Returns to\s+Use the <b>steady/s,
+  );
   await press('button', 'Start rollback');
   await press('link', 'Review plan');
   await press('button', 'Approve');
@@ -136,13 +135,13 @@ test('the packaged CLI rolls a release back from the history, and refuses the bu
 
   await page.keyboard.type('gh');
   await audit('Taken back by run');
-  await press('link', run);
-  await press('button', 'Roll back');
-  await press('button', 'Start rollback');
-  await see('production has changed since');
+  await page.locator(`[href*="${run}"]`).press('Enter');
+  await see('Result recorded');
+  expect(await page.getByRole('button', { name: 'Roll back' }).count()).toBe(0);
 });
 
-test('a console follows a run in another process, and both say when Ctrl-C interrupts it', async () => {
+/** The providers outlive the CLI's process, unlike those of `--sim`. */
+async function withRealProviders() {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
   const sim = await startSim();
@@ -150,6 +149,11 @@ test('a console follows a run in another process, and both say when Ctrl-C inter
   const secrets = { PAYMENT_DSN: 'a-payment-dsn', NEON_API_KEY: 'a-neon-key', VERCEL_TOKEN: 'a-vercel-token' };
   Object.assign(me.environment, { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, ...secrets });
   me.plan(planOf('live'));
+  return { me, sim };
+}
+
+test('a console follows a run in another process, and both say when Ctrl-C interrupts it', async () => {
+  const { me, sim } = await withRealProviders();
   const { run } = (await me.json('apply', '--env', 'production')).document;
   sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
   const applying = me.start('ui', '--json');
@@ -160,10 +164,31 @@ test('a console follows a run in another process, and both say when Ctrl-C inter
   await sim.control.untilHeld();
 
   await page.goto((await addressOf(me.start('ui', '--json'))).replace('#/', `#/runs/${run}`));
-  await see('1 running');
+  await page.getByRole('region', { name: 'Line db' }).getByText('running', { exact: true }).waitFor();
   applying.child.kill('SIGINT');
   expect((await applying.ended).stderr).toContain(`Stopped waiting for run ${run}`);
   await see('No process is working on this run');
+  sim.control.clear();
+  sim.control.release();
+  await page.getByRole('button', { name: 'Resume', exact: true }).waitFor();
+});
+
+test('the console that applies a plan can cancel it', async () => {
+  const { me, sim } = await withRealProviders();
+  await me.run('apply', '--env', 'production');
+  sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
+  await page.goto(await addressOf(me.start('ui', '--json')));
+  await press('link', 'Review');
+  await press('button', 'Approve');
+  await press('button', 'Approve plan');
+  await sim.control.untilHeld();
+  await press('button', 'Cancel run');
+  await press('button', 'Stop the run');
+  await page.getByRole('button', { name: 'Cancel run' }).waitFor({ state: 'detached' });
+  sim.control.clear();
+  sim.control.release();
+  await page.getByRole('button', { name: 'Retry' }).waitFor();
+  expect(sim.state().vercel.projects[0]?.variables.map(({ key }) => key)).not.toContain('MODE');
 });
 
 test('markup in a plan stays text, and the plan can be rejected [SEC-162]', async () => {
@@ -217,7 +242,7 @@ test('a run of 1,000 lines opens at a linked line, updates live and can be filte
   await see('Line l249');
 });
 
-test('a running line shows its progress and follows its output, and a failed one opens at its error', async () => {
+test('a running line shows its progress, follows its output unless that is being read, and a failed one opens at its error', async () => {
   const { harness, id, report, wait, crash } = await reportingRun('stack');
   const rows = Array.from({ length: 200 }, (_, at) => `module.net.aws_subnet.private[${at}]: create done\n`).join('');
   const addresses = ['module.database.aws_rds_cluster_instance.replicas["eu-central-1-read-only-reporting"]'];
@@ -233,6 +258,19 @@ test('a running line shows its progress and follows its output, and a failed one
   await see('relation "users"');
   expect(await isAtEnd()).toBe(true);
 
+  // The job reports only its last part, so a row that is being read would slide away.
+  await page.getByText('private[150]').evaluate((row) => {
+    row.scrollIntoView();
+    row.ownerDocument.getSelection()?.selectAllChildren(row);
+  });
+  const reading = () => page.evaluate('[document.querySelector(".output-end").scrollTop, String(getSelection())]');
+  const before = await reading();
+  await report(`${rows.replaceAll('private', 'public')}Error: relation "users" does not exist\n`);
+  await see('The output is paused while you read');
+  expect([await reading(), before]).toEqual([before, [expect.any(Number), expect.stringContaining('private[150]')]]);
+  await press('button', 'Show new output');
+  await see('public[199]');
+
   crash();
   await wait(60_000);
   await page.getByRole('region', { name: 'Running' }).waitFor({ state: 'detached' });
@@ -242,5 +280,5 @@ test('a running line shows its progress and follows its output, and a failed one
   const refusal = { code: 'FORBIDDEN', message: 'Tool output needs push access.' };
   await page.route('**/api/tool-output?*', (route) => route.fulfill({ status: 403, json: refusal }));
   await page.reload();
-  await page.getByRole('region', { name: 'Output of slow' }).getByText(refusal.message).waitFor();
+  await page.getByRole('region', { name: 'Line slow' }).getByText(refusal.message).waitFor();
 });

@@ -1,6 +1,8 @@
 /** A team that merges pull requests on the emulated installation, and uses its console in Chromium. */
+
 import type { Browser, Page } from 'playwright-core';
 import { expect } from 'vitest';
+import { until } from '../../../functions/demo/harness/until.ts';
 import { skipTo } from '../../../infra/local/idle.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -21,13 +23,13 @@ export function hostedTeam(harness: EmulatorHarness, browser: Browser, id: numbe
 
   /** Skips the waits of the next two minutes. */
   async function settle(): Promise<void> {
-    async function isIdle(): Promise<boolean> {
+    async function isIdle(): Promise<true | undefined> {
       const due = await harness.emulator.nextDue();
-      if (due === undefined || due - Date.now() > 120_000) return due !== undefined;
+      if (due === undefined || due - Date.now() > 120_000) return due === undefined ? undefined : true;
       skipTo(due);
-      return false;
+      return undefined;
     }
-    await expect.poll(isIdle, { timeout: 600_000 }).toBe(true);
+    await until('the installation to be idle', isIdle, 600_000);
   }
 
   async function as(login: string): Promise<Visitor> {

@@ -1,4 +1,5 @@
 /** A team with only GitHub logins, in Chromium, against the emulator with its roles enforced and a real database. */
+
 import pg from 'pg';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -13,6 +14,7 @@ import { deliverPull, deliverPush, openPull, type Pull, planOf, pushTo, stateOf 
 import { type EmulatorHarness, openEmulatorHarness } from '../harness/harness.ts';
 import { hastyJob } from '../harness/hasty-job.ts';
 import { expectNoSecretAnywhere } from '../harness/invariants.ts';
+import { click } from './hosted-team.ts';
 
 const policy = {
   version: 1,
@@ -85,9 +87,6 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     return page;
   }
 
-  const click = (page: Page, name: string, role: 'button' | 'link' = 'button'): Promise<void> =>
-    page.getByRole(role, { name, exact: true }).first().click();
-
   async function merge(number: number): Promise<Run> {
     const { sha, before = '' } = sim.control.edit('github.merge', { number });
     await sim.control.deliver(harness.webhookUrl, sim.control.webhook('push', { before }), harness.webhookSecret);
@@ -145,9 +144,9 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     expect(await kim.getByRole('button', { name: 'Approve' }).count()).toBe(0);
 
     const robin = await visit('robin', String(harness.consoleUrl));
-    await audit(robin, 'acme/storefront: Apply production');
+    await audit(robin, 'acme/storefront: Release to production');
     await click(robin, 'Review', 'link');
-    await audit(robin, 'Your decision applies only to this digest');
+    await audit(robin, 'One approval applies the changes at once');
     await approve(robin, release);
     const database = new pg.Client(sim.urlOf('main'));
     await database.connect();
@@ -186,9 +185,8 @@ describe.skipIf(lacksPostgres('the console’s story'))('a team with only GitHub
     await click(alex, 'Overview', 'link');
     await click(alex, 'Lift hold');
     await audit(alex, 'Lift this hold on production?');
-    await click(alex, 'Vote to lift it');
-    await alex.getByText('not held').waitFor();
-    await click(alex, 'Hold production');
+    await click(alex, 'Vote to lift');
+    await click(alex, 'Hold releases');
     await alex.getByLabel('Reason').fill('errors are up');
     await audit(alex, 'Hold production?');
     await click(alex, 'Set hold');

@@ -21,7 +21,11 @@ export function Decision(plan: ApprovalView): VNode {
         {!expiresAt && <p class="muted">This plan is not waiting for approval.</p>}
         <div class="inline fill">
           {expiresAt && !refusals.approve && (
-            <button type="button" class="primary" onClick={() => setAsked({ plan, verdict: 'approve' })}>
+            <button
+              type="button"
+              class={plan.destructive > 0 ? undefined : 'primary'}
+              onClick={() => setAsked({ plan, verdict: 'approve' })}
+            >
               Approve
             </button>
           )}

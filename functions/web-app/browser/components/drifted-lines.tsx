@@ -2,8 +2,9 @@ import type { VNode } from 'preact';
 import type { DriftedLine, FieldView } from '../../model/views.ts';
 import { Buttons, OpenRun } from './buttons.tsx';
 import { Value } from './diff.tsx';
-import { Panel } from './layout.tsx';
+import { Folded, Panel } from './layout.tsx';
 import { Paged } from './lists.tsx';
+import { Sentences } from './risks.tsx';
 import { Age, count, Prose, Status } from './text.tsx';
 
 export const DriftedLines = ({ lines }: { lines: readonly DriftedLine[] }): VNode => (
@@ -12,8 +13,15 @@ export const DriftedLines = ({ lines }: { lines: readonly DriftedLine[] }): VNod
   </Paged>
 );
 
-function Line({ line, resources, isOutdated, repair, buttons, refusal, advice }: DriftedLine): VNode {
-  const action = repair ? <OpenRun {...repair} noun="repair’s" /> : <Buttons buttons={buttons} primary="repair" />;
+function Line({ line, resources, isOutdated, repair, buttons, refusal, advice, alternatives }: DriftedLine): VNode {
+  const action = repair ? (
+    <OpenRun {...repair} noun="repair’s" />
+  ) : (
+    <div class="inline">
+      {buttons[0]?.caption}
+      <Buttons buttons={buttons} primary="repair" />
+    </div>
+  );
   const state = isOutdated
     ? 'A run has written this line since the scan, so this drift may be gone.'
     : repair && 'A repair has started.';
@@ -44,6 +52,13 @@ function Line({ line, resources, isOutdated, repair, buttons, refusal, advice }:
           )}
         </Paged>
         <Prose class="padded" text={[state, advice, refusal].filter(Boolean).join(' ')} />
+        {alternatives.length > 0 && (
+          <Folded summary="Keep the edit instead">
+            <div class="padded">
+              <Sentences texts={alternatives} />
+            </div>
+          </Folded>
+        )}
       </Panel>
     </div>
   );

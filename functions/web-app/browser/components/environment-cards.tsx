@@ -86,7 +86,6 @@ function Row({ row, plan }: { row: ReleaseRow; plan: ReleaseView }): VNode {
   const { kind, badge, release, at, text, buttons } = row;
   const isLive = kind === 'live';
   const rollback = row === rowToTakeBack(plan) ? plan.buttons.filter(({ action }) => action === 'rollback') : [];
-  const target = rollback[0]?.releases?.at(-1)?.release.subject;
   return (
     <li class={`state ${kind}`}>
       <Status badge={isLive && release ? { text: 'Live', tone: 'good' } : badge} />
@@ -100,7 +99,7 @@ function Row({ row, plan }: { row: ReleaseRow; plan: ReleaseView }): VNode {
         <div class="inline">
           <Opener {...row} />
           <Buttons buttons={[...buttons, ...rollback]} />
-          {target && <span class="muted grow">to “{target}”</span>}
+          {rollback[0] && <span class="muted grow">{rollback[0].caption}</span>}
           {kind === 'drift' && at && (
             <span class="muted">
               Scanned <Age at={at} />
@@ -118,7 +117,7 @@ function Opener({ kind, run, digest, badge }: ReleaseRow): VNode | null {
   const [href, label] = digest
     ? [`#/approvals/${digest}`, 'Review']
     : kind === 'drift'
-      ? [`#/drift/${run}`, badge.tone === 'bad' ? 'See drift and repair' : 'Open the scan']
+      ? [`#/drift/${run}`, badge.tone === 'bad' ? 'See the drift' : 'Open the scan']
       : [`#/runs/${run}`, badge.tone === 'bad' ? 'See the error' : 'Open the run'];
   return (
     <a class={digest || badge.tone === 'bad' ? 'button primary' : 'button'} href={href}>

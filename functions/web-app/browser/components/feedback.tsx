@@ -61,7 +61,8 @@ export const Loaded = <T,>({ result: { data, problem }, title, children }: Loade
             Sign in
           </a>
         ) : (
-          !problem.isRefusal && (
+          !problem.isRefusal &&
+          problem.code !== 'USAGE' && (
             <button type="button" onClick={reloadQueries}>
               Try again
             </button>

@@ -16,7 +16,11 @@ export function Losses({ changes, unknowns }: LossesProps): VNode {
   if (!mayLose({ changes, unknowns })) return <p class="notice good compact">Nothing is deleted or replaced.</p>;
   return (
     <div class={`notice listing ${lost.length > 0 ? 'bad' : 'warn'}`}>
-      <strong>{lost.length > 0 ? `Destroys ${count(lost.length, 'resource')}` : 'Check what may be lost'}</strong>
+      <strong>
+        {lost.length > 0
+          ? `Destroys ${count(lost.length, 'resource')}, with any data in ${lost.length === 1 ? 'it' : 'them'}`
+          : 'Check what may be lost'}
+      </strong>
       <Paged items={lost} size={maxListed}>
         {(page) => page.map((change) => <Loss key={`${change.line} ${change.label}`} {...change} />)}
       </Paged>
@@ -35,8 +39,7 @@ function Loss({ badge, label, fields }: ChangeView): VNode {
       <code>{label}</code>
       {forcing.length > 0 && (
         <span class="muted">
-          because {forcing.join(', ')} {forcing.length === 1 ? 'changes' : 'change'}. The old one is deleted, with any
-          data in it.
+          because {forcing.join(', ')} {forcing.length === 1 ? 'changes' : 'change'}
         </span>
       )}
     </p>

@@ -6,7 +6,7 @@ import { Empty, Loaded } from '../components/feedback.tsx';
 import { PageHeader, Panel } from '../components/layout.tsx';
 import { Filtered } from '../components/lists.tsx';
 import { PendingApproval } from '../components/pending-approval.tsx';
-import { Age, Badges, Status, subjectOf } from '../components/text.tsx';
+import { Age, Badges, Status, titleOf } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 
 /** The first page of an installation's console. */
@@ -50,6 +50,12 @@ const Repository = ({ id, name, releases, problem, isUsed }: RepositoryView): VN
   </li>
 );
 
+const firstSentence = (text: string): string =>
+  text
+    .split(/(?<=\.) /, 1)
+    .join()
+    .replaceAll('`', '');
+
 /** An environment's card in a few lines: what is live, and what else is going on. */
 function Glance({ name, plans, href }: { name: string; plans: readonly ReleaseView[]; href: string }): VNode {
   const badges = badgesOf(plans);
@@ -64,7 +70,8 @@ function Glance({ name, plans, href }: { name: string; plans: readonly ReleaseVi
                 {plans.length > 1 && `${plan} · `}
                 {kind === 'live' ? release && 'Live: ' : kind !== 'hold' && `${badge.text}: `}
               </span>
-              {release && kind !== 'hold' ? subjectOf(release) : text.split(/(?<=\.) /, 1)}
+              {release && kind !== 'hold' ? titleOf(release, badge.text === 'Rollback') : firstSentence(text)}
+              {kind === 'run' && <span class="muted"> · {firstSentence(text)}</span>}
               {at && (
                 <span class="muted">
                   {' · '}
@@ -79,7 +86,7 @@ function Glance({ name, plans, href }: { name: string; plans: readonly ReleaseVi
         <Badges badges={badges} />
         {badges[0]?.tone === 'bad' && (
           <a class="button" href={href}>
-            Open {name}
+            Show details
           </a>
         )}
       </div>

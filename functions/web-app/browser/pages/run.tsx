@@ -52,7 +52,11 @@ const hasFailed = ({ badge, problem, hasToolOutput }: LineView): boolean =>
 function useLineThatMatters(lines: readonly LineView[]): LineView | undefined {
   const last = useRef<string | undefined>(undefined);
   const shown = lines.find(({ line }) => line === last.current);
-  const needs = [hasFailed, ({ manual }: LineView) => manual, ({ progress }: LineView) => progress];
+  const needs = [
+    hasFailed,
+    ({ manual }: LineView) => manual,
+    ({ progress, badge }: LineView) => progress ?? badge.text === 'running',
+  ];
   const urgent = needs.map((need) => (shown && need(shown) ? shown : lines.find(need))).find(Boolean);
   last.current = urgent?.line ?? last.current;
   return urgent ?? shown ?? lines.find(({ badge }) => badge.tone !== 'neutral') ?? lines[0];
