@@ -19,6 +19,7 @@ import { readEncrypted } from '../../queries/tool-text.ts';
 import { groupChanges, isMasked, placeholders, valuesOf } from '../model/change-groups.ts';
 import type { ChangeGroup, ChangesView, ChangeView, FieldView, MigrationsView } from '../model/views.ts';
 import { changeTone, fieldViews, typeOf } from './display.ts';
+import { withNamedValues } from './subjects.ts';
 
 type PlanLine = PlanWithRequests['document']['lines'][number];
 
@@ -133,7 +134,7 @@ export async function changesView(state: State, { digest, isDifference, refusal 
     return rows && { ...change, fields: valueFields(rows) };
   });
   const shown = listed.map(({ change }, at) => (refusal === undefined && complete[at]) || change);
-  const groups = groupChanges(shown);
+  const groups = groupChanges(await withNamedValues(state, shown));
   const migrations = await migrationsOf(state, plan);
   const withFiles = await inBatches(
     refusal === undefined ? groups : withHiddenValues(groups, complete),

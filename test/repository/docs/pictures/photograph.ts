@@ -31,7 +31,7 @@ export async function photograph({ comment, blocks, names, runPage }: Subjects):
     await page.locator('main').screenshot({ path: pathOf(name) });
   }
 
-  await page.setViewportSize({ width: 960, height: 720 });
+  await page.setViewportSize({ width: 1100, height: 720 });
   await page.goto(runPage);
   await page.locator('.node').first().waitFor();
   await page.screenshot({ path: pathOf('run-page.png') });
