@@ -26,7 +26,7 @@ function rankOf({ releases, approvals, problem, isUsed }: RepositoryView): numbe
     rows.some(({ kind, badge }) => badge.tone === 'bad' && kind !== 'drift'),
     problem !== undefined || rows.some(({ kind, badge }) => badge.tone === 'bad' || kind === 'hold'),
     approvals.some(({ isYours }) => isYours),
-    approvals.some(({ isApproved }) => !isApproved),
+    approvals.some(({ isApproved }) => !isApproved) || rows.some(({ badge }) => badge.tone === 'warn'),
     isUsed,
     true,
   ].indexOf(true);

@@ -333,7 +333,9 @@ export interface ApprovalView extends ScopeView, Offered {
   readonly replacedBy: string | undefined;
   /** Why its run has ended without applying all of it, and the run that followed. */
   readonly ending?: { readonly text: string; readonly laterRun: string | undefined } | undefined;
-  readonly previous: { readonly digest: string; readonly reason: string; readonly comparison: string } | undefined;
+  readonly previous:
+    | { readonly digest: string; readonly wasApproved: boolean; readonly reason: string; readonly comparison: string }
+    | undefined;
   readonly details: readonly Pair[];
   /** What speaks against approving it, such as a hold or a revert. */
   readonly objections: readonly string[];

@@ -222,13 +222,9 @@ function notesOf({ document, shown }: PlanWithRequests): Pair[] {
   const { label } = resourceLabelsOf(shown);
   const reported = new Map(shown?.lines.map((line) => [line.id, line]));
   return document.lines.flatMap((line) => {
-    const { notes = {}, manual } = reported.get(line.id) ?? {};
-    const texts = [
-      ...lineNotes(line, label, notes).map((text) =>
-        text.replace(/^[ =!]+/, '').replace(/^Note \(because\):/, 'Reason:'),
-      ),
-      ...(manual ? [manual.instructions] : []),
-    ];
+    const texts = lineNotes(line, label, reported.get(line.id)?.notes ?? {}).map((text) =>
+      text.replace(/^[ =!]+/, '').replace(/^Note \(because\):/, 'Reason:'),
+    );
     return texts.length === 0 ? [] : [{ name: line.id, value: texts.join('\n') }];
   });
 }
@@ -250,6 +246,7 @@ async function previousPlan(view: View, digest: string, report: RunReport): Prom
   );
   return {
     digest: earlier,
+    wasApproved: stop !== undefined,
     reason: stop
       ? stopText(stop, report.round, resourceLabelsOf(report))
       : 'This plan replaces an earlier approval request.',

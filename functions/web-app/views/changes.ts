@@ -54,7 +54,13 @@ function listChanges(plan: PlanWithRequests): Listed[] {
       const word = change?.resets ? 'reset' : (steps?.join(', then ') ?? effectStyle(effect).word);
       const label = change?.label ?? reported.get(line.id)?.manual?.title ?? key;
       const takesReported = change && (isToolLine(line) || isCommand(line));
-      const fields = takesReported ? fieldViews(change.fields, isCommand(line)) : fieldsOf(effect, change);
+      const instructions = reported.get(line.id)?.manual?.instructions;
+      const fields =
+        instructions !== undefined
+          ? [{ path: 'instructions', before: '', after: instructions, isUnchanged: true }]
+          : takesReported
+            ? fieldViews(change.fields, isCommand(line))
+            : fieldsOf(effect, change);
       return {
         rank: readingOrder.indexOf(type),
         address: head && key.slice(resourceOf(head).length + 1),

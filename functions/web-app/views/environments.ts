@@ -19,6 +19,7 @@ import { inBatches } from '../../../shared/table/write.ts';
 import { describeStatuses } from '../../queries/environments.ts';
 import { readerOf } from '../../queries/reader.ts';
 import { holdButton, liftButton, type NamedRelease, rollbackButton } from '../buttons/environment-buttons.ts';
+import { futileRollbacks } from '../buttons/futile-rollbacks.ts';
 import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
 import { runButtons } from '../buttons/run-buttons.ts';
 import { votesOnAll } from '../buttons/user.ts';
@@ -52,8 +53,9 @@ async function releaseView(cards: Cards, status: EnvironmentStatus): Promise<Rel
   const at = { repository: page.repository.id, plan, environment, scope: mainScope };
   const runs = page.user ? await ownRuns(page, status) : [];
   const isRollingBack = runs.some((run) => hasPurpose(run, 'rollback') && !hasEnded(run));
+  const rollback = page.user && !isRollingBack ? await defaultRollback(cards, status, at) : undefined;
   const own = await offer(page, [
-    ...(page.user && !isRollingBack ? await defaultRollback(cards, status, at) : []),
+    ...(rollback?.candidates ?? []),
     ...(releaseHolds.length === 0 && !status.former ? [holdButton(policy, environment)] : []),
   ]);
   const ofRows = new Map([...(await buttonsOfRuns(page, runs)), ...(await buttonsOfHolds(cards, status))]);
@@ -65,7 +67,16 @@ async function releaseView(cards: Cards, status: EnvironmentStatus): Promise<Rel
     ...spelled.map((row) => rowView(cards, status, row, ofRows)),
     ...driftRows(cards.drift.get(scopeKey(at))),
   ];
-  return { ...own, title: statusTitle(status, all), plan, environment, after, rows, badges: badgesOf(status, rows) };
+  return {
+    buttons: own.buttons,
+    refusal: own.refusal ?? rollback?.futility,
+    title: statusTitle(status, all),
+    plan,
+    environment,
+    after,
+    rows,
+    badges: badgesOf(status, rows),
+  };
 }
 
 /** A commit that failed in an earlier environment names its run there, whose buttons belong on that card. */
@@ -106,18 +117,26 @@ export const namedRelease = async (
   release: await describedName(page, commit, commits?.[commit]),
 });
 
+interface DefaultRollback {
+  readonly candidates: readonly Candidate[];
+  /** Why there is none, although the environment has an earlier release. */
+  readonly futility?: string | undefined;
+}
+
 async function defaultRollback(
   { page, policy, cache }: Cards,
   status: EnvironmentStatus,
   at: ScopeAddress,
-): Promise<Candidate[]> {
+): Promise<DefaultRollback> {
   const newest = (await readIntactHead(page.store.table, scopeKey(at)))?.receipt;
-  if (newest === undefined || status.current.state === 'unknown') return [];
+  if (newest === undefined || status.current.state === 'unknown') return { candidates: [] };
   const ends = await cache(`rollback ${newest}`, async () => {
     const found = await findRollbackEnds(page.store.objects, at);
-    return found && { from: await namedRelease(page, found.from), to: await namedRelease(page, found.to) };
+    if (!found) return undefined;
+    const futility = (await futileRollbacks(page, at)).get(found.to.run);
+    return { from: await namedRelease(page, found.from), to: await namedRelease(page, found.to), futility };
   });
-  return ends ? [rollbackButton(policy, status, ends)] : [];
+  return { candidates: ends && !ends.futility ? [rollbackButton(policy, status, ends)] : [], futility: ends?.futility };
 }
 
 /** A hold has a row of its own. */

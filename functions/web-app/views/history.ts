@@ -1,7 +1,9 @@
+import { mainScope } from '../../../shared/plan/scope.ts';
 import { inBatches } from '../../../shared/table/write.ts';
 import { detailsOf, historyTitle, marksOf, missingCommitNotes, subjectOf } from '../../queries/history-text.ts';
 import { type ListedRelease, readHistories } from '../../queries/release-history.ts';
 import { type NamedRelease, rollbackButton } from '../buttons/environment-buttons.ts';
+import { futileRollbacks } from '../buttons/futile-rollbacks.ts';
 import { offer } from '../buttons/offer.ts';
 import type { HistoryView, PastReleaseView } from '../model/views.ts';
 import { nameOf, type Page, policyFor, visibleStatuses } from './page.ts';
@@ -16,8 +18,10 @@ export async function historyView(page: Page, limit?: number): Promise<HistoryVi
     const { plan, environment, releases, more, warning } = history;
     const status = all.find((one) => one.plan === plan && one.environment === environment) ?? history;
     const [newest] = releases;
+    const at = { repository: page.repository.id, plan, environment, scope: mainScope };
+    const futile = page.user && !warning ? await futileRollbacks(page, at) : new Map<string, string>();
     const candidates = releases.map((release) =>
-      newest && !warning && isTarget(release, newest)
+      newest && !warning && isTarget(release, newest) && !futile.has(release.run)
         ? rollbackButton(policy, status, { from: named(newest), to: named(release) }, 'Roll back to this')
         : undefined,
     );
@@ -33,7 +37,7 @@ export async function historyView(page: Page, limit?: number): Promise<HistoryVi
         rollback: buttons.find(({ params }) => params['to'] === release.run),
       })),
       more,
-      refusal,
+      refusal: refusal ?? [...futile.values()].at(-1),
     };
   });
   const warnings = histories.flatMap((history) =>

@@ -42,6 +42,7 @@ import { Interrupted, interruptedProblem } from '../../queries/interrupted.ts';
 import { readerOf, readerOfRun, type View } from '../../queries/reader.ts';
 import { loadRunReport } from '../../queries/run-report.ts';
 import { rollbackButton } from '../buttons/environment-buttons.ts';
+import { futileRollbacks } from '../buttons/futile-rollbacks.ts';
 import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
 import { runButtons } from '../buttons/run-buttons.ts';
 import type { Badge, LineView, RunView } from '../model/views.ts';
@@ -118,7 +119,7 @@ const manualBadge: Badge = { text: 'waiting for a manual step', tone: 'warn' };
 async function rollbackOf(page: Page, run: Run, report: RunReport): Promise<Candidate[]> {
   const label = page.user && rollbackOffer(report)?.label;
   const ends = label && (await findRollbackEnds(page.store.objects, runAddress(run), run.id));
-  if (!ends) return [];
+  if (!ends || (await futileRollbacks(page, runAddress(run))).has(ends.to.run)) return [];
   const [from, to] = await Promise.all([namedRelease(page, report), namedRelease(page, ends.to)]);
   const releaseHolds = (await readActiveHolds(page.store.table, runAddress(run))).map(factsOfHold);
   return [rollbackButton(await policyFor(page), { ...runAddress(run), releaseHolds }, { from, to }, label)];

@@ -7,6 +7,7 @@ import { startUiServer } from '../../../functions/cli/ui/server.ts';
 import { createRoutes } from '../../../functions/web-app/routes.ts';
 import { bundleUi } from '../../../infra/bundle-ui.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
+import type { Person } from '../../../shared/model/approval/decision.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { newRollback } from '../../../shared/store/receipts/new-rollback.ts';
@@ -24,6 +25,7 @@ export const shellSecret = 'CANARY-from-the-shell';
 export async function serveUi(
   harness: Pick<Harness, 'world' | 'quiet' | 'report'>,
   repository: Repository = usual,
+  person: Person = localUser,
 ): Promise<UiClient & { readonly url: string }> {
   const assets = mkdtempSync(join(tmpdir(), 'lockkeeper-ui-'));
   onTestFinished(() => rmSync(assets, { recursive: true }));
@@ -67,8 +69,9 @@ export async function serveUi(
     },
     async user() {
       const ports = harness.world();
-      return { ...ports, person: localUser, policy: () => loadPolicy(ports, repository) };
+      return { ...ports, person, policy: () => loadPolicy(ports, repository) };
     },
+    policy: () => loadPolicy(harness.world(), repository),
     flags: { sim: true, local: false, stateDir: '.lockkeeper' },
   });
   const { url, close } = await startUiServer({ routes, assets, redactor });

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { placeholders } from '../../model/change-groups.ts';
 import type { DriftedLine, FieldView } from '../../model/views.ts';
 import { Buttons, OpenRun } from './buttons.tsx';
 import { Value } from './diff.tsx';
@@ -25,6 +26,8 @@ function Line({ line, resources, isOutdated, repair, buttons, refusal, advice, a
   const state = isOutdated
     ? 'A run has written this line since the scan, so this drift may be gone.'
     : repair && 'A repair has started.';
+  const hidesValues = resources.some(({ fields }) => fields.some(({ after }) => after === placeholders.hidden));
+  const values = hidesValues && 'A scan shows only the values that `drift.show` lists in the policy.';
   return (
     <div class={isOutdated ? 'neutral' : 'bad drifted'}>
       <Panel title={`Line ${line}: ${count(resources.length, 'resource')} drifted`} action={action}>
@@ -51,7 +54,7 @@ function Line({ line, resources, isOutdated, repair, buttons, refusal, advice, a
             </ul>
           )}
         </Paged>
-        <Prose class="padded" text={[state, advice, refusal].filter(Boolean).join(' ')} />
+        <Prose class="padded" text={[state, advice, refusal, values].filter(Boolean).join(' ')} />
         {alternatives.length > 0 && (
           <Folded summary="Keep the edit instead">
             <div class="padded">

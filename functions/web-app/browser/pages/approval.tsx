@@ -53,15 +53,9 @@ function Approval(plan: ApprovalView): VNode {
               <Sentences texts={context} />
             </div>
           )}
-          {previous && (
-            <Panel title="Changed since the previous plan" action={<PlanLink digest={previous.digest} />}>
-              <p class="padded">{previous.reason}</p>
-              <Folded summary="Compare the two plans">
-                <ToolText text={previous.comparison} />
-              </Folded>
-            </Panel>
-          )}
+          {previous?.wasApproved && <Previous {...previous} />}
           <ReviewedChanges {...plan} />
+          {previous && !previous.wasApproved && <Previous {...previous} />}
           {notes.length > 0 && (
             <Panel title="Notes">
               <Paged items={notes}>{(page) => <Pairs pairs={page} />}</Paged>
@@ -120,6 +114,15 @@ const Onward = ({ replacedBy, ending }: ApprovalView): VNode | null =>
       {(replacedBy || ending?.laterRun) && <OpenRun run={ending?.laterRun ?? ''} digest={replacedBy} noun="newer" />}
     </div>
   ) : null;
+
+const Previous = ({ digest, reason, comparison }: NonNullable<ApprovalView['previous']>): VNode => (
+  <Panel title="Changed since the previous plan" action={<PlanLink digest={digest} />}>
+    <p class="padded">{reason}</p>
+    <Folded summary="Compare the two plans">
+      <ToolText text={comparison} />
+    </Folded>
+  </Panel>
+);
 
 const Commits = ({ title, compareUrl, commits, omitted }: CommitsView): VNode => (
   <Panel title={title} action={compareUrl && <HostLink url={compareUrl}>Compare</HostLink>}>
