@@ -1,4 +1,5 @@
 import { auditMutants } from './audit-mutants.ts';
+import { buttonMutants } from './button-mutants.ts';
 import { ciJobMutants } from './ci-job-mutants.ts';
 import { cleanUpMutants } from './clean-up-mutants.ts';
 import { clusterAccessMutants } from './cluster-access-mutants.ts';
@@ -37,6 +38,7 @@ export const gateMutants: readonly GateMutant[] = [
   ...reviewOnceMutants,
   ...promotionMutants,
   ...windowMutants,
+  ...buttonMutants,
   ...httpMutants,
   ...writeGateMutants,
   ...rollbackMutants,

@@ -2,8 +2,10 @@ import type { Policy } from '../../../shared/model/config/policy.ts';
 import type { ReleaseHold } from '../../../shared/model/run/status/release-hold.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
 import { holdEffectText } from '../../../shared/render/text/approval/hold-commands.ts';
+import { count } from '../../../shared/render/text/labels.ts';
+import type { State } from '../../queries/reader.ts';
 import type { ReleaseName } from '../model/views.ts';
-import type { Candidate } from './offer.ts';
+import { type Candidate, whoApproves } from './offer.ts';
 
 export interface NamedRelease {
   readonly run: string;
@@ -17,17 +19,19 @@ interface RolledBack {
 }
 
 export function rollbackButton(
+  state: State,
   policy: Policy,
   { plan, environment, releaseHolds = [] }: RolledBack,
-  { from, to }: { readonly from: NamedRelease; readonly to: NamedRelease },
+  { from, to, between = 0 }: { readonly from: NamedRelease; readonly to: NamedRelease; readonly between?: number },
   label = 'Roll back',
 ): Candidate {
   const asks = isProtected(policy, environment) || releaseHolds.some(({ cause }) => cause !== 'rollback');
   const { subject, commit } = to.release;
   const target = subject === undefined ? `commit ${commit.slice(0, 7)}` : `“${subject}”`;
   const sentences = [
+    between > 0 && `It also takes back ${count(between, 'release')} in between.`,
     asks
-      ? 'Nothing changes until its plan is approved. The plan shows what goes back and what stays.'
+      ? `${whoApproves(state, policy, environment)} The plan shows what goes back and what stays.`
       : 'It goes back at once, without an approval.',
     'No data is restored, and migrations stay applied.',
     `It sets a hold, so the next release to ${environment} needs a new approval.`,

@@ -1,6 +1,9 @@
 import type { Reader } from '../../../shared/advice/reader.ts';
 import type { Code } from '../../../shared/errors/codes.ts';
 import type { Verb } from '../../../shared/errors/verbs.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
+import { modeOf } from '../../../shared/model/run/mode.ts';
+import { environmentPolicy } from '../../../shared/policy/policy.ts';
 import type { State, View } from '../../queries/reader.ts';
 import type { ButtonAction, ButtonView, Offered } from '../model/views.ts';
 import { type ButtonRequest, type ConsoleUser, refusalOf } from './user.ts';
@@ -35,6 +38,12 @@ function buttonOf({ request: { verb, ...fields }, ...button }: Candidate): Butto
     name === 'reason' ? [] : [[name === 'of' ? 'run' : name, String(value)]],
   );
   return { action: verb, params: Object.fromEntries(params), ...button };
+}
+
+/** Whoever starts a run counts as its author, which they should know before they press. */
+export function whoApproves({ store }: State, policy: Policy, environment: string): string {
+  const isBarred = modeOf(store).verifiesPeople && !environmentPolicy(policy, environment).allowSelf;
+  return `Nothing changes until ${isBarred ? 'somebody else approves its plan' : 'its plan is approved'}.`;
 }
 
 const actionsByVerb: { readonly [V in Verb]?: ButtonAction } = {

@@ -14,7 +14,7 @@ import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts
 import { readLinesOfRound } from '../../../shared/store/runs/run-store.ts';
 import { approvalsOf } from '../../queries/approval-list.ts';
 import type { Offered } from '../model/views.ts';
-import { type Candidate, offer, type Visitor } from './offer.ts';
+import { type Candidate, offer, type Visitor, whoApproves } from './offer.ts';
 
 export interface RunOffer extends Offered {
   /** What its hotfix would skip. */
@@ -47,9 +47,12 @@ function confirmButton(run: Run, { spec: { id: line }, result }: RunLine): Candi
   return [{ request, label: 'Confirm step', title: `Confirm the step of line ${line}?`, text, confirm: 'It is done' }];
 }
 
-async function retryButton({ store }: Visitor, run: Run, isInterrupted: boolean): Promise<Candidate[]> {
+async function retryButton(visitor: Visitor, run: Run, isInterrupted: boolean): Promise<Candidate[]> {
+  const { store, user } = visitor;
   const request = { verb: 'retry', run: run.id, round: run.round } as const;
-  const asks = protectedIn(run.settings).length > 0 ? ' Its changes need a new approval.' : '';
+  const [gated] = protectedIn(run.settings);
+  const policy = await user?.policy().catch(() => undefined);
+  const asks = gated && policy ? ` ${whoApproves(visitor, policy, gated)}` : '';
   const text = `A new run plans ${placeOf(run)} again.${asks}`;
   const again = { request, label: 'Request again', title: 'Request approval again?', text, confirm: 'Plan again' };
   if (isRepeatable(run))

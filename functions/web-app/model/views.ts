@@ -222,6 +222,8 @@ export interface ChangeGroup extends Omit<ChangeView, 'label'> {
   /** Set if values that the user cannot see are not known to be the same. */
   readonly hidden?: 'differ' | 'may differ' | undefined;
   readonly migrations?: MigrationsView | undefined;
+  /** The other lines with changes that this one's line waits for. */
+  readonly after?: readonly string[] | undefined;
 }
 
 export interface MigrationsView {

@@ -93,7 +93,8 @@ export function unknownsOf({ document }: PlanWithRequests, migrations: ReadonlyM
   return [
     files > 0 &&
       `It runs ${count(files, 'migration')}. Lockkeeper cannot tell whether ${files === 1 ? 'it deletes' : 'they delete'} data, and no rollback undoes a migration.`,
-    commands.length > 0 && `Lockkeeper cannot tell what running ${named(commands)} changes or deletes.`,
+    commands.length > 0 &&
+      `It runs the ${commands.length === 1 ? 'command' : 'commands'} of ${named(commands)}. Lockkeeper cannot tell what that changes or deletes.`,
     unplanned.length > 0 &&
       `The changes of ${named(unplanned)} are not planned yet, and will need an approval of their own.`,
   ].filter((text) => text !== false);
@@ -113,6 +114,9 @@ export function effectsOf(run: Run, report: ReadReport): string[] {
       : missing === 1 || !modeOf(report.reader).countsApprovals
         ? [`One ${request.approvedBy?.length ? 'more ' : ''}approval applies the changes at once.`]
         : [`Nothing is applied until ${missing} more people have approved.`]),
+    ...(report.lines.some(({ status }) => status === 'todo')
+      ? ['The run then waits until somebody confirms its manual step.']
+      : []),
     ...liftTexts(request),
     ...(later.length > 0 ? [`Once released here, the commit can be promoted to ${later.join(' and ')}.`] : []),
   ];

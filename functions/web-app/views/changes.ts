@@ -13,6 +13,7 @@ import { type ChangeType, changeTypes } from '../../../shared/render/text/planne
 import { isToolLine, onlyHandsOver } from '../../../shared/render/text/values-hint.ts';
 import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
 import { readNewMigrations, readPlanDiff } from '../../../shared/store/runs/lines/plan-diffs.ts';
+import { readRunLines } from '../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../shared/table/write.ts';
 import type { State } from '../../queries/reader.ts';
 import { readEncrypted } from '../../queries/tool-text.ts';
@@ -151,7 +152,21 @@ export async function changesView(state: State, { digest, isDifference, refusal 
       return withMigrations(group, added, texts === undefined ? [] : JSON.parse(texts));
     },
   );
-  return { groups: withFiles, withheld: stacks.size + migrations.size > 0 ? (refusal ?? gaps[0]) : undefined };
+  const withheld = stacks.size + migrations.size > 0 ? (refusal ?? gaps[0]) : undefined;
+  return { groups: await withOrder(state, plan, withFiles), withheld };
+}
+
+/** The list puts the risks first, so it does not show in which order they happen. */
+async function withOrder(
+  { store }: State,
+  { approvalRequests }: PlanWithRequests,
+  groups: readonly ChangeGroup[],
+): Promise<readonly ChangeGroup[]> {
+  const [changing, run] = [new Set(groups.map(({ line }) => line)), approvalRequests.at(-1)?.run];
+  if (changing.size < 2 || run === undefined) return groups;
+  const lines = await readRunLines(store.table, run);
+  const needs = new Map(lines.map(({ spec }) => [spec.id, spec.needs.filter((id) => changing.has(id))]));
+  return groups.map((group) => ({ ...group, after: needs.get(group.line) }));
 }
 
 /** A value that cannot be read must not hide the changes, so each failure is only noted in `gaps`. */

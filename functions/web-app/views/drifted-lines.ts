@@ -17,7 +17,7 @@ import { recentRuns } from '../../../shared/store/runs/latest-runs.ts';
 import type { Findings, LineFinding } from '../../../shared/store/scans/findings.ts';
 import { inBatches } from '../../../shared/table/write.ts';
 import { readerOfRun } from '../../queries/reader.ts';
-import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
+import { type Candidate, offer, whoApproves, withButtons } from '../buttons/offer.ts';
 import type { DriftedLine, FieldView } from '../model/views.ts';
 import { describedName, type Page, policyFor, visibleStatuses } from './page.ts';
 
@@ -102,7 +102,7 @@ async function repairButton(page: Page, scan: Run, line: string, runs: readonly 
     current?.state === 'released' && current.commit === commit
       ? 'It releases no newer commit.'
       : 'The release of this commit did not finish, so the repair also applies the rest of it.',
-    asks && 'Nothing changes until its plan is approved.',
+    asks && whoApproves(page, policy, scan.environment),
   ];
   return [
     {

@@ -136,7 +136,10 @@ async function defaultRollback(
     const futility = (await futileRollbacks(page, at)).get(found.to.run);
     return { from: await namedRelease(page, found.from), to: await namedRelease(page, found.to), futility };
   });
-  return { candidates: ends && !ends.futility ? [rollbackButton(policy, status, ends)] : [], futility: ends?.futility };
+  return {
+    candidates: ends && !ends.futility ? [rollbackButton(page, policy, status, ends)] : [],
+    futility: ends?.futility,
+  };
 }
 
 /** A hold has a row of its own. */
@@ -183,7 +186,7 @@ const stopBadges: { readonly [Reason in WaitReason]?: Badge } = {
   unhealthy: { text: 'Not promoted', tone: 'warn' },
   denied: { text: 'Denied', tone: 'warn' },
   rejected: { text: 'Rejected', tone: 'warn' },
-  expired: { text: 'Expired', tone: 'warn' },
+  expired: { text: 'Request expired', tone: 'warn' },
   cancelled: { text: 'Cancelled', tone: 'warn' },
 };
 

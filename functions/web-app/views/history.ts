@@ -20,9 +20,15 @@ export async function historyView(page: Page, limit?: number): Promise<HistoryVi
     const [newest] = releases;
     const at = { repository: page.repository.id, plan, environment, scope: mainScope };
     const futile = page.user && !warning ? await futileRollbacks(page, at) : new Map<string, string>();
-    const candidates = releases.map((release) =>
+    const candidates = releases.map((release, row) =>
       newest && !warning && isTarget(release, newest) && !futile.has(release.run)
-        ? rollbackButton(policy, status, { from: named(newest), to: named(release) }, 'Roll back to this')
+        ? rollbackButton(
+            page,
+            policy,
+            status,
+            { from: named(newest), to: named(release), between: releases.slice(1, row).filter(isInEffect).length },
+            'Roll back to this',
+          )
         : undefined,
     );
     const { buttons, refusal } = await offer(
@@ -49,6 +55,8 @@ export async function historyView(page: Page, limit?: number): Promise<HistoryVi
 /** A rollback's row is no target, because the release that it returned to has a row of its own. */
 const isTarget = (release: ListedRelease, newest: ListedRelease): boolean =>
   release.complete && !release.rollsBack && !(newest.complete && newest.commit === release.commit);
+
+const isInEffect = ({ rollsBack, takenBackBy }: ListedRelease): boolean => !rollsBack && !takenBackBy;
 
 function releaseView(page: Page, release: ListedRelease): Omit<PastReleaseView, 'rollback'> {
   const { run, commit, at, author } = release;

@@ -122,7 +122,7 @@ async function rollbackOf(page: Page, run: Run, report: RunReport): Promise<Cand
   if (!ends || (await futileRollbacks(page, runAddress(run))).has(ends.to.run)) return [];
   const [from, to] = await Promise.all([namedRelease(page, report), namedRelease(page, ends.to)]);
   const releaseHolds = (await readActiveHolds(page.store.table, runAddress(run))).map(factsOfHold);
-  return [rollbackButton(await policyFor(page), { ...runAddress(run), releaseHolds }, { from, to }, label)];
+  return [rollbackButton(page, await policyFor(page), { ...runAddress(run), releaseHolds }, { from, to }, label)];
 }
 
 const otherRun = (other: Run, text: string): RunView['other'] => ({

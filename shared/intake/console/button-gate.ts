@@ -52,6 +52,7 @@ export async function checkRunButton(ports: GatePorts, by: Presser, button: RunB
   if (button.verb === 'retry' || button.verb === 'cancel') {
     await (button.verb === 'retry' ? checkRetry(ports, button, run) : checkCancel(run));
     checkChannel(by, affectedEnvironments(run));
+    // mutation-point: button.role
     return authorizeRunAction(ports, { repository, policy }, person, button.verb, run);
   }
   const [line, ledger] = await Promise.all([
@@ -75,6 +76,7 @@ const outOfDate = (message: string): LockkeeperError =>
 function checkChannel({ policy, person }: Presser, environments: readonly string[]): void {
   // As for a rejection, because the rule on session names is about counting approvals.
   const refusal = channelRefusal(policy, [...new Set(environments)], person, 'reject');
+  // mutation-point: button.channel
   if (refusal !== undefined) throw codedError('NOT_AN_APPROVER', refusal, 'Nothing was changed.');
 }
 
@@ -112,6 +114,7 @@ async function checkRetry(ports: GatePorts, { round }: ActionOf<'retry'>, run: R
   if (!hasEnded(run)) throw codedError('RUN_NOT_OVER', `Run ${short(run)} is ${phaseLabels[run.phase]}.`);
   if (!isRepeatable(run)) throw outOfDate(`Run ${short(run)} cannot be repeated from the console.`);
   const later = await replacementOf(ports, run);
+  // mutation-point: button.replaced
   if (later) throw outOfDate(`Run ${short(later)} has taken the place of run ${short(run)}.`);
 }
 
@@ -157,6 +160,7 @@ async function checkRepair(
   const finding = (await readFindings(ports, scan))?.lines.find(({ id }) => id === line);
   if (!finding || !isRepairable(finding))
     throw outOfDate(`Run ${short(scan)} found no drift in line ${line} that an apply would revert.`);
+  // mutation-point: button.as-scanned
   if (!isAsScanned(finding, ledger)) throw outOfDate(`A run has written line ${line} since this scan.`);
   if ((await commitToRepair(ports, scan)) !== commit)
     throw outOfDate(`${scan.environment} no longer has commit ${commit.slice(0, 7)}.`);

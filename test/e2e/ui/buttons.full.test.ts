@@ -67,6 +67,7 @@ test.each(names)('each stopped state has its next step as a button, with %s', { 
 
   const first = (await ui.get('history')).environments[0]?.releases.at(-1)?.rollback;
   expect(first?.releases?.map(({ release }) => release.subject)).toEqual(['Move to the new domain', 'Start steady']);
+  expect(first?.text).toMatch(/^It also takes back \d releases? in between/);
   await press([first], 'Roll back to this');
   await decide('approve');
   expect(mode()).toBe('steady');

@@ -62,7 +62,7 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   const { digest } = await ask(me);
   await page.keyboard.type('ga');
   await press('link', 'Review');
-  await audit('Nothing is deleted or replaced');
+  await audit('No resource is deleted or replaced');
   await page.getByText(/in (24 hours|1 day)/).waitFor();
   expect(await page.getByText(digest).isVisible()).toBe(false);
   await page.getByText('Plan digest and run').press('Enter');

@@ -161,6 +161,10 @@ test('an expired request can be requested again, and a manual step confirmed', a
   await team.settle();
   const robin = await team.visit('robin', `approvals/${approval.request?.digest}`);
   await audit(robin, 'expired');
+  await robin.getByText('line dns, after mode').waitFor();
+  await click(robin, 'Request again');
+  await robin.getByText('until somebody else approves its plan').waitFor();
+  await click(robin, 'Close');
   await confirm(robin, 'Request again', 'Plan again');
   await team.approve(commit, 'alex');
   await audit(robin, 'Add the record.');

@@ -69,7 +69,7 @@ export function Outline({ groups }: { groups: readonly ChangeGroup[] }): VNode |
 }
 
 function Change({ group, namesLine }: { group: ChangeGroup; namesLine: boolean }): VNode {
-  const { line, badge, members, fields, hidden, migrations } = group;
+  const { line, badge, members, fields, hidden, migrations, after = [] } = group;
   const isOne = members.length === 1;
   return (
     <li class={`change ${badge.tone}`}>
@@ -77,7 +77,12 @@ function Change({ group, namesLine }: { group: ChangeGroup; namesLine: boolean }
         <Status badge={badge} />
         <strong>{titleOf(group)}</strong>
         {hidden && <span class="badge unknown">{hiddenTexts[hidden]}</span>}
-        {namesLine && <span class="muted line-name">line {line}</span>}
+        {namesLine && (
+          <span class="muted line-name">
+            line {line}
+            {after.length > 0 && `, after ${after.slice(0, 3).join(', ')}${after.length > 3 ? ', …' : ''}`}
+          </span>
+        )}
       </div>
       {migrations && <Migrations {...migrations} />}
       {!isOne && (members[0]?.fields.length ? <MemberTable {...group} /> : <MemberNames {...group} />)}

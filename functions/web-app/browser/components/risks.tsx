@@ -13,7 +13,7 @@ export const mayLose = ({ changes, unknowns }: LossesProps): boolean =>
 
 export function Losses({ changes, unknowns }: LossesProps): VNode {
   const lost = changes.filter(({ badge }) => badge.tone === 'bad');
-  if (!mayLose({ changes, unknowns })) return <p class="notice good compact">Nothing is deleted or replaced.</p>;
+  if (!mayLose({ changes, unknowns })) return <p class="notice neutral compact">No resource is deleted or replaced.</p>;
   return (
     <div class={`notice listing ${lost.length > 0 ? 'bad' : 'warn'}`}>
       <strong>

@@ -89,7 +89,13 @@ function Heading(plan: ApprovalView): VNode {
   );
   // A removal is not about its commit.
   const isOfCommit = ['apply', 'rollback', 'repair'].includes(kind);
-  const title = from ? `Back from “${subjectOf(from)}” to “${subjectOf(release)}”` : subjectOf(release);
+  const subject = subjectOf(release);
+  const title = from
+    ? `Back from “${subjectOf(from)}” to “${subject}”`
+    : kind === 'repair'
+      ? `Restore “${subject}”`
+      : subject;
+  const earlier = plan.commits && !from ? plan.commits.commits.length + plan.commits.omitted - 1 : 0;
   return (
     <PageHeader
       {...(isOfCommit ? { lead: purposeText(plan), title } : { title: purposeText(plan) })}
@@ -97,6 +103,7 @@ function Heading(plan: ApprovalView): VNode {
       action={toDecision}
     >
       {isOfCommit && !from && <Source release={release} />}
+      {earlier > 0 && <strong>with {count(earlier, 'earlier commit')}</strong>}
       {askedAt && (
         <span>
           Requested <Age at={askedAt} />

@@ -142,7 +142,10 @@ function Heading(view: RunView): VNode {
           {isAsking ? 'Review plan' : 'View plan'}
         </a>
       )}
-      <Buttons buttons={view.buttons.filter(({ action: name }) => name !== 'confirm')} primary="retry" />
+      <Buttons
+        buttons={view.buttons.filter(({ action: name }) => name !== 'confirm')}
+        primary={badge.tone === 'bad' ? undefined : 'retry'}
+      />
     </>
   );
   return (
