@@ -6,6 +6,7 @@ import { isAwaited } from '../web-app/buttons/user.ts';
 import type { RepositoryView } from '../web-app/model/hosted.ts';
 import { listReleases } from '../web-app/views/environments.ts';
 import { summarizeApprovals } from '../web-app/views/run-list.ts';
+import { longestMs } from './expiring.ts';
 import { sourceOf } from './queries.ts';
 import { type Access, type Viewer, visitOf } from './viewer.ts';
 
@@ -35,7 +36,9 @@ function rankOf({ releases, approvals, problem, isUsed }: RepositoryView): numbe
 /** One repository's trouble must not hide the others. */
 async function stateOf(access: Access): Promise<Partial<RepositoryView>> {
   const { ports, repository, isOpen } = access;
-  const page = { store: ports, repository, flags: ports.flags, project: sourceOf(access) };
+  // Each policy costs three of the user's requests to GitHub, and here it only orders the environments.
+  const project = sourceOf({ ...access, policy: () => access.policy(longestMs) });
+  const page = { store: ports, repository, flags: ports.flags, project };
   try {
     const [pending, releases] = await Promise.all([
       listWaitingRequests(ports, repository.id, isOpen),

@@ -20,43 +20,14 @@ export function requireScanAccess(access: Access, run?: Run): void {
 
 /** Names what stays, so that a new field is withheld too. An error keeps only its code, because its message can quote a live value. */
 export function withoutFindings(view: RunView, withheld: string): RunView {
-  const {
-    plan,
-    environment,
-    scope,
-    title,
-    run,
-    kind,
-    commit,
-    release,
-    branch,
-    startedAt,
-    by,
-    badge,
-    activity,
-    isScan,
-  } = view;
+  const { plan, environment, scope, title, run, kind, commit, named, release, branch, startedAt, by, badge } = view;
   const failures = new Set(
     [...view.problems, ...view.lines.flatMap(({ problem }) => problem ?? [])].map(({ code }) => code),
   );
   return {
-    ...{
-      plan,
-      environment,
-      scope,
-      title,
-      run,
-      kind,
-      commit,
-      release,
-      branch,
-      startedAt,
-      by,
-      badge,
-      activity,
-      isScan,
-      withheld,
-    },
+    ...{ plan, environment, scope, title, run, kind, commit, named, release, branch, startedAt, by, badge, withheld },
+    activity: view.activity,
+    isScan: view.isScan,
     ...{ digest: undefined, summary: undefined, rollback: undefined, other: undefined, unmanaged: undefined },
     buttons: [],
     next: [],

@@ -1,6 +1,7 @@
 /** What GitHub and the policy say about a signed-in user. Every answer comes from their own token. */
 
 import { sha256 } from '../../shared/json/sha256.ts';
+import type { Policy } from '../../shared/model/config/policy.ts';
 import { githubSend } from '../../shared/platform/github/client/send.ts';
 import { type Collaboration, listCollaborations } from '../../shared/platform/github/client/signed-in-user.ts';
 import { githubCodeHost } from '../../shared/platform/github/code-host.ts';
@@ -22,6 +23,7 @@ export interface Access extends Collaboration, ConsoleUser {
   isOpen(pullRequest: number): Promise<boolean>;
   /** For the commits whose runs stopped before they stored a subject. */
   readonly describe: DescribeCommits;
+  policy(maxAgeMs?: number): Promise<Policy>;
 }
 
 export const visitOf = (user: Access): Visit => ({ store: user.ports, repository: user.repository, user });
@@ -88,9 +90,11 @@ export function viewerOf(ports: ConsolePorts, session: Session): Viewer {
           `pull ${repository.id} ${number}`,
           async () => (await host.pullRequest(repository, number))?.open === true,
         ),
-      policy: () =>
-        remember(`policy ${repository.id}`, () =>
-          loadPolicy({ codeHost: host, timing: { ...ports.timing, leastLeaseTtl: 0 } }, repository),
+      policy: (age) =>
+        remember(
+          `policy ${repository.id}`,
+          () => loadPolicy({ codeHost: host, timing: { ...ports.timing, leastLeaseTtl: 0 } }, repository),
+          age,
         ),
     };
   }

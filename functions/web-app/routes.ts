@@ -30,7 +30,7 @@ export interface QuerySource extends Project {
   /** Opens the state without starting or resuming any run. */
   read<T>(use: (state: State) => Promise<T>): Promise<T>;
   /** Undefined if they can press no button. */
-  user?(repository: State['repository']): Promise<ConsoleUser | undefined>;
+  user?(repository: State['repository'], isPressing?: boolean): Promise<ConsoleUser | undefined>;
   /** Why the user may not read a plan's complete diff. By default, their access to the state decides. */
   diffRefusal?(digest: string): Promise<string | undefined>;
   readonly flags: HintFlags;
@@ -168,7 +168,7 @@ async function press(
 ): Promise<ActionResult> {
   const button = await source.read(async (state) => {
     const action = (await actionOf(name, state, query, reason)) as ButtonRequest;
-    const user = await source.user?.(state.repository);
+    const user = await source.user?.(state.repository, true);
     if (user) await checkAction({ ...state, user }, action);
     return action;
   });

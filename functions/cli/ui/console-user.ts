@@ -1,11 +1,14 @@
 import { orUndefined, usageError } from '../../../shared/errors/error.ts';
 import type { Person } from '../../../shared/model/approval/decision.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { outputOf, runGit } from '../../../shared/platform/git/git-process.ts';
+import { isSource } from '../../../shared/platform/git/working-files.ts';
 import { loginForPrincipal } from '../../../shared/policy/policy.ts';
 import type { CodeHost, Repository } from '../../../shared/ports/code-host.ts';
 import type { ConsoleUser } from '../../web-app/buttons/user.ts';
 import { localGit } from '../checkout/git/local-git.ts';
+import { fetchPolicy, findRemote } from '../checkout/git/remote.ts';
 import { knownPolicy } from '../checkout/project/known-policy.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Context } from '../model/context.ts';
@@ -18,13 +21,14 @@ export const unknownAccounts: Partial<CodeHost> = {
   inTeam: async () => true,
 };
 
-/** Whoever started `ui`, as the policy in their clone sees them. */
+/** Whoever started `ui`, as the default branch's policy sees them. */
 export function consoleUser(
   { installation }: Target,
   { cwd, environment, redactor }: Pick<Context, 'cwd' | 'environment' | 'redactor'>,
-): (repository: Repository) => Promise<ConsoleUser> {
+): (repository: Repository, isPressing?: boolean) => Promise<ConsoleUser> {
   let principal: string | undefined;
-  return async (repository) => {
+  let fetched: { readonly tip: unknown; readonly policy: Promise<Policy> } | undefined;
+  return async (repository, isPressing) => {
     const codeHost = gitCodeHost(repositoryRoot(cwd));
     let known: ReturnType<typeof knownPolicy> | undefined;
     const policy: ConsoleUser['policy'] = () => (known ??= knownPolicy(cwd, repository));
@@ -35,19 +39,25 @@ export function consoleUser(
       const person: Person = orUndefined(localUser) ?? { name: 'unknown', through: 'machine' };
       return { person, codeHost, redactor, policy, check };
     }
+    // The installation goes by the remote's policy. A fetch can ask for a passphrase, so pages do not repeat it by themselves.
+    const tip = await codeHost.defaultTip(repository).catch(() => undefined);
+    if (!fetched || isPressing || fetched.tip !== tip)
+      fetched = { tip, policy: findRemote(cwd).then(fetchPolicy).catch(policy) };
+    const current = await fetched.policy;
     principal ??= await (await import('../backends/remote/identity.ts')).fetchCallerArn(environment);
-    const person: Person = {
-      name: loginForPrincipal(await policy(), principal) ?? principal,
-      through: 'aws',
-      principal,
-    };
-    return { person, codeHost: { ...codeHost, ...unknownAccounts }, redactor, policy };
+    const person: Person = { name: loginForPrincipal(current, principal) ?? principal, through: 'aws', principal };
+    return { person, codeHost: { ...codeHost, ...unknownAccounts }, redactor, policy: async () => current };
   };
 }
 
 /** A local apply reads the working tree, so a repair would also release whatever else is there. */
 async function requireCheckout(folder: string, commit: string): Promise<void> {
-  const edits = outputOf(await runGit({ folder, args: ['status', '--porcelain', '--untracked-files=no'] }));
+  const status = await runGit({ folder, args: ['status', '--porcelain', '--untracked-files=all'] });
+  const edits = (outputOf(status) ?? 'unknown')
+    .split('\n')
+    .some((row) => row !== '' && (!row.startsWith('?? ') || isSource(row.slice(3))));
   if (!edits && (await localGit(folder))?.facts.sha === commit) return;
-  throw usageError(`To repair from this console, check out commit ${commit.slice(0, 7)} without uncommitted edits.`);
+  throw usageError(
+    `To repair from this console, check out commit ${commit.slice(0, 7)} without uncommitted edits or new files.`,
+  );
 }

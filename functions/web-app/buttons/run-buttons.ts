@@ -1,13 +1,17 @@
 /** The buttons that lead a run on, wherever a page shows it. */
+
 import { isCancellable, isRepeatable, stepIdOf } from '../../../shared/intake/console/button-gate.ts';
 import { gatesAhead } from '../../../shared/intake/requests/record-hotfix.ts';
 import { isAwaitingApproval, isWaitingForEvent } from '../../../shared/model/phase/phase.ts';
 import { isHeldBack } from '../../../shared/model/promotion/promotion.ts';
 import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
 import { modeOf } from '../../../shared/model/run/mode.ts';
-import { isReadOnly } from '../../../shared/model/run/purpose/purpose.ts';
+import { appliesPlan, hasPurpose, isReadOnly, isRemoval } from '../../../shared/model/run/purpose/purpose.ts';
+import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
 import { kindOf, type Run } from '../../../shared/model/run/run.ts';
 import { protectedIn } from '../../../shared/model/run/run-settings.ts';
+import { mainScope } from '../../../shared/plan/scope.ts';
+import { isProtected } from '../../../shared/policy/policy.ts';
 import { releaseName } from '../../../shared/render/text/commit-text.ts';
 import { findTakeover } from '../../../shared/reporting/status/taken-over.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
@@ -39,6 +43,15 @@ export async function runButtons(visitor: Visitor, run: Run, isInterrupted = fal
 
 const placeOf = (run: Run): string => `commit ${releaseName(run)} in ${run.environment}`;
 
+function repetitionOf(run: Run): string {
+  const kind = kindOf(run);
+  const scope = `${run.environment}${run.scope === mainScope ? '' : ` (${run.scope})`}`;
+  if (kind === 'destroy') return `This deletes everything that plan ${run.plan.name} manages in ${scope}.`;
+  if (hasPurpose(run, 'rollback')) return `A new run rolls ${scope} back to commit ${releaseName(run)}.`;
+  if (appliesPlan(kind)) return `A new run applies ${placeOf(run)}.`;
+  return `This repeats the ${traitsOf(run).word} in ${scope}${isRemoval(kind) && !traitsOf(run).keepsResources ? ', which can delete resources' : ''}.`;
+}
+
 function confirmButton(run: Run, { spec: { id: line }, result }: RunLine): Candidate[] {
   const step = stepIdOf(result);
   if (step === undefined) return [];
@@ -50,10 +63,12 @@ function confirmButton(run: Run, { spec: { id: line }, result }: RunLine): Candi
 async function retryButton(visitor: Visitor, run: Run, isInterrupted: boolean): Promise<Candidate[]> {
   const { store, user } = visitor;
   const request = { verb: 'retry', run: run.id, round: run.round } as const;
-  const [gated] = protectedIn(run.settings);
   const policy = await user?.policy().catch(() => undefined);
-  const asks = gated && policy ? ` ${whoApproves(visitor, policy, gated)}` : '';
-  const text = `A new run plans ${placeOf(run)} again.${asks}`;
+  const gated = isReadOnly(kindOf(run))
+    ? undefined
+    : [...protectedIn(run.settings), run.environment].find((name) => policy && isProtected(policy, name));
+  const applies = isReadOnly(kindOf(run)) ? 'It changes nothing.' : 'It starts at once.';
+  const text = `${repetitionOf(run)} ${gated && policy ? whoApproves(visitor, policy, gated) : applies}`;
   const again = { request, label: 'Request again', title: 'Request approval again?', text, confirm: 'Plan again' };
   if (isRepeatable(run))
     return [

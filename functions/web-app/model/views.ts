@@ -88,7 +88,9 @@ export interface RunSummary extends ScopeView {
   readonly run: string;
   readonly kind: string;
   readonly commit: string;
-  readonly release: ReleaseName;
+  readonly named: ReleaseName;
+  /** The same as one text, if the run has stored it. */
+  readonly release?: string | undefined;
   readonly branch: string;
   readonly startedAt: string;
   readonly by: string | undefined;

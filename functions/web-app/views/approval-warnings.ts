@@ -6,6 +6,7 @@ import { holdText } from '../../../shared/model/approval/hold.ts';
 import type { NewMigrations } from '../../../shared/model/ledger/migration-record.ts';
 import { modeOf } from '../../../shared/model/run/mode.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { stillNeeded } from '../../../shared/model/run/status/possible-approvers.ts';
 import { blockingFreeze } from '../../../shared/render/text/approval/approval-text.ts';
 import { liftTexts } from '../../../shared/render/text/approval/review-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -106,14 +107,19 @@ const maxNamedLines = 3;
 export function effectsOf(run: Run, report: ReadReport): string[] {
   const { approvalRequest: request, review, frozen } = report;
   if (!request || review || blockingFreeze(report)) return [];
-  const missing = (request.required ?? 1) - (request.approvedBy?.length ?? 0);
+  const needed = stillNeeded(request);
+  const missing = needed.reduce((sum, group) => sum + group.missing, 0);
   const later = run.settings.promotion?.soak?.for ?? [];
   return [
     ...(frozen || missing < 1
       ? []
       : missing === 1 || !modeOf(report.reader).countsApprovals
         ? [`One ${request.approvedBy?.length ? 'more ' : ''}approval applies the changes at once.`]
-        : [`Nothing is applied until ${missing} more people have approved.`]),
+        : [
+            needed.length > 1
+              ? 'Nothing is applied until the environment and every review rule have their approvals.'
+              : `Nothing is applied until ${missing} more people have approved.`,
+          ]),
     ...(report.lines.some(({ status }) => status === 'todo')
       ? ['The run then waits until somebody confirms its manual step.']
       : []),

@@ -94,3 +94,19 @@ test('a preview that is rejected just after its merge holds the environment at o
     [{ state: 'active' }],
   ]);
 });
+
+// biome-ignore lint/suspicious/noThenProperty: the policy file's key
+const reviewRule = { name: 'a', match: { line: 'a' }, then: 'review', approvers: [{ github: 'sam' }] };
+
+test.each([
+  ['one approver', {}, 'One approval applies'],
+  ['two approvers', { required: 2 }, 'until 2 more people'],
+  ['a review rule', { rules: [reviewRule] }, 'every review rule'],
+])('a plan that needs %s says when it is applied', async (_name, production, text) => {
+  const harness = createHarness();
+  configure(harness, production);
+  const { digest } = approvalRequestOf(await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]));
+  const view = viewOf(harness);
+  const { effects } = await approvalView({ ...view, flags: { ...view.flags, installation: 'Lockkeeper' } }, digest);
+  expect(effects).toEqual([expect.stringContaining(text)]);
+});

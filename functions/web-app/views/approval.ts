@@ -110,7 +110,7 @@ export async function approvalView(given: Page, wanted: string): Promise<Approva
     digest,
     kind: run && !isPreview ? kindText(run) : (document.kind ?? 'apply'),
     commit: document.commit,
-    release: run ? (await summarizeRun(page, run)).release : await describedName(page, document.commit),
+    release: run ? (await summarizeRun(page, run)).named : await describedName(page, document.commit),
     from: from === undefined ? undefined : await describedName(page, from, run?.settings.commits?.[from]),
     by: run && starterOf(run),
     askedAt: request?.askedAt,

@@ -2,6 +2,7 @@ import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import { dashboardRequestOf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { summaryText } from '../../../shared/render/text/commit-text.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
 import { latestRuns, maxListedRuns, recentRuns } from '../../../shared/store/runs/latest-runs.ts';
 import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
@@ -13,6 +14,11 @@ import { describerOf, nameOf, type Page } from './page.ts';
 
 const storedName = ({ commit, settings }: Run): CommitSummary | undefined =>
   settings.commits?.[commit] ?? settings.pull;
+
+function releaseText({ commit, settings }: Run): string | undefined {
+  const summary = settings.commits?.[commit];
+  return summary && summaryText(summary);
+}
 
 export const starterOf = (run: Run): string | undefined =>
   dashboardRequestOf(run)?.by ?? run.request.triggeredBy ?? run.request.options.localUser;
@@ -30,7 +36,8 @@ async function summarizeRuns(page: Page, runs: readonly Run[], others = runs): P
     run: run.id,
     kind: kindText(run),
     commit: run.commit,
-    release: nameOf(page, run.commit, {
+    release: releaseText(run),
+    named: nameOf(page, run.commit, {
       ...(known(run) ?? described.get(run.commit)),
       ...definedFields({ pullRequest: run.pullRequest ?? run.approval.review?.pullRequest }),
     }),
@@ -67,7 +74,7 @@ export async function searchRuns(page: Page, search: string): Promise<RunSummary
   );
 }
 
-function searchedText({ run, kind, plan, environment, title, commit, release, branch, by }: RunSummary): string {
+function searchedText({ run, kind, plan, environment, title, commit, named: release, branch, by }: RunSummary): string {
   const pull = release.pullRequest && `#${release.pullRequest.number}`;
   const texts = [run, kind, plan, environment, title, commit, release.subject, release.author, pull, branch, by];
   return texts.join(' ').toLowerCase();

@@ -16,8 +16,9 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels, phaseTraits } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
+import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { hasPurpose, isReadOnly } from '../../model/run/purpose/purpose.ts';
+import { appliesPlan, hasPurpose, isReadOnly } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import { environmentsOf, isDashboardRun, kindOf, type Run, runScope } from '../../model/run/run.ts';
@@ -33,6 +34,7 @@ import { readRunLine } from '../../store/runs/run-store.ts';
 import type { LineFinding } from '../../store/scans/findings.ts';
 import { readFindings } from '../../store/scans/store-findings.ts';
 import { actorOf, authorizeRunAction } from '../requests/authorize-run-action.ts';
+import { findStep } from '../requests/confirm-line.ts';
 
 export type RunButton = ActionOf<'retry' | 'cancel' | 'confirm' | 'repair'>;
 export type GatePorts = BasePorts & ApproverPorts & Pick<Ports, 'objects'>;
@@ -60,8 +62,7 @@ export async function checkRunButton(ports: GatePorts, by: Presser, button: RunB
     readLedgerLine(ports.table, runScope(run), button.line),
   ]);
   if (button.verb === 'repair') await checkRepair(ports, button, run, ledger);
-  else if (hasEnded(run) || line?.round !== run.round || stepIdOf(line.result) !== button.step)
-    throw outOfDate(`Run ${short(run)} is no longer waiting for these instructions of line ${button.line}.`);
+  else await checkConfirm(ports, button, run, line);
   const writes = line?.spec.writes ?? ledger?.writes;
   const environments = environmentsOf(run, { ...(writes !== undefined && { writes }), wrote: ledger?.wrote ?? [] });
   checkChannel(by, environments);
@@ -83,6 +84,20 @@ function checkChannel({ policy, person }: Presser, environments: readonly string
 /** Identifies a manual step's instructions. Undefined if the line has none to confirm. */
 export const stepIdOf = (result: LineResult | undefined): string | undefined =>
   result?.manual && sha256(result.manual.shown.mac).slice(0, 16);
+
+async function checkConfirm(
+  ports: GatePorts,
+  button: ActionOf<'confirm'>,
+  run: Run,
+  line: RunLine | undefined,
+): Promise<void> {
+  if (hasEnded(run) || line?.round !== run.round || stepIdOf(line.result) !== button.step)
+    throw outOfDate(`Run ${short(run)} is no longer waiting for these instructions of line ${button.line}.`);
+  // A confirmation is for the scope's line, on which a second run may wait with other instructions.
+  const found = await findStep(ports, runScope(run), button.line);
+  if ('line' in found && stepIdOf(found.line.result) !== button.step)
+    throw outOfDate(`Run ${short(found.run)} waits for other instructions of line ${button.line}.`);
+}
 
 export const isCancellable = ({ phase, progress }: Run): boolean =>
   phaseTraits[phase].cancellable && progress.stopping === undefined;
@@ -128,13 +143,20 @@ export async function replacementOf({ table }: Pick<BasePorts, 'table'>, run: Ru
       (other) =>
         isAlike(other) && runScope(other) === runScope(run) && other.commit === run.commit && isNewer(other, run),
     );
-  let later = await laterRunOf(table, run);
-  // A commit that is still held back for another environment has replaced nothing yet.
-  if (later && isHeldBack(later) && !isHeldBack(run))
-    later = (await recentRuns(table, run.repository.id)).find(
-      (other) => isAlike(other) && runScope(other) === runScope(run) && isNewer(other, run) && !isHeldBack(other),
-    );
-  return later && (!stopped.has(run.outcome) || !traitsOf(later).isPartial || isAlike(later)) ? later : undefined;
+  const later = await laterRunOf(table, run);
+  if (!stopped.has(run.outcome)) return later;
+  // A removal or a rollback was meant for what the scope had then, so any later writer ends it.
+  const isAboutState = !appliesPlan(kindOf(run)) || hasPurpose(run, 'rollback');
+  const replaces = (other: Run): boolean =>
+    !isHeldBack(other) &&
+    !isReadOnly(kindOf(other)) &&
+    (isAboutState ||
+      isAlike(other) ||
+      (!traitsOf(other).isPartial && (other.request.intent === run.request.intent || other.outcome === 'complete')));
+  if (later && replaces(later)) return later;
+  return (await recentRuns(table, run.repository.id)).find(
+    (other) => runScope(other) === runScope(run) && isNewer(other, run) && replaces(other),
+  );
 }
 
 /** Whether no run has written the line since the scan, so that its findings still hold. */

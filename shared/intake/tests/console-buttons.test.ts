@@ -2,12 +2,12 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { ActionOf, ConsoleAction } from '../../../events/console-request.ts';
 import { answer, throughAws } from '../../../test/support/harness/approvals.ts';
 import { actInConsole, sendFromConsole } from '../../../test/support/harness/console.ts';
-import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
-import { chainPolicy, createChain } from '../../../test/support/harness/promotion.ts';
+import { commitOf, createHarness, type Harness, planOf, repository } from '../../../test/support/harness/harness.ts';
+import { chainPolicy, commitToChain, createChain, linesOf } from '../../../test/support/harness/promotion.ts';
 import { withConsole } from './console.fixture.ts';
 import { editAndScan, manualStep, merge, newestRun, registry, runsIn, stops } from './console-buttons.fixture.ts';
 import { holdsOf } from './holds.fixture.ts';
-import { liveIn, policyWith, release } from './rollback-requests.fixture.ts';
+import { liveIn, policyWith, release, send } from './rollback-requests.fixture.ts';
 
 let harness: Harness;
 beforeEach(() => {
@@ -76,6 +76,26 @@ describe('Request again', () => {
   });
 });
 
+describe('Retry', () => {
+  it('does not repeat an old destroy on a newer release [SEC-1087]', async () => {
+    await release(harness, 1, policyWith(withConsole));
+    await send(harness, 'kim', { intent: 'destroy', branch: 'main', commit: commitOf('v1') });
+    await harness.quiet();
+    const { id: run, kind } = newestRun(harness);
+    await actInConsole(harness, 'robin', { verb: 'cancel', run });
+    await release(harness, 2, policyWith(withConsole));
+    expect([kind, liveIn(harness)]).toEqual(['destroy', 'v2']);
+    expect(await refusalOf('robin', { verb: 'retry', run, round: 1 })).toMatch(/^STALE: .*has taken the place/);
+  });
+
+  it('does not repeat a rollback after a newer release', async () => {
+    await actInConsole(harness, 'robin', await stops.rollback(harness));
+    const { id: run } = await answer(harness, newestRun(harness), 'reject', throughAws('kim'));
+    await release(harness, 4, policyWith(withConsole));
+    expect(await refusalOf('robin', { verb: 'retry', run, round: 1 })).toMatch(/^STALE: .*has taken the place/);
+  });
+});
+
 describe('Cancel', () => {
   it('ends the run on screen', async () => {
     await actInConsole(harness, 'robin', await stops.cancel(harness));
@@ -95,6 +115,21 @@ describe('Confirm', () => {
     expect(newestRun(harness).phase).toBe('waiting');
     await actInConsole(harness, 'robin', action);
     expect(newestRun(harness)).toMatchObject({ commit: commitOf('v2'), outcome: 'complete' });
+  });
+
+  it('does not confirm the instructions of a second run that waits on the line [SEC-1087]', async () => {
+    const first = (await stops.confirm(harness)) as ActionOf<'confirm'>;
+    commitToChain(harness, 'v3', policyWith(withConsole), planOf([...linesOf('v2'), manualStep('Press Delete.')]));
+    await send(harness, 'robin', {
+      intent: 'apply',
+      branch: 'main',
+      commit: commitOf('v3'),
+      selection: { only: ['invite'] },
+    });
+    await harness.quiet();
+    const second = await approveNewest();
+    await actInConsole(harness, 'robin', first);
+    expect([second.phase, (await harness.run(second.id)).outcome]).toEqual(['waiting', 'partial']);
   });
 
   it('does not confirm instructions that were not on screen [SEC-1087]', async () => {

@@ -12,6 +12,9 @@ import { type Budget, readFiles, statsOf } from './read-files.ts';
 /** Directories whose untracked files are always excluded: git data, Lockkeeper's state and keys, and tool caches. */
 const notSource = new Set(['.git', '.lockkeeper', ...allTools().flatMap(({ source }) => source.generated ?? [])]);
 
+/** Whether a file that git neither tracks nor ignores belongs to the working tree's checkout. */
+export const isSource = (path: string): boolean => !path.split('/').some((step) => notSource.has(step));
+
 /** In a git hook these variables name the outer repository, which would then be listed in place of a submodule. */
 const gitOf = (folder: string): Git =>
   gitIn(folder, { environment: { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined } });
@@ -25,7 +28,7 @@ export async function workingFiles(folder: string, budget: Budget): Promise<Chec
     git.line('rev-parse', '--absolute-git-dir'),
   ]);
   const clone = { gitDir, folder };
-  const added = others.filter((path) => !path.split('/').some((step) => notSource.has(step)));
+  const added = others.filter(isSource);
   const { files, gaps } = readFiles(folder, [...index.map(({ path }) => path), ...added], budget);
   // The index still lists the files of a folder that was replaced by a link.
   const links = files.filter(({ link }) => link !== undefined).map(({ path }) => `${path}/`);

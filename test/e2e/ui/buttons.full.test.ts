@@ -1,4 +1,6 @@
 /** Every button of `lockkeeper ui`, pressed as a page offers it, wherever the state is. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ButtonView } from '../../../functions/web-app/model/views.ts';
 import { lacksPostgres } from '../../support/postgres/neon.ts';
@@ -60,6 +62,14 @@ test.each(names)('each stopped state has its next step as a button, with %s', { 
   await way.run('drift', '--env', 'production');
   const drift = (await card()).rows.find(({ kind }) => kind === 'drift');
   const [line] = (await ui.get('drift', { run: drift?.run ?? '' })).drifted ?? [];
+  if (name !== 'an installation') {
+    // The repair would run from the working tree.
+    writeFileSync(join(way.folder, 'draft.sql'), 'DROP TABLE orders;');
+    await expect(press(line?.buttons ?? [], 'Repair')).rejects.toMatchObject({
+      message: expect.stringContaining('new files'),
+    });
+    rmSync(join(way.folder, 'draft.sql'));
+  }
   await press(line?.buttons ?? [], 'Repair');
   expect(mode()).toBe('by hand');
   await decide('approve');
@@ -87,10 +97,12 @@ test.each(names)('each stopped state has its next step as a button, with %s', { 
   ]);
 
   const migrate = '  - { id: migrate, adapter: command, op: run, run: [migrate], migrations: sql }\n';
-  await way.merge('Drop the coupons', planWith('steady', migrate), { 'sql/1.sql': 'DROP TABLE coupons;' });
+  await way.merge('Drop the coupons', planWith('steady', migrate), {
+    'sql/1.sql': '-- Unused\rDROP TABLE coupons;\r\n',
+  });
   const digest = (await newest()).digest ?? '';
   expect((await ui.get('changes', { digest })).groups[0]?.migrations?.files).toEqual([
-    { path: 'sql/1.sql', remark: 'new migration', text: 'DROP TABLE coupons;' },
+    { path: 'sql/1.sql', remark: 'new migration', text: '-- Unused\nDROP TABLE coupons;\n' },
   ]);
   const { commits, effects } = await ui.get('approval', { digest });
   expect([commits?.commits[0]?.subject, effects]).toEqual([

@@ -174,7 +174,7 @@ test('an expired request can be requested again, and a manual step confirmed', a
 
 test('runs are found by subject, branch and author', async () => {
   const found = async (q: string) =>
-    new Set((await (await team.as('rae')).get('runs', { q })).body.map(({ release }) => release.subject));
+    new Set((await (await team.as('rae')).get('runs', { q })).body.map(({ named }) => named.subject));
   const { control } = harness.sim;
   const at = { repository: 'acme/storefront', branch: 'fix/cart', author: 'alex' };
   const lines = `  - { id: db, adapter: neon, op: branch, environments: [preview] }\n`;

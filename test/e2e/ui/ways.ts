@@ -18,6 +18,8 @@ import { openEmulatorHarness } from '../harness/harness.ts';
 
 export interface Way {
   readonly sim: Sim;
+  /** The clone. */
+  readonly folder: string;
   /** Runs a command against the way's state. */
   run(...args: string[]): ReturnType<Caller['run']>;
   /** Commits the plan on the default branch, and starts its release. */
@@ -53,6 +55,7 @@ async function openClone(
   }
   const way: Way = {
     sim,
+    folder: me.folder,
     run: (...args) => me.run(...args, ...flags),
     async merge(subject, plan, files) {
       commit(subject, { 'release.plan.yaml': plan, ...files });

@@ -15,7 +15,7 @@ export const PendingApproval = ({ approval, repository }: PendingProps): VNode =
         {repository && `${repository.name}: `}
         {purposeText(approval)}
       </p>
-      <Release release={approval.release} isRollback={approval.kind === 'rollback'}>
+      <Release release={approval.named} isRollback={approval.kind === 'rollback'}>
         <span>
           Expires <Age at={approval.expiresAt} />
         </span>

@@ -12,10 +12,10 @@ export function RunTable({ runs, linkTo = 'run' }: { runs: readonly RunSummary[]
         <tr key={run.run}>
           <td class="sentence">
             <a href={linkTo === 'plan' ? `#/approvals/${run.digest}` : `#/runs/${run.run}`}>
-              <strong>{titleOf(run.release, run.kind === 'rollback')}</strong>
+              <strong>{titleOf(run.named, run.kind === 'rollback')}</strong>
             </a>
             <div class="meta">
-              <Source release={run.release} />
+              <Source release={run.named} />
               <span>on {run.branch}</span>
             </div>
           </td>

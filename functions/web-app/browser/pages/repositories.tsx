@@ -11,7 +11,7 @@ import { useQuery } from '../lib/api.ts';
 
 /** The first page of an installation's console. */
 export const RepositoriesPage = (): VNode => (
-  <Loaded result={useQuery('repositories', {}, () => 30_000)} title="Repositories">
+  <Loaded result={useQuery('repositories', {}, () => 60_000)} title="Repositories">
     {(repositories) => (
       <>
         <PageHeader title="Your repositories" />

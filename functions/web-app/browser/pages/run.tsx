@@ -133,7 +133,7 @@ function Run(view: RunView): VNode {
 }
 
 function Heading(view: RunView): VNode {
-  const { run, digest, release, summary, badge } = view;
+  const { run, digest, named: release, summary, badge } = view;
   const isAsking = badge.text === 'waiting for approval';
   const action = (
     <>

@@ -29,7 +29,8 @@ export async function storeNewMigrations(
   const texts = shown.map((file) => {
     const body = tree.files.get(targetOf(tree, fileOf(file)))?.body;
     const text = body && decodeText(body);
-    return text === undefined ? null : shortened(mask(text));
+    // A database ends a comment at a lone carriage return, so the page must break the line there too.
+    return text === undefined ? null : shortened(mask(text).replaceAll(/\r\n?/g, '\n'));
   });
   const folder = `${toolOutputPrefix}${run.id}/${line}/migrations/`;
   return {
