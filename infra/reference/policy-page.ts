@@ -142,7 +142,7 @@ const channels = [
       ],
     ],
   ),
-  'Without the key, every channel but `console` counts. With `approval_channels: [aws, comment]`, a stolen webhook or Slack secret cannot approve a plan. Approvals and rejections from other channels do not count, and new checks and Slack cards have no buttons for them. The current policy applies, also to decisions already recorded. A run that writes several protected environments accepts the channels that all of them allow. Break-glass approval needs `aws`. The key also limits holds and rollbacks, in an unprotected environment too. It does not limit withdrawals, other commands, or local runs.',
+  'Without the key, every channel but `console` counts. With `approval_channels: [aws, comment]`, a stolen webhook or Slack secret cannot approve a plan. Approvals and rejections from other channels do not count, and new checks and Slack cards have no buttons for them. The current policy applies, also to decisions already recorded. A run that writes several protected environments accepts the channels that all of them allow. Break-glass approval needs `aws`. The key also limits holds and rollbacks, in an unprotected environment too. It applies to every [button of the console](events.md#buttons). It does not limit withdrawals, other commands, or local runs.',
 ].join('\n\n');
 
 const principals = table(

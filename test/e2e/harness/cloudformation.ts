@@ -12,7 +12,7 @@ import { signedIn } from '../../contract/signed-in.ts';
 import type { EmulatorHarness } from './harness.ts';
 
 /** The content of a `DescribeStacks` result. */
-export function describedStack({ outputs }: Emulator): string {
+function describedStack({ outputs }: Emulator): string {
   const members = Object.entries(outputs).map(
     ([key, value]) => `<member>${tag('OutputKey', key)}${tag('OutputValue', value)}</member>`,
   );
