@@ -10,5 +10,5 @@ export const buttonMutants: readonly GateMutant[] = [
     test: 'SEC-1086',
   },
   { name: 'an old page retries a replaced run', edits: [skip('button.replaced')], test: 'SEC-1087' },
-  { name: 'an old scan repairs a later edit', edits: [skip('button.as-scanned')], test: 'SEC-1087' },
+  { name: 'an old scan repairs a later edit', edits: [skip('button.as-scanned')], test: 'SEC-1095' },
 ];

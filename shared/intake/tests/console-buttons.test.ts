@@ -39,7 +39,7 @@ describe.each(['retry', 'cancel', 'confirm', 'repair', 'rollback'] as const)('th
 });
 
 it.each(['cancel', 'confirm', 'repair'] as const)(
-  'the button %s needs an approver of a protected environment, as its command does [SEC-1086]',
+  'the button %s needs an approver of a protected environment, as its command does [SEC-1090]',
   async (verb) => expect(await refusalOf('sam', await stops[verb](harness))).toMatch(/^NOT_AN_APPROVER: .*sam/),
 );
 
@@ -77,7 +77,7 @@ describe('Request again', () => {
 });
 
 describe('Retry', () => {
-  it('does not repeat an old destroy on a newer release [SEC-1087]', async () => {
+  it('does not repeat an old destroy on a newer release [SEC-1091]', async () => {
     await release(harness, 1, policyWith(withConsole));
     await send(harness, 'kim', { intent: 'destroy', branch: 'main', commit: commitOf('v1') });
     await harness.quiet();
@@ -102,7 +102,7 @@ describe('Cancel', () => {
     expect([newestRun(harness).outcome, liveIn(harness)]).toEqual(['cancelled', 'v1']);
   });
 
-  it('leaves alone the run that has replaced it [SEC-1087]', async () => {
+  it('leaves alone the run that has replaced it [SEC-1092]', async () => {
     const action = await stops.cancel(harness);
     await merge(harness, 'v3', withConsole);
     expect(await refusalOf('robin', action)).toMatch(/^RUN_OVER/);
@@ -117,7 +117,7 @@ describe('Confirm', () => {
     expect(newestRun(harness)).toMatchObject({ commit: commitOf('v2'), outcome: 'complete' });
   });
 
-  it('does not confirm the instructions of a second run that waits on the line [SEC-1087]', async () => {
+  it('does not confirm the instructions of a second run that waits on the line [SEC-1093]', async () => {
     const first = (await stops.confirm(harness)) as ActionOf<'confirm'>;
     commitToChain(harness, 'v3', policyWith(withConsole), planOf([...linesOf('v2'), manualStep('Press Delete.')]));
     await send(harness, 'robin', {
@@ -132,7 +132,7 @@ describe('Confirm', () => {
     expect([second.phase, (await harness.run(second.id)).outcome]).toEqual(['waiting', 'partial']);
   });
 
-  it('does not confirm instructions that were not on screen [SEC-1087]', async () => {
+  it('does not confirm instructions that were not on screen [SEC-1094]', async () => {
     const action = await stops.confirm(harness);
     await merge(harness, 'v3', withConsole, [manualStep('Press Delete.')]);
     const { id, phase } = await approveNewest();
@@ -167,7 +167,7 @@ describe('Repair', () => {
     expect([liveIn(harness), await holdsOf(harness)]).toMatchObject(['v1', [{ state: 'active' }]]);
   });
 
-  it('covers only the line, the commit and the state that the scan showed [SEC-1087]', async () => {
+  it('covers only the line, the commit and the state that the scan showed [SEC-1095]', async () => {
     const action = (await stops.repair(harness)) as ActionOf<'repair'>;
     expect(await refusalOf('robin', { ...action, line: 'staging' })).toMatch(/^STALE: .*found no drift/);
     expect(await refusalOf('robin', { ...action, commit: commitOf('v0') })).toMatch(/^STALE: .*no longer has commit/);
@@ -184,7 +184,7 @@ describe('Roll back to this', () => {
     expect([liveIn(harness), (await approveNewest()).outcome, liveIn(harness)]).toEqual(['v3', 'complete', 'v1']);
   });
 
-  it('does not take back a release that came after the dialog [SEC-1087]', async () => {
+  it('does not take back a release that came after the dialog [SEC-1096]', async () => {
     const action = await stops.rollback(harness);
     await merge(harness, 'v4', withConsole);
     await approveNewest();
