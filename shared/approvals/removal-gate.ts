@@ -7,7 +7,7 @@ import { environmentsOf, type Run } from '../model/run/run.ts';
 import { alwaysProtected, isProtected } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { fetchPolicyText, parsePolicyText } from '../store/repositories/load-policy.ts';
-import { listed } from '../text/quoted.ts';
+import { listedLines } from '../text/quoted.ts';
 import { mustPlanForWindow, removesPreview } from './window-gate.ts';
 
 /** Whether a removal may proceed (`free`), requires approval (`asked`) or is refused. */
@@ -56,7 +56,7 @@ function gateWithoutPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
     .filter((line) => line.protected === true || environmentsOf(run, line).includes(alwaysProtected))
     .map(({ line }) => line);
   if (guarded.length === 0 && run.settings.protects === undefined) return { is: 'free' };
-  const what = guarded.length === 0 ? 'it' : `${guarded.length === 1 ? 'line' : 'lines'} ${listed(guarded)}`;
+  const what = guarded.length === 0 ? 'it' : listedLines(guarded);
   const message = `Removing ${what} requires approval in a protected environment, which is not possible while lockkeeper.yaml is invalid.`;
   return {
     is: 'refused',

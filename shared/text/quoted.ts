@@ -14,6 +14,10 @@ export function listed(names: readonly string[], conjunction: 'and' | 'or' = 'an
   return `${shown.slice(0, -1).join(', ')} ${conjunction} ${shown.at(-1)}`;
 }
 
+/** Names a plan's lines, as "line `a`" or "lines `a` and `b`". */
+export const listedLines = (ids: readonly string[], most?: number): string =>
+  `${ids.length === 1 ? 'line' : 'lines'} ${listed(ids, 'and', most)}`;
+
 /** Names a YAML value's type for an error message. */
 export function describeType(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';

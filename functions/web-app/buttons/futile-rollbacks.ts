@@ -4,7 +4,7 @@ import { draftPlan } from '../../../shared/plan/read/parse.ts';
 import type { Receipt } from '../../../shared/store/receipts/receipt.ts';
 import { releasesOf } from '../../../shared/store/receipts/releases.ts';
 import type { ScopeAddress } from '../../../shared/table/keys.ts';
-import { listed } from '../../../shared/text/quoted.ts';
+import { listedLines } from '../../../shared/text/quoted.ts';
 import type { Visitor } from './offer.ts';
 
 /** Each costs a request to the code host. */
@@ -20,7 +20,7 @@ export async function futileRollbacks(visitor: Visitor, at: ScopeAddress): Promi
   for await (const { receipt, isComplete } of releasesOf(visitor.store.objects, at)) {
     if (isComplete && ran.size > 0) {
       if (reasons.size === maxTargets || !(await allStay(visitor, receipt, ran))) break;
-      const lines = `${ran.size === 1 ? 'line' : 'lines'} ${listed([...ran])}`;
+      const lines = listedLines([...ran]);
       reasons.set(receipt.run, `A rollback would change nothing: it does not undo the commands of ${lines}.`);
     }
     const written = receipt.lines.filter(mayHaveWritten);

@@ -14,7 +14,7 @@ import {
   problemOf,
   usageError,
 } from '../../../shared/errors/error.ts';
-import { checkRunButton, isRefusedRollback } from '../../../shared/intake/console/button-gate.ts';
+import { checkRunButton, isRefusedRollback, outOfDate } from '../../../shared/intake/console/button-gate.ts';
 import { findVoteRefusal } from '../../../shared/intake/requests/record-unhold.ts';
 import type { Decision, Person } from '../../../shared/model/approval/decision.ts';
 import { isActive } from '../../../shared/model/approval/hold.ts';
@@ -93,7 +93,7 @@ async function checkVote(visit: Visit, environment: string, ids: readonly string
   const active = (await listHolds(store.table, repository.id, environment)).filter(isActive);
   const holds = active.filter(({ id }) => ids.includes(id));
   if (holds.length === 0 || (votesOnAll(user) && holds.length < active.length))
-    throw codedError('STALE', `The holds on ${environment} have changed.`, 'Nothing was changed. Reload the page.');
+    throw outOfDate(`The holds on ${environment} have changed.`);
   const place = { repository, policy: await user.policy(), environment };
   const open = holds.filter(({ votes }) => !votes.some(({ person }) => accountOf(person) === accountOf(user.person)));
   const refusals = await Promise.all(open.map((hold) => findVoteRefusal(portsOf(visit), place, hold, user.person)));

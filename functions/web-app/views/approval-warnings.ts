@@ -18,7 +18,7 @@ import { isToolLine } from '../../../shared/render/text/values-hint.ts';
 import type { SectionName } from '../../../shared/render/view/section.ts';
 import { countFrom, type Rows } from '../../../shared/render/view/shorten.ts';
 import type { PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
-import { listed } from '../../../shared/text/quoted.ts';
+import { listedLines } from '../../../shared/text/quoted.ts';
 import type { View } from '../../queries/reader.ts';
 
 const maxRows = 20;
@@ -81,11 +81,10 @@ export const contextOf = (report: ReadReport): string[] => [
 export function unknownsOf({ document }: PlanWithRequests, migrations: ReadonlyMap<string, NewMigrations>): string[] {
   const running = document.lines.filter(({ effects }) => effects.some(({ action }) => action === 'run'));
   const named = (lines: readonly { readonly id: string }[]): string =>
-    `${lines.length === 1 ? 'line' : 'lines'} ${listed(
+    listedLines(
       lines.map(({ id }) => id),
-      'and',
       maxNamedLines,
-    )}`;
+    );
   const files = [...migrations.values()].reduce((sum, { files, omitted }) => sum + files.length + omitted, 0);
   const commands = running.filter((line) => !isToolLine(line) && !migrations.has(line.id));
   const unplanned = running.filter(

@@ -4,7 +4,7 @@ import { replacementOf } from '../../../shared/intake/console/button-gate.ts';
 import { type Decision, verdicts } from '../../../shared/model/approval/decision.ts';
 import { isWrite } from '../../../shared/model/approval/effect.ts';
 import type { ApprovedDifference } from '../../../shared/model/approval/review.ts';
-import { hasEnded, isAwaitingApproval } from '../../../shared/model/phase/phase.ts';
+import { hasEnded } from '../../../shared/model/phase/phase.ts';
 import { purposeIf } from '../../../shared/model/run/purpose/purpose.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../../shared/model/run/report.ts';
 import { hasRequest, type Run, type RunWithRequest } from '../../../shared/model/run/run.ts';
@@ -45,7 +45,7 @@ import type { ApprovalView, Badge, Pair } from '../model/views.ts';
 import { contextOf, effectsOf, objectionsTo, unknownsOf, warningsOf } from './approval-warnings.ts';
 import { changesOf, migrationsOf, onlyDiffering } from './changes.ts';
 import { commitsOf } from './commits.ts';
-import { kindText, pairsOf, placeOf, placeOfRun, runBadge } from './display.ts';
+import { awaitedDigest, kindText, pairsOf, placeOf, placeOfRun, runBadge } from './display.ts';
 import { describedName, type Page } from './page.ts';
 import { previewBadge, starterOf, summarizeRun } from './run-list.ts';
 import { withSubjects } from './subjects.ts';
@@ -171,7 +171,7 @@ async function onwardOf(
   if (!run || replacedBy || run.approval.review || !hasEnded(run) || run.outcome === 'complete') return { replacedBy };
   const [{ text, advice = [] }, later] = await Promise.all([whyEnded(page.store, run), replacementOf(page.store, run)]);
   return {
-    replacedBy: later && isAwaitingApproval(later) ? later.approval.request.digest : undefined,
+    replacedBy: later && awaitedDigest(later),
     ending: { text: say(readerOf(page.flags), text, ...(later ? [] : advice)), laterRun: later?.id },
   };
 }

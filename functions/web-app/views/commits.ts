@@ -1,14 +1,12 @@
 /** The commits that a request releases, or that a rollback takes back. */
+import { readReleasedCommit } from '../../../shared/approvals/gate/is-released.ts';
 import type { CommitSummary } from '../../../shared/model/run/commit-summary.ts';
 import { purposeIf } from '../../../shared/model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
-import { type Run, runScope } from '../../../shared/model/run/run.ts';
+import { type Run, runAddress } from '../../../shared/model/run/run.ts';
 import type { ListedCommit } from '../../../shared/ports/code-host.ts';
 import { summaryOf } from '../../../shared/render/text/commit-text.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import { readHead } from '../../../shared/store/ledger/head.ts';
-import { recentRuns } from '../../../shared/store/runs/latest-runs.ts';
-import { appliesIn, releasedCommit } from '../../../shared/store/runs/released-commit.ts';
 import type { CommitsView, ReleaseName } from '../model/views.ts';
 import { linkTo, nameOf, type Page } from './page.ts';
 
@@ -32,9 +30,7 @@ export async function commitsOf(page: Page, run: Run, isOpen: boolean): Promise<
     };
   }
   if (!isOpen || !traitsOf(run).releasesCommit || !page.project?.history) return undefined;
-  const { table } = page.store;
-  const applies = appliesIn(runScope(run), await recentRuns(table, run.repository.id));
-  const since = releasedCommit(await readHead(table, runScope(run)), applies);
+  const since = await readReleasedCommit(page.store, run.repository, runAddress(run));
   return since === undefined || since === run.commit ? undefined : between(page, since, run.commit, sinceRelease);
 }
 

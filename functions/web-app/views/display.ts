@@ -5,7 +5,7 @@ import { hintOf } from '../../../shared/advice/sentences.ts';
 import { detailsOf } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { ShownField } from '../../../shared/model/op/resource.ts';
-import { isIdle, phaseLabels } from '../../../shared/model/phase/phase.ts';
+import { isAwaitingApproval, isIdle, phaseLabels } from '../../../shared/model/phase/phase.ts';
 import { isHeldBack } from '../../../shared/model/promotion/promotion.ts';
 import { hasPurpose } from '../../../shared/model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../shared/model/run/purpose/purpose-traits.ts';
@@ -68,6 +68,10 @@ export function runBadge(run: Run): Badge {
 }
 
 export const isRunning = (run: Run): boolean => !isIdle(run) && run.phase !== 'awaiting';
+
+/** The digest of the plan for which the run awaits approval, if it does. */
+export const awaitedDigest = (run: Run): string | undefined =>
+  isAwaitingApproval(run) ? run.approval.request.digest : undefined;
 
 /** A release has no kind until it has asked GitHub whether its pull request is open. */
 export function kindText(run: Run): string {

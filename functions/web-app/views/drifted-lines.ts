@@ -6,7 +6,7 @@ import type { Attribute, DriftRecord } from '../../../shared/drift/format/record
 import type { Advice } from '../../../shared/errors/advice.ts';
 import { commitToRepair, isAsScanned, isRepairable } from '../../../shared/intake/console/button-gate.ts';
 import { isAbsorbable } from '../../../shared/model/op/resource.ts';
-import { hasEnded, isAwaitingApproval } from '../../../shared/model/phase/phase.ts';
+import { hasEnded } from '../../../shared/model/phase/phase.ts';
 import { type Run, reconciles, runScope } from '../../../shared/model/run/run.ts';
 import type { KnownResource } from '../../../shared/model/scan/scanned-line.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
@@ -18,7 +18,9 @@ import type { Findings, LineFinding } from '../../../shared/store/scans/findings
 import { inBatches } from '../../../shared/table/write.ts';
 import { readerOfRun } from '../../queries/reader.ts';
 import { type Candidate, offer, whoApproves, withButtons } from '../buttons/offer.ts';
+import { placeholders } from '../model/change-groups.ts';
 import type { DriftedLine, FieldView } from '../model/views.ts';
+import { awaitedDigest } from './display.ts';
 import { describedName, type Page, policyFor, visibleStatuses } from './page.ts';
 
 export async function driftedLines(
@@ -50,10 +52,7 @@ export async function driftedLines(
       ...offered,
       line,
       isOutdated,
-      repair: repair && {
-        run: repair.id,
-        digest: isAwaitingApproval(repair) ? repair.approval.request.digest : undefined,
-      },
+      repair: repair && { run: repair.id, digest: awaitedDigest(repair) },
       resources: drifted.map((resource) => resourceView(resource, recordOf(resource))),
       advice,
       alternatives,
@@ -73,7 +72,7 @@ function resourceView(resource: KnownResource, record: DriftRecord | undefined):
 }
 
 export function attributeView({ path, before, after, sensitive }: Attribute): FieldView {
-  const text = (value: unknown): string => (sensitive ? '(sensitive)' : (JSON.stringify(value) ?? '(not shown)'));
+  const text = (value: unknown): string => (sensitive ? '(sensitive)' : (JSON.stringify(value) ?? placeholders.hidden));
   return { path, before: text(before), after: text(after) };
 }
 

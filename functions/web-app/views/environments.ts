@@ -23,6 +23,7 @@ import { futileRollbacks } from '../buttons/futile-rollbacks.ts';
 import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
 import { runButtons } from '../buttons/run-buttons.ts';
 import { votesOnAll } from '../buttons/user.ts';
+import { worstFirst } from '../model/badges.ts';
 import type { Badge, ButtonView, ReleaseRow, ReleaseView, Tone } from '../model/views.ts';
 import { isRunning } from './display.ts';
 import { type OpenDrift, openDriftOf } from './drift.ts';
@@ -225,8 +226,6 @@ function driftRows(drift: OpenDrift | undefined): ReleaseRow[] {
   return [{ kind: 'drift', ...found, ...unnamed, at, run, buttons: [] }];
 }
 
-const severity: readonly Tone[] = ['bad', 'warn', 'info', 'good', 'neutral'];
-
 function badgesOf({ current, next }: EnvironmentStatus, rows: readonly ReleaseRow[]): Badge[] {
   const states = rows.flatMap(({ kind, badge, run, commit }): Badge[] => {
     if (kind === 'live') return current.state === 'unknown' ? [{ text: 'Unknown', tone: 'bad' }] : [];
@@ -238,6 +237,5 @@ function badgesOf({ current, next }: EnvironmentStatus, rows: readonly ReleaseRo
   if (current.state === 'released' && current.rollback) states.push({ text: 'Rolled back', tone: 'warn' });
   const calm: Badge =
     current.state === 'released' ? { text: 'Up to date', tone: 'good' } : { text: 'No release', tone: 'neutral' };
-  const distinct = [...new Map(states.map((badge) => [badge.text, badge])).values()];
-  return distinct.length === 0 ? [calm] : distinct.sort((a, b) => severity.indexOf(a.tone) - severity.indexOf(b.tone));
+  return states.length === 0 ? [calm] : worstFirst(states);
 }

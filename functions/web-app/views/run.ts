@@ -47,7 +47,17 @@ import { type Candidate, offer, withButtons } from '../buttons/offer.ts';
 import { runButtons } from '../buttons/run-buttons.ts';
 import type { Badge, LineView, RunView } from '../model/views.ts';
 import { contextOf, sentencesOfView } from './approval-warnings.ts';
-import { changeTone, fieldViews, isRunning, kindText, leaseWaitOf, pairsOf, problemView, typeOf } from './display.ts';
+import {
+  awaitedDigest,
+  changeTone,
+  fieldViews,
+  isRunning,
+  kindText,
+  leaseWaitOf,
+  pairsOf,
+  problemView,
+  typeOf,
+} from './display.ts';
 import { namedRelease } from './environments.ts';
 import { type Page, policyFor } from './page.ts';
 import { summarizeRun } from './run-list.ts';
@@ -127,7 +137,7 @@ async function rollbackOf(page: Page, run: Run, report: RunReport): Promise<Cand
 
 const otherRun = (other: Run, text: string): RunView['other'] => ({
   run: other.id,
-  digest: isAwaitingApproval(other) ? other.approval.request.digest : undefined,
+  digest: awaitedDigest(other),
   text,
 });
 

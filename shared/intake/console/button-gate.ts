@@ -71,7 +71,7 @@ export async function checkRunButton(ports: GatePorts, by: Presser, button: RunB
 
 const short = ({ id }: Run): string => id.slice(0, 12);
 
-const outOfDate = (message: string): LockkeeperError =>
+export const outOfDate = (message: string): LockkeeperError =>
   codedError('STALE', message, 'Nothing was changed. Reload the page.');
 
 function checkChannel({ policy, person }: Presser, environments: readonly string[]): void {

@@ -10,7 +10,7 @@ import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { scopePath } from '../../table/keys.ts';
-import { listed } from '../../text/quoted.ts';
+import { listedLines } from '../../text/quoted.ts';
 import { closeEarly } from '../finish/close-early.ts';
 import { checkBranchState } from './check-commit.ts';
 
@@ -56,8 +56,7 @@ function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly s
   const resources = ledger
     .filter(({ line }) => missing.length === 0 || missing.includes(line))
     .reduce((sum, { entries }) => sum + entries.length, 0);
-  const what =
-    missing.length === 0 ? 'of this scope' : `of ${missing.length === 1 ? 'line' : 'lines'} ${listed(missing)}`;
+  const what = missing.length === 0 ? 'of this scope' : `of ${listedLines(missing)}`;
   const subject = resources === 1 ? `1 resource ${what} is` : `${resources} resources ${what} are`;
   const message = `The receipt of run ${run} says that ${subject} managed, but the ledger has no record of ${resources === 1 ? 'it' : 'them'}.`;
   return codedError('LEDGER_LOST', message, {

@@ -19,7 +19,7 @@ import { isPartialRun } from '../../model/run/purpose/selection.ts';
 import type { Run } from '../../model/run/run.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { listed } from '../../text/quoted.ts';
+import { listed, listedLines } from '../../text/quoted.ts';
 import { findNamesake } from './namesake.ts';
 import { liveDependants, mayBeInTheWay, unfinishedUsers } from './unfinished-users.ts';
 
@@ -75,7 +75,7 @@ export function findOrphans(
       if (!undeclared.has(identityHash(entry)) || isAwaited(entry)) return [entry];
       const orphans = orphaned(withAccount(entry, lines));
       if (entry.orphan || users.length === 0 || mayBeInTheWay(ledger, lines, entry)) return orphans;
-      const why = `It is kept until ${linesText(users)} ${users.length > 1 ? 'have' : 'has'} been applied, because it may still be in use.`;
+      const why = `It is kept until ${listedLines(users)} ${users.length > 1 ? 'have' : 'has'} been applied, because it may still be in use.`;
       drift.push(...orphans.map((one) => driftOf(line, one, why)));
       return orphans.length > 0 ? [entry] : [];
     });
@@ -91,8 +91,6 @@ export function findOrphans(
   }
   return { entries, drift };
 }
-
-const linesText = (ids: readonly string[]): string => `${ids.length > 1 ? 'lines' : 'line'} ${listed(ids, 'and')}`;
 
 /** No plan declares inherited teardowns. They become an orphan together with the entry that they wait for. */
 function awaitsHeir(entry: Entry, ledger: readonly LedgerLine[], planned: ReadonlyMap<string, RunLine>): boolean {
@@ -243,7 +241,7 @@ export function alsoForgets(entries: readonly Entry[], entry: Entry): string {
 function beforePrune(ledger: readonly LedgerLine[], line: string): Pick<Step, 'first'> {
   const [before, users] = [orphanedDependants(ledger, line), liveDependants(ledger, line)];
   const steps = [
-    ...(users.length > 0 ? [`check that nothing live from ${linesText(users)} still uses it`] : []),
+    ...(users.length > 0 ? [`check that nothing live from ${listedLines(users)} still uses it`] : []),
     ...(before.length > 0 ? [`prune ${listed(before, 'and')}`] : []),
   ];
   return steps.length === 0 ? {} : { first: steps.join(', and ') };

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { worstFirst } from '../../model/badges.ts';
 import type { Badge, ReleaseRow, ReleaseView } from '../../model/views.ts';
 import { Buttons } from './buttons.tsx';
 import { Age, Badges, Prose, Release, Status } from './text.tsx';
@@ -12,12 +13,9 @@ export function byEnvironment(releases: readonly ReleaseView[]): [string, Releas
   return [...groups].sort(([a], [b]) => depthOf(a) - depthOf(b));
 }
 
-const severity = ['bad', 'warn', 'info', 'good', 'neutral'];
-
 /** The worst first. An environment is up to date only if all of its plans are. */
 export function badgesOf(plans: readonly ReleaseView[]): Badge[] {
-  const all = [...new Map(plans.flatMap(({ badges }) => badges).map((badge) => [badge.text, badge])).values()];
-  const sorted = all.sort((a, b) => severity.indexOf(a.tone) - severity.indexOf(b.tone));
+  const sorted = worstFirst(plans.flatMap(({ badges }) => badges));
   return sorted.filter(({ tone }, at) => at === 0 || (tone !== 'good' && tone !== 'neutral'));
 }
 

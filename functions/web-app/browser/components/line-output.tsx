@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { LineView } from '../../model/views.ts';
-import { useQuery } from '../lib/api.ts';
+import { useLastData, useQuery } from '../lib/api.ts';
 import { ToolRows, ToolText } from './diff.tsx';
 import { Loaded } from './feedback.tsx';
 import { Folded } from './layout.tsx';
@@ -23,13 +23,8 @@ interface OutputProps {
 export function LineOutput({ run, line: { line, badge, progress }, onRead }: OutputProps): VNode {
   const state = `${badge.text} ${progress?.startedAt}`;
   const result = useQuery('tool-output', { run, line, state }, () => progress && refreshMs);
-  const last = useRef(result.data);
-  last.current = result.data ?? (result.problem?.isRefusal ? undefined : last.current);
-  return (
-    <Loaded result={{ ...result, data: last.current }}>
-      {(text) => <OutputEnd line={line} text={text} onRead={onRead} />}
-    </Loaded>
-  );
+  const shown = useLastData(result);
+  return <Loaded result={shown}>{(text) => <OutputEnd line={line} text={text} onRead={onRead} />}</Loaded>;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { HostedActions, HostedQueries } from '../../model/hosted.ts';
 import type { Actions as LocalActions, Queries as LocalQueries, ProblemView, SessionView } from '../../model/views.ts';
 import { currentRoute, withParam } from './router.ts';
@@ -104,4 +104,11 @@ export function useQuery<Name extends keyof Queries>(
     };
   }, [path]);
   return result.path === path ? result : {};
+}
+
+/** Keeps the previous data on screen while a query loads again with other parameters. A refusal removes it. */
+export function useLastData<T>(result: Result<T>): Result<T> {
+  const last = useRef(result.data);
+  last.current = result.data ?? (result.problem?.isRefusal ? undefined : last.current);
+  return { ...result, data: last.current };
 }

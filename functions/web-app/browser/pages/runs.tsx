@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { Loaded } from '../components/feedback.tsx';
 import { PageHeader, Panel } from '../components/layout.tsx';
 import { Filtered } from '../components/lists.tsx';
 import { RunTable } from '../components/run-table.tsx';
-import { useQuery } from '../lib/api.ts';
+import { useLastData, useQuery } from '../lib/api.ts';
 import { useParam } from '../lib/router.ts';
 
 const typingMs = 250;
@@ -19,12 +19,11 @@ export function RunsPage(): VNode {
   }, [typed]);
   const result = useQuery('runs', { q }, () => 10_000);
   // The field must stay while the next answer loads.
-  const last = useRef(result.data);
-  last.current = result.data ?? (result.problem?.isRefusal ? undefined : last.current);
+  const shown = useLastData(result);
   return (
     <>
       <PageHeader title="Runs" />
-      <Loaded result={{ ...result, data: last.current }}>
+      <Loaded result={shown}>
         {(runs) => (
           <Panel title="Recent runs">
             {runs.length === 0 && typed === '' && q === '' && result.data ? (
