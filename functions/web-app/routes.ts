@@ -15,7 +15,7 @@ import type { ActionResult, Actions, Badge, ButtonAction, Queries, SessionView }
 import { approvalView, toolDiffs } from './views/approval.ts';
 import { changesView } from './views/changes.ts';
 import { statusBadge } from './views/display.ts';
-import { listScans, scanView } from './views/drift.ts';
+import { currentScans, listScans, scanView } from './views/drift.ts';
 import { type DriftInput, driftFileHint, parseDriftFile } from './views/drift-file.ts';
 import { historyView } from './views/history.ts';
 import { overview } from './views/overview.ts';
@@ -59,29 +59,30 @@ export type Routes = ReadonlyMap<string, Handler<unknown>>;
 export function createQueries(source: QuerySource, cache: SummaryCache): Handlers<Queries> {
   const flags: HintFlags = { ...source.flags, reader: { channel: 'console', ...source.flags.reader } };
   const read = <T>(use: (page: Page) => Promise<T>): Promise<T> =>
-    source.read(async ({ store, repository }) =>
-      use({ store, repository, flags, project: source, user: await source.user?.(repository) }),
-    );
+    source.read(({ store, repository }) => use({ store, repository, flags, project: source }));
+  // Finding the user can start git or ask AWS, so only the pages with buttons do it.
+  const readAsUser = <T>(use: (page: Page) => Promise<T>): Promise<T> =>
+    read(async (page) => use({ ...page, user: await source.user?.(page.repository) }));
   return {
     session: () => sessionView(source),
-    overview: () => read((page) => overview(page, cache)),
-    history: (query) => read((page) => historyView(page, query.get('all') ? maxReceiptsSearched : undefined)),
+    overview: () => readAsUser((page) => overview(page, cache)),
+    history: (query) => readAsUser((page) => historyView(page, query.get('all') ? maxReceiptsSearched : undefined)),
     runs: (query) => read((page) => searchRuns(page, query.get('q') ?? '')),
-    run: (query) => read((page) => runView(page, required(query, 'run'))),
+    run: (query) => readAsUser((page) => runView(page, required(query, 'run'))),
     'tool-output': (query) =>
       read(async (view) => {
         const wanted = { ...view, run: required(query, 'run'), other: required(query, 'line') };
         return (await toolOutput(wanted, await source.lacksWorkers?.())).text(plainScreen).replace(escapedColours, '');
       }),
-    approval: (query) => read((page) => approvalView(page, required(query, 'digest'))),
+    approval: (query) => readAsUser((page) => approvalView(page, required(query, 'digest'))),
     async changes(query) {
       const digest = fullDigest(query);
       const refusal = await source.diffRefusal?.(digest);
       return read((page) => changesView(page, { digest, refusal, isDifference: query.get('part') === 'difference' }));
     },
     'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),
-    scans: () => read((view) => listScans(view, cache)),
-    drift: (query) => read((view) => scanView(view, required(query, 'run'))),
+    scans: () => read(async (view) => listScans(view, await currentScans(view, cache))),
+    drift: (query) => readAsUser((view) => scanView(view, required(query, 'run'))),
     'drift-file': () => requireFile(source).read(),
     scopes: () => read(listScopes),
     receipts: (query) => read((view) => receiptsView(view, placeIn(query))),

@@ -39,8 +39,10 @@ const styles: Readonly<Record<Status, Omit<Badge, 'text'>>> = {
 
 const driftBadge = (status: Status): Badge => ({ text: status.replace('-', ' '), ...styles[status] });
 
+export type CurrentScans = readonly (StoredScan & { readonly scan: Run })[];
+
 /** The newest full scan of each scope, and the partial scans since then. Newest first. */
-async function currentScans(state: State, cache: SummaryCache): Promise<(StoredScan & { readonly scan: Run })[]> {
+export async function currentScans(state: State, cache: SummaryCache): Promise<CurrentScans> {
   const finished = (await latestScans(state.store, state.repository.id)).filter(hasEnded);
   const current = [...Map.groupBy(finished, runScope).values()].flatMap((scans) => {
     const full = scans.findIndex(({ request }) => scanOf({ request })?.lines === undefined);
@@ -52,8 +54,8 @@ async function currentScans(state: State, cache: SummaryCache): Promise<(StoredS
   }));
 }
 
-export const listScans = async (state: State, cache: SummaryCache): Promise<ScanSummary[]> =>
-  inBatches(await currentScans(state, cache), async ({ scan, summary, fence }) =>
+export const listScans = (state: State, scans: CurrentScans): Promise<ScanSummary[]> =>
+  inBatches(scans, async ({ scan, summary, fence }) =>
     (await hasRunSince(state, scan, fence))
       ? { ...summary, badges: [...summary.badges, { text: 'older than the last run', tone: 'neutral' }] }
       : summary,
@@ -98,12 +100,13 @@ export interface OpenDrift {
 }
 
 /** By scope key: what the latest scans found in the lines that no run has written since. */
-export async function openDriftOf(state: State, cache: SummaryCache): Promise<ReadonlyMap<string, OpenDrift>> {
+export async function openDriftOf(state: State, scans: CurrentScans): Promise<ReadonlyMap<string, OpenDrift>> {
   const open = new Map<string, OpenDrift>();
   const seen = new Set<string>();
-  for (const { scan, summary, lines, hasFailed } of await currentScans(state, cache)) {
+  for (const { scan, summary, lines, hasFailed } of scans) {
     const scope = runScope(scan);
-    const unseen = lines.filter(({ id }) => seen.size < seen.add(`${scope} ${id}`).size);
+    const unseen = lines.filter(({ id }) => !seen.has(`${scope} ${id}`));
+    for (const { id } of unseen) seen.add(`${scope} ${id}`);
     const counts = await inBatches(
       unseen.filter(({ drifted }) => drifted > 0),
       async (line) => (isAsScanned(line, await readLedgerLine(state.store.table, scope, line.id)) ? line.drifted : 0),

@@ -34,16 +34,14 @@ export async function driftedLines(
   const { table } = page.store;
   const runs = (await recentRuns(table, page.repository.id)).filter((run) => runScope(run) === runScope(scan));
   const byAddress = new Map(records.map((record) => [JSON.stringify([record.member, record.address]), record]));
+  const repairButton = lines.some(isRepairable) ? await repairButtons(page, scan, runs) : undefined;
   return inBatches(lines, async (finding) => {
     const { id: line, stack } = finding;
     const drifted = finding.resources.filter((resource) => resource.drifted);
     const isOutdated = !isAsScanned(finding, await readLedgerLine(table, runScope(scan), line));
     const repair = runs.find((run) => !hasEnded(run) && reconciles(run, line));
     const isOpen = !isOutdated && !repair;
-    const offered = await offer(
-      page,
-      isOpen && isRepairable(finding) ? await repairButton(page, scan, line, runs) : [],
-    );
+    const offered = await offer(page, repairButton && isOpen && isRepairable(finding) ? [repairButton(line)] : []);
     const reader = readerOfRun(withButtons(page, offered.buttons).flags, scan);
     const [advice = '', ...alternatives] = isOpen ? adviceOf(finding, drifted).map((step) => say(reader, step)) : [];
     const recordOf = ({ key, label }: KnownResource): DriftRecord | undefined =>
@@ -86,11 +84,16 @@ function adviceOf(finding: LineFinding, drifted: readonly KnownResource[]): Advi
   return [{ verb: 'reconcile', line, to: 'restore what was released' }, ...stepsToKeep(advised)];
 }
 
-async function repairButton(page: Page, scan: Run, line: string, runs: readonly Run[]): Promise<Candidate[]> {
+/** Reads once what the buttons of all lines share. Undefined if the scope has no commit to apply again. */
+async function repairButtons(
+  page: Page,
+  scan: Run,
+  runs: readonly Run[],
+): Promise<((line: string) => Candidate) | undefined> {
   const commit = await commitToRepair(page.store, scan);
-  if (commit === undefined) return [];
+  if (commit === undefined) return undefined;
   const stored = runs.map(({ settings }) => settings.commits?.[commit]).find(Boolean);
-  const policy = await policyFor(page);
+  const [policy, release] = await Promise.all([policyFor(page), describedName(page, commit, stored)]);
   const { current } =
     (await visibleStatuses(page, policy)).find(
       ({ plan, environment }) => plan === scan.plan.name && environment === scan.environment,
@@ -103,15 +106,13 @@ async function repairButton(page: Page, scan: Run, line: string, runs: readonly 
       : 'The release of this commit did not finish, so the repair also applies the rest of it.',
     asks && whoApproves(page, policy, scan.environment),
   ];
-  return [
-    {
-      request: { verb: 'repair', run: scan.id, line, commit },
-      label: 'Repair',
-      caption: asks ? 'Needs an approval' : 'Applies at once',
-      title: `Repair line ${line} in ${scan.environment}?`,
-      releases: [{ role: 'Applies again', release: await describedName(page, commit, stored) }],
-      text: sentences.filter(Boolean).join(' '),
-      confirm: 'Start repair',
-    },
-  ];
+  return (line) => ({
+    request: { verb: 'repair', run: scan.id, line, commit },
+    label: 'Repair',
+    caption: asks ? 'Needs an approval' : 'Applies at once',
+    title: `Repair line ${line} in ${scan.environment}?`,
+    releases: [{ role: 'Applies again', release }],
+    text: sentences.filter(Boolean).join(' '),
+    confirm: 'Start repair',
+  });
 }

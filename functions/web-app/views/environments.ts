@@ -26,7 +26,7 @@ import { votesOnAll } from '../buttons/user.ts';
 import { worstFirst } from '../model/badges.ts';
 import type { Badge, ButtonView, ReleaseRow, ReleaseView, Tone } from '../model/views.ts';
 import { isRunning } from './display.ts';
-import { type OpenDrift, openDriftOf } from './drift.ts';
+import { type CurrentScans, currentScans, type OpenDrift, openDriftOf } from './drift.ts';
 import { describedName, describerOf, nameOf, type Page, policyFor, visibleStatuses } from './page.ts';
 import { withSubjects } from './subjects.ts';
 import type { SummaryCache } from './summary-cache.ts';
@@ -40,10 +40,10 @@ interface Cards {
   readonly drift: ReadonlyMap<string, OpenDrift>;
 }
 
-/** In promotion order. */
-export async function listReleases(page: Page, cache: SummaryCache): Promise<ReleaseView[]> {
-  const policy = await policyFor(page);
-  const [all, drift] = await Promise.all([visibleStatuses(page, policy), openDriftOf(page, cache)]);
+/** In promotion order. @param scans from a caller that has read them already. */
+export async function listReleases(page: Page, cache: SummaryCache, scans?: CurrentScans): Promise<ReleaseView[]> {
+  const [policy, current] = await Promise.all([policyFor(page), scans ?? currentScans(page, cache)]);
+  const [all, drift] = await Promise.all([visibleStatuses(page, policy), openDriftOf(page, current)]);
   const commits = await describeStatuses(all, describerOf(page));
   return inBatches(all, (status) => releaseView({ page, policy, cache, all, commits, drift }, status));
 }

@@ -3,7 +3,7 @@ import { listWaitingRequests } from '../../../shared/store/approvals/waiting-req
 import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { listFreezes } from '../../queries/freeze-list.ts';
 import type { OverviewView } from '../model/views.ts';
-import { listScans } from './drift.ts';
+import { currentScans, listScans } from './drift.ts';
 import { listReleases } from './environments.ts';
 import { linkTo, type Page } from './page.ts';
 import { searchRuns, summarizeApprovals } from './run-list.ts';
@@ -12,12 +12,13 @@ import type { SummaryCache } from './summary-cache.ts';
 
 export async function overview(page: Page, cache: SummaryCache): Promise<OverviewView> {
   const { store, repository, project } = page;
+  const current = await currentScans(page, cache);
   const [runs, approvals, scopes, scans, releases] = await Promise.all([
     searchRuns(page, ''),
     listWaitingRequests(store, repository.id, project?.isOpen).then((pending) => summarizeApprovals(page, pending)),
     listLiveScopes(page, cache),
-    listScans(page, cache),
-    listReleases(page, cache),
+    listScans(page, current),
+    listReleases(page, cache, current),
   ]);
   const known = [
     ...(project?.environments ?? []),
