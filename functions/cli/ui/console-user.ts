@@ -21,12 +21,12 @@ export const unknownAccounts: Partial<CodeHost> = {
   inTeam: async () => true,
 };
 
-/** Whoever started `ui`, as the default branch's policy sees them. */
+/** Whoever started `ui`, as the default branch's policy sees them. Undefined while AWS does not say who that is. */
 export function consoleUser(
   { installation }: Target,
   { cwd, environment, redactor }: Pick<Context, 'cwd' | 'environment' | 'redactor'>,
-): (repository: Repository, isPressing?: boolean) => Promise<ConsoleUser> {
-  let principal: string | undefined;
+): (repository: Repository, isPressing?: boolean) => Promise<ConsoleUser | undefined> {
+  const findPrincipal = principalFinder(environment);
   let fetched: { readonly tip: unknown; readonly policy: Promise<Policy> } | undefined;
   return async (repository, isPressing) => {
     const codeHost = gitCodeHost(repositoryRoot(cwd));
@@ -39,14 +39,30 @@ export function consoleUser(
       const person: Person = orUndefined(localUser) ?? { name: 'unknown', through: 'machine' };
       return { person, codeHost, redactor, policy, check };
     }
+    const principal = await findPrincipal(isPressing);
+    if (principal === undefined) return undefined;
     // The installation goes by the remote's policy. A fetch can ask for a passphrase, so pages do not repeat it by themselves.
     const tip = await codeHost.defaultTip(repository).catch(() => undefined);
     if (!fetched || isPressing || fetched.tip !== tip)
       fetched = { tip, policy: findRemote(cwd).then(fetchPolicy).catch(policy) };
     const current = await fetched.policy;
-    principal ??= await (await import('../backends/remote/identity.ts')).fetchCallerArn(environment);
     const person: Person = { name: loginForPrincipal(current, principal) ?? principal, through: 'aws', principal };
     return { person, codeHost: { ...codeHost, ...unknownAccounts }, redactor, policy: async () => current };
+  };
+}
+
+/** Reading the state needs no STS, so only a button press fails without it. The first page waits for the answer, and later ones retry in the background. */
+function principalFinder(environment: Context['environment']): (isPressing?: boolean) => Promise<string | undefined> {
+  let principal: string | undefined;
+  let firstAttempt: Promise<unknown> | undefined;
+  const ask = async (): Promise<string> =>
+    (principal ??= await (await import('../backends/remote/identity.ts')).fetchCallerArn(environment));
+  return async (isPressing) => {
+    if (isPressing) return ask();
+    const attempt = ask().catch(() => undefined);
+    firstAttempt ??= attempt;
+    await firstAttempt;
+    return principal;
   };
 }
 
