@@ -66,7 +66,7 @@ function principalFinder(environment: Context['environment']): (isPressing?: boo
   };
 }
 
-/** A local apply reads the working tree, so a repair would also release whatever else is there. */
+/** A local repair applies the working tree. It must be a clean checkout of the released commit, or the repair would release other changes too. */
 async function requireCheckout(folder: string, commit: string): Promise<void> {
   const status = await runGit({ folder, args: ['status', '--porcelain', '--untracked-files=all'] });
   const edits = (outputOf(status) ?? 'unknown')

@@ -51,7 +51,10 @@ export interface Visit extends State {
   readonly user: ConsoleUser;
 }
 
-const portsOf = ({ store, user: { codeHost, redactor } }: Visit) => ({ ...store, codeHost, redactor });
+const portsOf = ({
+  store,
+  user: { codeHost, redactor },
+}: Visit): State['store'] & Pick<ConsoleUser, 'codeHost' | 'redactor'> => ({ ...store, codeHost, redactor });
 
 /** Writes nothing. @throws LockkeeperError with the refusal that the action would meet. */
 export async function checkAction(visit: Visit, action: ButtonRequest): Promise<void> {

@@ -8,7 +8,7 @@ export const placeholders = { none: '(none)', unknown: '(known after apply)', hi
 
 export const isPlaceholder = (text: string): boolean => text.startsWith('(');
 
-/** The provider or the apply supplies the value. One that forces a replacement is never folded away. */
+/** Whether the value is known only after apply, and can be folded away. One that forces a replacement stays visible. */
 export const isComputed = ({ after, forcesReplacement }: FieldView): boolean =>
   after === placeholders.unknown && !forcesReplacement;
 

@@ -391,7 +391,7 @@ export interface DriftedLine extends Offered {
 }
 
 export interface DriftView {
-  /** Only for a scan, not for a file. */
+  /** The lines with drift. Absent if the view shows a drift file instead of a stored scan. */
   readonly drifted?: readonly DriftedLine[];
   readonly title: string;
   readonly at: string | undefined;

@@ -50,7 +50,7 @@ import { describedName, type Page } from './page.ts';
 import { previewBadge, starterOf, summarizeRun } from './run-list.ts';
 import { withSubjects } from './subjects.ts';
 
-/** Where a plan's latest request stands. */
+/** The state of a plan's latest approval request. */
 interface RequestState {
   readonly request: ApprovalRequest | undefined;
   readonly run: Run | undefined;

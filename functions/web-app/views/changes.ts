@@ -169,8 +169,13 @@ async function withOrder(
   return groups.map((group) => ({ ...group, after: needs.get(group.line) }));
 }
 
+interface ProtectedReader {
+  read(reference: EncryptedObjectRef | undefined): Promise<string | undefined>;
+  readonly gaps: readonly string[];
+}
+
 /** A value that cannot be read must not hide the changes, so each failure is only noted in `gaps`. */
-function protectedReader({ store }: State) {
+function protectedReader({ store }: State): ProtectedReader {
   const gaps: string[] = [];
   async function read(reference: EncryptedObjectRef | undefined): Promise<string | undefined> {
     try {

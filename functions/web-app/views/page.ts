@@ -10,7 +10,7 @@ import type { State, View } from '../../queries/reader.ts';
 import type { Visitor } from '../buttons/offer.ts';
 import type { ReleaseName } from '../model/views.ts';
 
-/** What the checkout or the code host adds to the stored state. */
+/** The facts that a page needs from the git clone or the code host, because the stored state lacks them. */
 export interface Project extends CommitSources {
   /** Environments to show even if they have no state. */
   readonly environments?: readonly string[];

@@ -7,7 +7,7 @@ import { hasPurpose } from '../../model/run/purpose/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { Actor } from '../../store/overrides/override.ts';
 
-/** An override records who vouched for its user. For a comment and the console alike, that is GitHub. */
+/** The user as a stored confirmation or line command names them. `through` says who verified their identity: GitHub for a comment and for the console. */
 export function actorOf(person: Person): Actor {
   const { name, through, principal } = person;
   if (isVerifiedByGitHub(person)) return { name, through: 'github' };

@@ -7,7 +7,7 @@ import type { ReadReport } from '../text/shown-report.ts';
 import { viewOf } from './run-view.ts';
 import { listSection, type Markup, type Section, type SectionName } from './section.ts';
 
-/** The sections that hold the rows of changes, each with its own kinds. */
+/** Which planned changes each section lists. */
 const changeSections: { readonly [Name in SectionName]?: (change: PlannedChange) => boolean } = {
   deletes: ({ type }) => type === 'delete',
   replaces: ({ type }) => type === 'replace',
