@@ -39,7 +39,7 @@ const layers = {
   'shared/intake/github': 'triggers comments',
   'shared/lifecycle': 'control promotion finish plan rules sources start transfer kinds prepare lost',
   'shared/lifecycle/kinds': 'definition command stack',
-  'shared/model': 'config promotion phase iac op ledger approval dashboard scan run kinds',
+  'shared/model': 'config schema promotion phase iac op ledger approval dashboard scan run kinds',
   'shared/model/run': 'purpose . lines advice status',
   'shared/plan': 'recipes . catalog read',
   'shared/plan/recipes': '.',

@@ -14,6 +14,8 @@ import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
 import type { ShownValue } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
+import type { SchemaRecord } from '../schema/difference.ts';
+import type { SchemaForecast } from '../schema/forecast.ts';
 import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { RunKind } from './purpose/purpose.ts';
@@ -113,6 +115,10 @@ export interface LineReport {
   readonly notes?: Readonly<Record<string, string>>;
   /** Labels of resources written in an earlier round, if the line is unchanged in this round. */
   readonly earlier?: readonly string[];
+  /** What the line's command did to its database. */
+  readonly schema?: SchemaRecord;
+  /** Plans only: what its pending migrations did elsewhere. */
+  readonly forecast?: SchemaForecast;
 }
 
 /** `unverified, self` marks a local user, who may approve their own run. */

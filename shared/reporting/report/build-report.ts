@@ -3,6 +3,7 @@ import { withRestoreRedeploy } from '../../engine/restore/report.ts';
 import type { Advice, Step } from '../../errors/advice.ts';
 import { hasOwnAdvice, type Problem, withAdvice } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { commandJobOf } from '../../model/kinds/command.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
@@ -63,6 +64,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
   // A line goes back before its dependency, which can then block it in a later plan.
   const mayBeDone = status === 'unchanged' || (spec.rollback && isHeldByDependency(mergedResult(line)));
   const [inputs, before] = [all?.get(spec.id), mayBeDone ? earlier?.get(spec.id) : undefined];
+  const { schema, forecast } = commandJobOf(mergedResult(line)) ?? {};
   const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
   return {
     ...base,
@@ -70,7 +72,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
     ...(spec.override && { provider: spec.override }),
     ...(inputs ? { inputs } : {}),
     ...(problem ? { problem } : {}),
-    ...definedFields({ waitingFor, waitingOn, removed }),
+    ...definedFields({ waitingFor, waitingOn, removed, schema, forecast }),
     ...(manual ? { manual: withoutFingerprint(manual) } : {}),
     ...(notes && Object.keys(notes).length > 0 ? { notes } : {}),
     ...(before ? { earlier: before } : {}),

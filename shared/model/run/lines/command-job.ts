@@ -2,6 +2,8 @@ import type { CommandsPolicy } from '../../config/policy.ts';
 import type { EncryptedObjectRef } from '../../iac/tool-work.ts';
 import type { CommandInputs } from '../../ledger/command-entry.ts';
 import type { HistoryCheck } from '../../ledger/migration-record.ts';
+import type { SchemaRecord } from '../../schema/difference.ts';
+import type { SchemaForecast } from '../../schema/forecast.ts';
 import type { JobRecord } from './job-record.ts';
 
 /** What a command's job is given, and what its result records. */
@@ -22,4 +24,8 @@ export interface CommandJobRecord extends JobRecord {
   readonly shownOutput?: EncryptedObjectRef;
   /** The key of the entry that the line continues, if the line was edited since. That entry is no orphan. */
   readonly formerKey?: string;
+  /** What the command did to its database, even if it then failed. */
+  readonly schema?: SchemaRecord;
+  /** Only in a plan, for a line with pending migrations. */
+  readonly forecast?: SchemaForecast;
 }
