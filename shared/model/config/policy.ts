@@ -161,6 +161,8 @@ export interface AfterPolicy extends Soak {
 /** An environment's settings for command lines. */
 export interface CommandsPolicy extends ToolMachine {
   readonly failureOutput?: 'hidden' | 'shown';
+  /** Pending migrations run on a copy of the database before approval is requested. */
+  readonly rehearse?: boolean;
   /** IAM role ARN. Without a role the command has no AWS access. */
   readonly role?: string;
   readonly timeLimitMs: number;

@@ -37,3 +37,10 @@ test('refuses rules and Conftest in an environment that is not protected', () =>
   expect(errorsOf(`staging: { ${settings} }`)).toEqual([advice, advice]);
   expect(errorsOf(`staging: { protected: true, ${settings} }`)).toEqual([]);
 });
+
+test('refuses a rehearsal in an environment that is not protected', () => {
+  expect(errorsOf('staging: { commands: { rehearse: true } }')).toEqual([expect.stringContaining('`protected: true`')]);
+  expect(errorsOf('staging: { commands: { rehearse: false } }')).toEqual([]);
+  expect(errorsOf('staging: { protected: true, commands: { rehearse: true } }')).toEqual([]);
+  expect(errorsOf('production: { commands: { rehearse: true } }')).toEqual([]);
+});

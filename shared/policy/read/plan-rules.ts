@@ -18,6 +18,9 @@ export function validateRules({ root, refuse }: PolicyCheck, ops?: readonly stri
     if (!isInProtected(root, path) && !(Array.isArray(value) && value.length === 0))
       refuse(path, 'only a protected environment plans before it applies: add `protected: true`');
   }
+  for (const { path, value } of selectValues(root, ['environments', '*', 'commands', 'rehearse']))
+    if (value === true && !isInProtected(root, path))
+      refuse(path, 'only a protected environment rehearses before it asks for approval: add `protected: true`');
   for (const { path } of selectValues(root, ['environments', '*', 'rules'])) {
     const names = new Set<string>();
     for (const name of selectStrings(root, [...path, '*', 'name']))

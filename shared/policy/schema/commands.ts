@@ -20,5 +20,11 @@ export const commands = z
       .describe(
         'With `shown`, the masked end of a failed command’s output goes into the CI job’s log, or onto an installation’s check. It can hold rows of a database. Never shown for a protected environment. Default: `hidden`.',
       ),
+    rehearse: z
+      .boolean()
+      .optional()
+      .describe(
+        'Runs pending migrations on a fresh copy of the database before anyone is asked, so merged code reads its rows without an approval. See [Rehearsal](schema-changes.md#rehearsal). Only for protected environments. Default: `false`.',
+      ),
   })
   .meta({ id: 'commands' });
