@@ -19,7 +19,7 @@ export function validateRules({ root, refuse }: PolicyCheck, ops?: readonly stri
       refuse(path, 'only a protected environment plans before it applies: add `protected: true`');
   }
   for (const { path, value } of selectValues(root, ['environments', '*', 'commands', 'rehearse']))
-    if (value === true && !isInProtected(root, path))
+    if (value === true && !isInProtected(root, path.slice(0, -1)))
       refuse(path, 'only a protected environment rehearses before it asks for approval: add `protected: true`');
   for (const { path } of selectValues(root, ['environments', '*', 'rules'])) {
     const names = new Set<string>();
